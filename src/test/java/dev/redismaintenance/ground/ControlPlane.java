@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -31,6 +32,7 @@ public final class ControlPlane implements ApiServer {
     private final KubeBinaries binaries;
     private final String token = UUID.randomUUID().toString();
     private final int port = FreePort.at("127.0.0.1");
+    private final String etcd = "http://127.0.0.1:" + FreePort.at("127.0.0.1");
     private final Path certificates = sandbox.directory("certificates");
 
     private final boolean audited;
@@ -110,16 +112,19 @@ public final class ControlPlane implements ApiServer {
         return sandbox.directory().resolve("audit.log");
     }
 
+    /** The address of its etcd. */
+    public URI etcd() {
+        return URI.create(etcd);
+    }
+
     @Override
     public void close() {
         sandbox.close();
     }
 
     private void launch() {
-        int etcdPort = FreePort.at("127.0.0.1");
         Path etcdLog = sandbox.directory().resolve("etcd.log");
         Path log = sandbox.directory().resolve("kube-apiserver.log");
-        String etcd = "http://127.0.0.1:" + etcdPort;
         String peer = "http://127.0.0.1:" + FreePort.at("127.0.0.1");
         Process store = sandbox.start(List.of(binaries.program("etcd"),
                 "--data-dir", sandbox.directory().resolve("etcd").toString(), "--unsafe-no-fsync", "--log-level", "warn",

@@ -3,9 +3,12 @@ package dev.redismaintenance.ground;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
+import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.util.LinkedHashMap;
@@ -32,13 +35,16 @@ public final class TestKubelet implements AutoCloseable {
     private final Sandbox sandbox = new Sandbox("kubelet");
     private final PodAddresses addresses;
     private final Map<String, PodRunner> runners = new ConcurrentHashMap<>();
+    private final FilterWatchListDeletable<Pod, PodList, PodResource> selected;
     private final SharedIndexInformer<Pod> pods;
 
-    private TestKubelet(KubernetesClient client, PodAddresses addresses, Map<String, String> nodeAddresses) {
+    private TestKubelet(KubernetesClient client, PodAddresses addresses, Map<String, String> nodeAddresses,
+            FilterWatchListDeletable<Pod, PodList, PodResource> selected) {
         this.client = client;
         this.addresses = addresses;
         this.nodeAddresses = nodeAddresses;
-        this.pods = client.pods().inAnyNamespace().inform(new Handler());
+        this.selected = selected;
+        this.pods = selected.inform(new Handler());
     }
 
     public static Builder on(KubernetesClient client) {
@@ -96,15 +102,15 @@ public final class TestKubelet implements AutoCloseable {
         runners.values().forEach(PodRunner::stop);
         sandbox.close();
         try {
-            removeNodes(client, nodeAddresses.keySet());
+            removeNodes(client, selected, nodeAddresses.keySet());
         } catch (KubernetesClientException apiServerGone) {
             // nothing is left to tidy
         }
     }
 
     /** With their pods, as when machines are gone for good: another kubelet must not run them. */
-    private static void removeNodes(KubernetesClient client, Set<String> nodes) {
-        client.pods().inAnyNamespace().list().getItems().stream()
+    private static void removeNodes(KubernetesClient client, FilterWatchListDeletable<Pod, PodList, PodResource> pods, Set<String> nodes) {
+        pods.list().getItems().stream()
                 .filter(pod -> nodes.contains(Optional.ofNullable(pod.getSpec().getNodeName()).orElse("")))
                 .forEach(pod -> client.pods().resource(pod).withGracePeriod(0).delete());
         nodes.forEach(node -> client.nodes().withName(node).delete());
@@ -168,9 +174,17 @@ public final class TestKubelet implements AutoCloseable {
 
         private final KubernetesClient client;
         private final Map<String, String> zones = new LinkedHashMap<>();
+        private FilterWatchListDeletable<Pod, PodList, PodResource> selected;
 
         private Builder(KubernetesClient client) {
             this.client = client;
+            this.selected = client.pods().inAnyNamespace();
+        }
+
+        /** Pods with this label are neither read nor run, also on its own Kubernetes Nodes. */
+        public Builder ignoring(String label) {
+            selected = selected.withoutLabel(label);
+            return this;
         }
 
         /** {@code worker-1} and so on, spread over three zones. */
@@ -192,9 +206,9 @@ public final class TestKubelet implements AutoCloseable {
             List<String> names = List.copyOf(zones.keySet());
             Map<String, String> hosts = IntStream.range(0, names.size()).boxed()
                     .collect(Collectors.toMap(names::get, addresses::ofHost, (a, b) -> a, LinkedHashMap::new));
-            removeNodes(client, zones.keySet()); // of a kubelet that could not close
+            removeNodes(client, selected, zones.keySet()); // of a kubelet that could not close
             hosts.forEach((name, address) -> register(name, zones.get(name), address));
-            return new TestKubelet(client, addresses, hosts);
+            return new TestKubelet(client, addresses, hosts, selected);
         }
 
         private void register(String name, String zone, String address) {

@@ -37,7 +37,12 @@ public final class OperatorRun implements AutoCloseable {
 
     /** How long it took until Kubernetes would have called the pod ready. */
     public Duration awaitReady() throws IOException, InterruptedException {
-        while (System.nanoTime() - started < Duration.ofSeconds(60).toNanos()) {
+        return awaitReady(Duration.ofSeconds(60));
+    }
+
+    /** @param bound counts from the start of the process */
+    public Duration awaitReady(Duration bound) throws IOException, InterruptedException {
+        while (System.nanoTime() - started < bound.toNanos()) {
             if (!process.running()) {
                 throw new IOException("the operator has ended:\n" + log());
             }
@@ -47,7 +52,7 @@ public final class OperatorRun implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(20);
         }
-        throw new IOException("not ready after 60 s:\n" + log());
+        throw new IOException("not ready after " + bound.toSeconds() + " s:\n" + log());
     }
 
     private boolean ready(URI address) throws InterruptedException {
@@ -59,9 +64,32 @@ public final class OperatorRun implements AutoCloseable {
         }
     }
 
+    /** The answer to a request for this path, such as a probe's. */
+    public HttpResponse<String> get(String path) throws IOException, InterruptedException {
+        URI address = process.http().orElseThrow(() -> new IOException("the operator does not listen yet"));
+        HttpRequest request = HttpRequest.newBuilder(address.resolve(path)).timeout(Duration.ofSeconds(30)).build();
+        return http.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Fails if the process has ended, has run out of heap, or fails its liveness probe. */
+    public void requireLive() throws IOException, InterruptedException {
+        if (!process.running() || log().contains("OutOfMemoryError:") || get("/q/health/live").statusCode() != 200) {
+            throw new IOException("the operator needs a restart:\n" + log());
+        }
+    }
+
     /** Resident memory in MiB. */
     public long resident() throws IOException {
-        return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream().filter(line -> line.startsWith("VmRSS:"))
+        return mebibytes("VmRSS:");
+    }
+
+    /** The most resident memory since the start, in MiB. */
+    public long peakResident() throws IOException {
+        return mebibytes("VmHWM:");
+    }
+
+    private long mebibytes(String field) throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream().filter(line -> line.startsWith(field))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024).findFirst().orElseThrow();
     }
 
@@ -80,7 +108,7 @@ public final class OperatorRun implements AutoCloseable {
         }
     }
 
-    String log() throws IOException {
+    public String log() throws IOException {
         return Files.readString(process.log());
     }
 

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FindingsTest {
-    private static final Request READ = new Request(Instant.EPOCH, "list", "pods", "a");
-    private static final Request WRITE = new Request(Instant.EPOCH, "patch", "pods", "a");
+    private static final Request READ = new Request(Instant.EPOCH, "list", "pods", "a", "");
+    private static final Request WRITE = new Request(Instant.EPOCH, "patch", "pods", "a", "");
 
     @Test
     void the_worst_second_is_held_against_the_bar_of_memory() {

@@ -18,6 +18,7 @@ import dev.redismaintenance.tools.bench.operator.PlanCost.Question;
 import dev.redismaintenance.tools.bench.operator.Requests.Request;
 import dev.redismaintenance.tools.image.OperatorRun;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +52,8 @@ public final class OperatorBench {
 
     /** As one would type it to have the same run again. */
     static String commandLine() {
-        return "BENCH_WINDOW=" + WINDOW_SECONDS + " BENCH_RESOURCES=\"" + RESOURCES.stream().map(String::valueOf).collect(Collectors.joining(" ")) + "\" make bench-operator";
+        return "BENCH_PARTS=resources BENCH_WINDOW=" + WINDOW_SECONDS + " BENCH_RESOURCES=\""
+                + RESOURCES.stream().map(String::valueOf).collect(Collectors.joining(" ")) + "\" make bench-operator";
     }
 
     /** Each number comes on top of the ones before it. */
@@ -69,7 +71,13 @@ public final class OperatorBench {
     public static void main(String[] args) {
         boolean ok = false;
         try {
-            ok = run();
+            List<Bar> bars = new ArrayList<>();
+            for (Part part : Part.of(Optional.ofNullable(System.getenv("BENCH_PARTS")).orElse(""))) {
+                bars.addAll(part == Part.RESOURCES ? resources() : unrelated());
+            }
+            bars.forEach(System.out::println);
+            System.out.println("written to " + PAGE);
+            ok = !Boolean.parseBoolean(System.getenv("BENCH_CHECK")) || bars.stream().allMatch(Bar::held);
         } catch (Exception e) {
             e.printStackTrace();
         }
@@ -77,7 +85,18 @@ public final class OperatorBench {
         System.exit(ok ? 0 : 1);
     }
 
-    private static boolean run() throws Exception {
+    private static List<Bar> unrelated() throws Exception {
+        ScaleFindings findings = new ScaleBench(number("BENCH_PODS", ScaleBench.PODS), number("BENCH_ROUNDS", ScaleBench.ROUNDS)).run();
+        write(Part.UNRELATED, ScalePage.text(findings));
+        return findings.bars();
+    }
+
+    private static void write(Part part, String text) throws IOException {
+        Files.createDirectories(PAGE.getParent());
+        Files.writeString(PAGE, part.replaced(Files.exists(PAGE) ? Files.readString(PAGE) : "", text));
+    }
+
+    private static List<Bar> resources() throws Exception {
         Instant begin = Instant.now();
         try (ControlPlane api = ControlPlane.startAudited(); KubernetesClient client = api.client()) {
             Ground.install(client);
@@ -86,11 +105,9 @@ public final class OperatorBench {
             Map<Question, Growth> grown = grown(operator);
             say("plans", begin);
             Findings findings = measure(operator, client, plans, grown, begin);
-            Files.createDirectories(PAGE.getParent());
-            Files.writeString(PAGE, new OperatorPage(findings, operator.description(), api.description(), Duration.between(begin, Instant.now())).text());
-            findings.bars().forEach(System.out::println);
-            System.out.println("written to " + PAGE);
-            return !Boolean.parseBoolean(System.getenv("BENCH_CHECK")) || findings.bars().stream().allMatch(Bar::held);
+            Duration took = Duration.between(begin, Instant.now());
+            write(Part.RESOURCES, new OperatorPage(findings, operator.description(), api.description(), took).text());
+            return findings.bars();
         }
     }
 
@@ -181,7 +198,9 @@ public final class OperatorBench {
         maintenances.delete("fresh");
         maintenances.awaitGone("fresh");
         Requests requests = operator.requests(run.begun(), Instant.now());
-        return new Start(ready, since(run, requests, r -> r.what().equals("list configmaps")), since(run, requests, r -> r.what().equals("patch nodemaintenances/status")));
+        // An informer lists ConfigMaps too, but of all namespaces.
+        return new Start(ready, since(run, requests, r -> r.what().equals("list configmaps") && !r.namespace().isEmpty()),
+                since(run, requests, r -> r.what().equals("patch nodemaintenances/status")));
     }
 
     private static double since(OperatorRun run, Requests requests, java.util.function.Predicate<Request> kind) {

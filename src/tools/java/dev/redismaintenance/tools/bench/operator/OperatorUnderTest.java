@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The operator as the chart runs it without a value set: all namespaces, that ServiceAccount with those rights, that environment. What is run is
+ * The operator as the chart runs it: that ServiceAccount with those rights, that environment. What is run is
  * the image where it was made, else the packaged jar with the image's options of Java.
  */
 final class OperatorUnderTest {
@@ -40,18 +40,35 @@ final class OperatorUnderTest {
 
     private final ControlPlane api;
     private final KubernetesClient client;
+    private final Path directory;
     private final Optional<Container> image;
     private final Map<String, String> environment;
 
+    /** With no value of the chart set. */
     OperatorUnderTest(ControlPlane api, KubernetesClient client) throws IOException {
+        this(api, client, "{}", image(), UNPACKED);
+    }
+
+    /**
+     * @param values    of the chart
+     * @param tar       the image; empty for the packaged jar
+     * @param directory holds its files and its token, so each operator that runs at the same time needs another one
+     */
+    OperatorUnderTest(ControlPlane api, KubernetesClient client, String values, Optional<Path> tar, Path directory) throws IOException {
         this.api = api;
         this.client = client;
-        this.image = Files.exists(IMAGE) && Container.possible() ? Optional.of(unpacked(IMAGE, UNPACKED)) : Optional.empty();
+        this.directory = directory;
+        this.image = tar.isPresent() ? Optional.of(unpacked(tar.get(), directory)) : Optional.empty();
         client.resource(new NamespaceBuilder().withNewMetadata().withName(HOME).endMetadata().build()).create();
-        List<HasMetadata> objects = Chart.objects(HOME, "{}");
+        List<HasMetadata> objects = Chart.objects(HOME, values);
         objects.stream().filter(o -> o instanceof ServiceAccount || o.getApiVersion().startsWith("rbac.")).forEach(o -> client.resource(o).serverSideApply());
         this.environment = Chart.of(Deployment.class, objects).get(0).getSpec().getTemplate().getSpec().getContainers().get(0).getEnv().stream()
                 .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
+    }
+
+    /** The image, if it was made and can be run here. */
+    static Optional<Path> image() {
+        return Optional.of(IMAGE).filter(tar -> Files.exists(tar) && Container.possible());
     }
 
     private static Container unpacked(Path tar, Path directory) throws IOException {
@@ -91,7 +108,7 @@ final class OperatorUnderTest {
             return image.get().start(access(), environment);
         }
         Map<String, String> all = new HashMap<>(environment);
-        all.putAll(access().elsewhere(Path.of("target/bench-serviceaccount").toAbsolutePath()));
+        all.putAll(access().elsewhere(directory.resolve("serviceaccount").toAbsolutePath()));
         all.put("JDK_JAVA_OPTIONS", Options.WITHIN_THE_CHARTS_LIMIT);
         return OperatorRun.start(List.of(THIS_JAVA, "-jar", JAR.getFileName().toString()), JAR.getParent().toAbsolutePath(), all);
     }

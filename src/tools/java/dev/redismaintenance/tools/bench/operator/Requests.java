@@ -20,8 +20,15 @@ record Requests(List<Request> all) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> READS = Set.of("get", "list", "watch");
 
-    /** @param namespace empty where all namespaces are meant, or none */
-    record Request(Instant received, String verb, String resource, String namespace) {
+    /**
+     * @param namespace empty where all namespaces are meant, or none
+     * @param uri       path and query
+     */
+    record Request(Instant received, String verb, String resource, String namespace, String uri) {
+        boolean hasParameter(String name) {
+            return uri.contains("?" + name + "=") || uri.contains("&" + name + "=");
+        }
+
         boolean write() {
             return !READS.contains(verb);
         }
@@ -51,7 +58,7 @@ record Requests(List<Request> all) {
         String resource = object.isMissingNode() ? event.path("requestURI").asText().replaceAll("\\?.*", "") : object.path("resource").asText();
         String sub = object.path("subresource").asText("");
         return new Request(Instant.parse(event.path("requestReceivedTimestamp").asText()), event.path("verb").asText(), sub.isEmpty() ? resource : resource + "/" + sub,
-                object.path("namespace").asText(""));
+                object.path("namespace").asText(""), event.path("requestURI").asText());
     }
 
     /** Received from then on, and before that. */
@@ -62,6 +69,10 @@ record Requests(List<Request> all) {
     /** Those for objects of this namespace; what has none (Kubernetes Nodes) is not among them. */
     Requests in(String namespace) {
         return new Requests(all.stream().filter(r -> r.namespace().equals(namespace)).toList());
+    }
+
+    Requests lists() {
+        return new Requests(all.stream().filter(r -> r.verb().equals("list")).toList());
     }
 
     Requests writes() {

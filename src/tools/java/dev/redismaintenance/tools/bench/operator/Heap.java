@@ -1,0 +1,29 @@
+package dev.redismaintenance.tools.bench.operator;
+
+import dev.redismaintenance.ground.Program;
+import dev.redismaintenance.tools.image.OperatorRun;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+
+/** The heap of a running operator. The image has no jcmd, so Java is asked by a signal and answers in the log. */
+final class Heap {
+    /** The process must have been started with this option. It has no effect until the signal comes. */
+    static final String OPTION = "-XX:+PrintClassHistogram";
+    private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)\\n");
+
+    private Heap() {
+    }
+
+    /** MiB of the objects that survive a full collection. */
+    static double live(OperatorRun run) throws IOException, InterruptedException {
+        int known = run.log().length();
+        Program.run("", List.of("sh", "-c", "kill -QUIT " + run.pid()));
+        String bytes = Awaitility.await("a histogram of the heap").atMost(Duration.ofMinutes(1))
+                .until(() -> TOTAL.matcher(run.log().substring(known)).results().findFirst(), Optional::isPresent).orElseThrow().group(1);
+        return Long.parseLong(bytes) / 1048576.0;
+    }
+}

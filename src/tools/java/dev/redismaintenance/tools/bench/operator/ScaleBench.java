@@ -1,0 +1,128 @@
+package dev.redismaintenance.tools.bench.operator;
+
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.tools.bench.Machine;
+import dev.redismaintenance.tools.bench.operator.KubernetesCluster.Maintenance;
+import dev.redismaintenance.tools.bench.operator.ScaleFindings.Round;
+import dev.redismaintenance.tools.bench.operator.ScaleFindings.Setup;
+import dev.redismaintenance.tools.bench.operator.ScaleFindings.Start;
+import dev.redismaintenance.tools.image.OperatorRun;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures the operator in a Kubernetes cluster that grows. A second cluster stays empty, so that maintenances in both can take turns
+ * and meet the same load of the machine.
+ */
+final class ScaleBench {
+    static final int PODS = 30_000;
+    static final int ROUNDS = 7;
+    static final int SETTLE_SECONDS = 5;
+    private static final int FEWEST_PODS = 30;
+    /** The bound lies far beyond the bar, so that a miss gets a figure too. */
+    private static final Duration START = Duration.ofMinutes(5);
+
+    private final int pods;
+    private final int rounds;
+    private final Instant begin = Instant.now();
+
+    /** @param pods in other namespaces; the numbers of Kubernetes Nodes and of pods in the servers' namespace follow from it */
+    ScaleBench(int pods, int rounds) {
+        if (pods < FEWEST_PODS || pods > ScaleFindings.LARGEST || rounds < 1) {
+            throw new IllegalArgumentException("BENCH_PODS must be " + FEWEST_PODS + " to " + ScaleFindings.LARGEST
+                    + ", and BENCH_ROUNDS at least 1");
+        }
+        this.pods = pods;
+        this.rounds = rounds;
+    }
+
+    ScaleFindings run() throws Exception {
+        try (KubernetesCluster empty = KubernetesCluster.start(OperatorUnderTest.image(), Path.of("target/image/bench-empty"));
+                KubernetesCluster large = KubernetesCluster.start(OperatorUnderTest.image(), Path.of("target/image/bench-large"))) {
+            UnrelatedNodes nodes = UnrelatedNodes.create(large.client(), large.etcd(), pods / 15);
+            UnrelatedPods unrelated = new UnrelatedPods(large.client(), large.etcd(), nodes.withWorkers());
+            unrelated.growTo(pods / 10);
+            int podBytes = unrelated.bytes();
+            Start few = startAndEnd(large, unrelated, nodes);
+            unrelated.growTo(pods);
+            Start many = startAndEnd(large, unrelated, nodes);
+            unrelated.add(KubernetesCluster.NAMESPACE, pods / 6);
+            try (OperatorRun inEmpty = empty.operator().start()) {
+                Start alone = started(empty, inEmpty, empty.listedBytes(), 0, UnrelatedNodes.WORKERS);
+                long listed = large.listedBytes();
+                try (OperatorRun inLarge = large.operator().start()) {
+                    Start most = startedAmidChanges(large, inLarge, listed, unrelated, nodes);
+                    List<Round> measured = rounds(empty, large, unrelated, nodes);
+                    inLarge.requireLive();
+                    Setup setup = new Setup(large.operator().description(), large.api().description(), podBytes, nodes.bytes(),
+                            Duration.between(begin, Instant.now()));
+                    return new ScaleFindings(setup, alone, few, many, most, measured, inLarge.peakResident());
+                }
+            }
+        }
+    }
+
+    private Start startAndEnd(KubernetesCluster cluster, UnrelatedPods unrelated, UnrelatedNodes nodes) throws Exception {
+        say(unrelated.count() + " pods are there");
+        long listed = cluster.listedBytes();
+        try (OperatorRun run = cluster.operator().start()) {
+            Start start = startedAmidChanges(cluster, run, listed, unrelated, nodes);
+            run.end();
+            return start;
+        }
+    }
+
+    private Start startedAmidChanges(KubernetesCluster cluster, OperatorRun run, long listed, UnrelatedPods unrelated, UnrelatedNodes nodes)
+            throws Exception {
+        try (UnrelatedChanges changes = changes(unrelated, nodes)) {
+            Start start = started(cluster, run, listed, unrelated.count(), nodes.withWorkers());
+            say(changes.pods() + " pods were changed meanwhile");
+            return start;
+        }
+    }
+
+    /** @param listed the bytes of lists before the process began */
+    private Start started(KubernetesCluster cluster, OperatorRun run, long listed, int unrelated, int nodes) throws Exception {
+        double ready = run.awaitReady(START).toNanos() / 1e9;
+        double load = Machine.load();
+        cluster.maintenances().on("fresh", "nobody-0");
+        cluster.maintenances().awaitStalled("fresh", Reason.PodNotFound);
+        double answered = Duration.between(run.begun(), Instant.now()).toNanos() / 1e9;
+        cluster.maintenances().delete("fresh");
+        cluster.maintenances().awaitGone("fresh");
+        TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+        run.requireLive();
+        Start start = new Start(unrelated, nodes, ready, answered, Usage.of(run.pid()).cpuSeconds(), cluster.listedBytes() - listed,
+                Heap.live(run), run.peakResident(), load);
+        say(start);
+        return start;
+    }
+
+    /** The first round does not count, because each process loads its classes in it. */
+    private List<Round> rounds(KubernetesCluster empty, KubernetesCluster large, UnrelatedPods unrelated, UnrelatedNodes nodes)
+            throws Exception {
+        List<Round> all = new ArrayList<>();
+        for (int i = 0; i <= rounds; i++) {
+            Maintenance alone = empty.maintain();
+            long began = System.nanoTime();
+            try (UnrelatedChanges changes = changes(unrelated, nodes)) {
+                Maintenance beside = large.maintain();
+                all.add(new Round(alone, beside, changes.pods() * 1e9 / (System.nanoTime() - began), Machine.load()));
+            }
+            say(all.get(i));
+        }
+        return all.subList(1, all.size());
+    }
+
+    private UnrelatedChanges changes(UnrelatedPods unrelated, UnrelatedNodes nodes) {
+        return new UnrelatedChanges(unrelated, unrelated.count() > pods ? pods : 0, nodes);
+    }
+
+    private void say(Object what) {
+        System.out.println(Duration.between(begin, Instant.now()).toSeconds() + " s: " + what);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.redismaintenance.tools.bench.operator;
+
+import dev.redismaintenance.tools.bench.Bar;
+import dev.redismaintenance.tools.bench.operator.KubernetesCluster.Maintenance;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/**
+ * What was measured beside unrelated pods, and the demands on it.
+ *
+ * @param few          a start beside a tenth of the pods
+ * @param many         a start beside all pods of other namespaces
+ * @param most         a start beside those, and more in the servers' namespace
+ * @param peakResident MiB of the process of {@code most}, after its maintenances
+ */
+record ScaleFindings(Setup setup, Start alone, Start few, Start many, Start most, List<Round> rounds, long peakResident) {
+    /** Kubernetes supports no more pods in one cluster. */
+    static final int LARGEST = 150_000;
+    private static final double READY_SECONDS = 90;
+    private static final double RATIO = 1.5;
+    private static final double LIMIT_MIB = 256;
+
+    record Setup(String operator, String api, int podBytes, int nodeBytes, Duration took) {
+    }
+
+    /**
+     * @param ready    seconds until the readiness probe passes
+     * @param answered seconds until a new NodeMaintenance has its status
+     * @param cpu      seconds of processor time until the heap is measured
+     * @param heap     MiB that survive a full collection
+     */
+    record Start(int pods, int nodes, double ready, double answered, double cpu, long listedBytes, double heap, long peakResident,
+            double load) {
+    }
+
+    /** @param changes of unrelated pods in a second, during {@code beside} */
+    record Round(Maintenance alone, Maintenance beside, double changes, double load) {
+    }
+
+    List<Start> starts() {
+        return List.of(alone, few, many, most);
+    }
+
+    double median(ToDoubleFunction<Round> what) {
+        double[] sorted = rounds.stream().mapToDouble(what).sorted().toArray();
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+
+    double ratio() {
+        return median(round -> round.beside().seconds()) / median(round -> round.alone().seconds());
+    }
+
+    /** MiB of heap for each further pod. A negative slope is noise. */
+    double heapPerPod() {
+        return Math.max(0, (many.heap() - few.heap()) / (many.pods() - few.pods()));
+    }
+
+    double heapAt(int pods) {
+        return many.heap() + heapPerPod() * (pods - many.pods());
+    }
+
+    double readyAt(int pods) {
+        return many.ready() + Math.max(0, many.ready() - few.ready()) / (many.pods() - few.pods()) * (pods - many.pods());
+    }
+
+    List<Bar> bars() {
+        long peak = Stream.of(many.peakResident(), peakResident).max(Long::compare).orElseThrow();
+        return List.of(bar("ready beside " + many.pods() + " pods, s", many.ready(), READY_SECONDS),
+                bar("a maintenance beside " + most.pods() + " pods, times as long as alone", ratio(), RATIO),
+                bar("memory beside these pods, MiB resident at most", (double) peak, LIMIT_MIB));
+    }
+
+    private static Bar bar(String what, double measured, double most) {
+        return new Bar("operator", what, OptionalDouble.of(measured), most, false);
+    }
+}

@@ -1,0 +1,50 @@
+package dev.redismaintenance.tools.bench.operator;
+
+import dev.redismaintenance.tools.bench.operator.UnrelatedPods.Change;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Changes unrelated pods and Kubernetes Nodes at a steady rate until it is closed. */
+final class UnrelatedChanges implements AutoCloseable {
+    static final int PODS_A_SECOND = 10;
+    /** 2,000 kubelets that report every five minutes are near this rate. */
+    static final int NODES_A_SECOND = PODS_A_SECOND / 2;
+
+    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final AtomicInteger turns = new AtomicInteger();
+    private final Random random = new Random();
+    private final ScheduledFuture<?> running;
+
+    /** @param newest every second change is of a pod from this number on, such as those in the servers' namespace */
+    UnrelatedChanges(UnrelatedPods pods, int newest, UnrelatedNodes nodes) {
+        running = clock.scheduleAtFixedRate(() -> {
+            int turn = turns.getAndIncrement();
+            Change change = Change.values()[turn % Change.values().length];
+            pods.change(random.nextInt(pods.count()), change, random.nextInt(1_000_000));
+            pods.change(random.nextInt(newest, pods.count()), change, random.nextInt(1_000_000));
+            nodes.heartbeat(random.nextInt(nodes.withWorkers()));
+        }, 0, 1000 / NODES_A_SECOND, TimeUnit.MILLISECONDS);
+    }
+
+    /** How many pods it has changed. A busy machine does not reach the rate. */
+    int pods() {
+        return 2 * turns.get();
+    }
+
+    /** Throws what made the changes stop early. */
+    @Override
+    public void close() throws ExecutionException, InterruptedException {
+        clock.shutdown();
+        if (!clock.awaitTermination(1, TimeUnit.MINUTES)) {
+            throw new IllegalStateException("a change of an unrelated pod does not end");
+        }
+        if (!running.isCancelled()) {
+            running.get();
+        }
+    }
+}
