@@ -36,7 +36,7 @@ public final class E2e {
         failures.forEach(failure -> System.out.println("failed: " + failure));
         boolean good = failures.isEmpty() && results.good();
         if (good && options.write()) {
-            Pages.write(results);
+            Pages.write(results, options.unrelated());
         }
         System.exit(good ? 0 : 1);
     }

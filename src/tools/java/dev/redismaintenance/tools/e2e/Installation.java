@@ -2,10 +2,14 @@ package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.chart.Chart;
 import dev.redismaintenance.chart.HelmProcess;
+import dev.redismaintenance.tools.bench.operator.UnrelatedPod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** The operator by its chart, and the two namespaces; all of it goes again. */
 final class Installation implements AutoCloseable {
@@ -46,6 +50,7 @@ final class Installation implements AutoCloseable {
     /** Serves one namespace only, in whatever cluster this is. */
     private void install(KubernetesClient client) throws IOException, InterruptedException {
         Kube.ctl("create", "namespace", Kube.NAMESPACE);
+        createUnrelatedPods(client);
         int colon = options.operator().lastIndexOf(':');
         String values = """
                 watchNamespaces: [%s]
@@ -64,6 +69,18 @@ final class Installation implements AutoCloseable {
         }
         awaitReady();
         TrafficPod.provide(client);
+    }
+
+    /** The pods come before the operator, so that it has to start beside them. */
+    private void createUnrelatedPods(KubernetesClient client) {
+        if (options.unrelated() == 0) {
+            return;
+        }
+        Until.nothing("the default ServiceAccount", Duration.ofMinutes(1), () ->
+                client.serviceAccounts().inNamespace(Kube.NAMESPACE).withName("default").get() == null
+                        ? Optional.of("not there") : Optional.empty());
+        IntStream.range(0, options.unrelated()).parallel().forEach(i -> client.resource(UnrelatedPod.pending(Kube.NAMESPACE, i)).create());
+        Cli.say("# %d unrelated pods of %d bytes", options.unrelated(), UnrelatedPod.bytes(client, Kube.NAMESPACE, 0));
     }
 
     /** All its processes: while one is not ready, its own budget keeps the other one on its machine. */

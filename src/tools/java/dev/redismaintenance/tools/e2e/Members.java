@@ -89,8 +89,7 @@ record Members(KubernetesClient client, String name, int count, String program, 
             // one call for all, since each costs the API server as much as the servers' answer
             String[] said = shell(pod, cli("cluster info") + " && " + cli("info replication") + " && echo " + NODES + " && "
                     + cli("cluster nodes")).split(NODES + "\n");
-            // the flag nofailover is no fault: replicas on the next machine have it as soon as that machine's own maintenance begins
-            String nodes = said[1].replace("nofailover", "");
+            String nodes = said[1];
             if (!said[0].contains("cluster_state:ok") || said[0].contains("master_link_status:down") || nodes.contains("fail")
                     || nodes.contains("disconnected")
                     || nodes.contains("handshake") || nodes.lines().count() != pods.size()) {

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param storageClass {@code E2E_STORAGE_CLASS}; empty for the cluster's default
  * @param operations   {@code E2E_OPS}, of the client in a second, half of them writes
  * @param megabytes    {@code E2E_MB}, of data
+ * @param unrelated    {@code E2E_UNRELATED_PODS}, pods of 10 KB in the namespace of the servers that never run
  * @param pause        {@code E2E_PAUSE}, seconds from when the pods are back until the NodeMaintenance is deleted
  * @param keep         {@code E2E_KEEP}, whether everything stays as it is at the end
  * @param write        {@code E2E_WRITE}, whether the results go into the documentation
@@ -29,8 +30,8 @@ import java.util.Optional;
  */
 record Options(String operator, String java, List<Stories> stories, List<String> images, List<Shape> shapes, List<Route> routes,
         List<Way> ways, List<Layout> layouts,
-        Optional<String> storageClass, int operations, int megabytes, int pause, boolean keep, boolean write, Optional<String> power,
-        boolean disposable) {
+        Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep, boolean write,
+        Optional<String> power, boolean disposable) {
     static final Path TABLE = Path.of("target", "e2e.md");
 
     static Options fromEnvironment() {
@@ -40,7 +41,8 @@ record Options(String operator, String java, List<Stories> stories, List<String>
                 constants(Route.class, "E2E_ROUTES", Route.values()), constants(Way.class, "E2E_WAYS", Way.values()),
                 constants(Layout.class, "E2E_LAYOUTS", Layout.values()), maybe("E2E_STORAGE_CLASS"),
                 Integer.parseInt(text("E2E_OPS", "500")),
-                Integer.parseInt(text("E2E_MB", "50")), Integer.parseInt(text("E2E_PAUSE", "0")), yes("E2E_KEEP"), yes("E2E_WRITE"),
+                Integer.parseInt(text("E2E_MB", "50")), Integer.parseInt(text("E2E_UNRELATED_PODS", "0")),
+                Integer.parseInt(text("E2E_PAUSE", "0")), yes("E2E_KEEP"), yes("E2E_WRITE"),
                 maybe("E2E_POWER"), yes("E2E_DISPOSABLE"));
     }
 

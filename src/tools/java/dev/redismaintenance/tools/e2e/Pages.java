@@ -19,13 +19,18 @@ final class Pages {
     private static final Path PAGE = Path.of("docs", "benchmarks", "drain.md");
     private static final String BEGIN = "<!-- e2e: written by make e2e with E2E_WRITE=true -->\n";
     private static final String ROLLING = "<!-- e2e rolling: written by make e2e with E2E_WRITE=true -->\n";
+    private static final String UNRELATED = "<!-- e2e unrelated: written by make e2e with E2E_UNRELATED_PODS and E2E_WRITE=true -->\n";
     private static final String END = "<!-- end -->\n";
 
     private Pages() {
     }
 
-    /** What was not tried stays as it is. */
-    static void write(Results results) throws IOException {
+    /** What was not tried stays as it is. A run beside unrelated pods has a place of its own. */
+    static void write(Results results, int unrelated) throws IOException {
+        if (unrelated > 0) {
+            put(PAGE, UNRELATED, Table.withFirstColumn("unrelated pods", String.valueOf(unrelated), results.text()));
+            return;
+        }
         List<Row> rows = results.rows();
         if (!rows.isEmpty()) {
             put(PAGE, BEGIN, results.where() + "\n" + Table.full(rows));

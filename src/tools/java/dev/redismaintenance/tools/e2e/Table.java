@@ -20,6 +20,12 @@ final class Table {
         return FULL + rows.stream().map(row -> line(row) + "\n").collect(Collectors.joining());
     }
 
+    /** The text with one more column in each of its tables, which has this value in every row. */
+    static String withFirstColumn(String heading, String value, String text) {
+        return text.replaceAll("(?m)^\\| (?!.*\\n\\|---)", "| " + value + " | ")
+                .replaceAll("(?m)^(\\| .*\\n)\\|---", "| " + heading + " $1|---|---");
+    }
+
     static String line(Row row) {
         Told client = row.client();
         return cells(names(row), seconds(row.ready()), seconds(Optional.of(row.drain())), seconds(row.back()), text(client.gap()), text(client.worstWrite()), client.failed(),
