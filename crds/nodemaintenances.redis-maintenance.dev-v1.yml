@@ -173,8 +173,9 @@ spec:
                   \ is one (an empty node, or a replica that another shard can do\
                   \ without), and the old replica leaves the shard when the new one\
                   \ is in sync. Without a spare node, the replica stays, and the condition\
-                  \ ReplicasEvicted says so. false: replicas stay on the node and\
-                  \ can still be promoted."
+                  \ ReplicasEvicted says so. false: replicas stay on the node. In\
+                  \ both cases a replica that stays can be promoted if its primary\
+                  \ fails."
                 type: "boolean"
               evictPods:
                 description: "With nodeName: whether pods are evicted, so that their\

@@ -1,4 +1,4 @@
-# Only the primary role leaves the node; replicas stay on it and may still be promoted. Quicker, with less redundancy
+# Only the primary role leaves the node; replicas stay on it. Quicker, with less redundancy
 # moved: for short work on a cluster without spare nodes.
 apiVersion: redis-maintenance.dev/v1alpha1
 kind: NodeMaintenance

@@ -74,7 +74,7 @@ public class NodeMaintenanceSpec {
     @JsonPropertyDescription("At the start: what happens to a replica on the node. true (the default): a spare node takes over "
             + "as a replica if there is one (an empty node, or a replica that another shard can do without), and the old replica leaves "
             + "the shard when the new one is in sync. Without a spare node, the replica stays, and the condition ReplicasEvicted says so. "
-            + "false: replicas stay on the node and can still be promoted.")
+            + "false: replicas stay on the node. In both cases a replica that stays can be promoted if its primary fails.")
     private boolean evictHaReplica = true;
 
     @JsonPropertyDescription("With nodeName: whether pods are evicted, so that their controller recreates them on other machines. "

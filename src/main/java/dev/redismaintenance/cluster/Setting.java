@@ -50,11 +50,11 @@ public final class Setting {
     public static final String SLOT_STATS = "cluster-slot-stats-enabled";
 
     /** Those that maintenance may change, hence records and puts back. */
-    public static final List<String> CHANGED = List.of(REPLICA_NO_FAILOVER, ALLOW_REPLICA_MIGRATION, REPL_BACKLOG_SIZE, HANDOVER_BYTES,
-            PAST_MIGRATIONS);
+    public static final List<String> CHANGED = List.of(ALLOW_REPLICA_MIGRATION, HANDOVER_BYTES, PAST_MIGRATIONS);
     /** What earlier versions gave, to settings that are no longer changed. Their snapshots say what is to be put back. */
     private static final Map<String, Set<String>> GIVEN_BEFORE = Map.of(NODE_TIMEOUT, Set.of("501"),
-            HZ, Set.of("499", "19"), LOG_LEVEL, Set.of("warning"), RDB_COMPRESSION, Set.of("no"), DISKLESS_LOAD, Set.of("on-empty-db"));
+            HZ, Set.of("499", "19"), LOG_LEVEL, Set.of("warning"), RDB_COMPRESSION, Set.of("no"), DISKLESS_LOAD, Set.of("on-empty-db"),
+            REPLICA_NO_FAILOVER, Set.of("yes"), REPL_BACKLOG_SIZE, Set.of(String.valueOf(64L << 20)));
     /** The settings that only earlier versions changed. */
     public static final List<String> CHANGED_BEFORE = GIVEN_BEFORE.keySet().stream().sorted().toList();
     /** All that leaving puts back. */
@@ -77,9 +77,6 @@ public final class Setting {
     public static String given(String name) {
         return switch (name) {
             case ALLOW_REPLICA_MIGRATION -> "no";
-            case REPLICA_NO_FAILOVER -> "yes";
-            // seconds of heavy traffic, small beside the data
-            case REPL_BACKLOG_SIZE -> String.valueOf(64L << 20);
             // sent in some ms; a number that nobody else writes, so that it is known again
             case HANDOVER_BYTES -> "1000000";
             // enough to see how the last ones went; a number that nobody else writes

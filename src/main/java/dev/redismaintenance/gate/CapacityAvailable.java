@@ -9,12 +9,33 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Do the nodes that are to take slots have the memory for them? {@link Room} says what a node may take. */
+/** Do the nodes that take a shard, a copy or slots have the memory for them, and those that send them? {@link Room} has the rule. */
 final class CapacityAvailable implements Gate {
     @Override
     public Verdict ask(Question question) {
+        return question.now().all().stream().flatMap(m -> lack(question, m).map(why -> m.name() + " " + why).stream()).findFirst()
+                .map(why -> Verdict.refused(CapacityAvailable, why + ". Raise that limit, or delete data"))
+                .orElseGet(() -> askForSlots(question));
+    }
+
+    /** Every change of roles comes by here, whichever planner asks for it. */
+    private static Optional<String> lack(Question question, Member node) {
+        Optional<Member> after = question.after().member(node.id());
+        Optional<Member> takenOver = after.filter(m -> m.voter() && !node.voter()).flatMap(m -> question.now().voters()
+                .filter(primary -> question.after().member(primary.id()).filter(p -> p.replicaOf(node.id())).isPresent()).findFirst());
+        Optional<Member> copied = after.filter(m -> m.role() == Role.REPLICA && !m.primary().equals(node.primary()))
+                .flatMap(Member::primary).flatMap(question.now()::member).filter(Member::voter)
+                .filter(primary -> question.now().primaryOf(node.id()).filter(p -> p.id().equals(primary.id())).isEmpty());
+        Room.Data data = question.moving().to(node.id());
+        return takenOver.flatMap(primary -> Room.cannotServe(node, primary, question.moving().allowed(), data))
+                .or(() -> copied.flatMap(primary -> Room.cannotReplicate(node, primary, data)))
+                .or(() -> Room.cannotSend(node, question.moving().sending().getOrDefault(node.id(), 0L)));
+    }
+
+    private static Verdict askForSlots(Question question) {
         Map<NodeId, Long> incoming = question.moving().incoming();
         long unplaced = question.moving().unplaced();
         long all = incoming.values().stream().mapToLong(Long::longValue).sum() + unplaced;
@@ -24,7 +45,8 @@ final class CapacityAvailable implements Gate {
         KeyLoss allowed = question.moving().allowed();
         long missing = unplaced + missing(question, allowed);
         String rooms = question.now().all().stream().filter(m -> incoming.containsKey(m.id()) || unplaced > 0 && takes(question, m))
-                .sorted(Comparator.comparing(Member::name)).map(m -> m.name() + " " + Room.text(Room.of(question.now(), m))).collect(Collectors.joining(", "));
+                .sorted(Comparator.comparing(Member::name)).map(m -> m.name() + " " + Room.text(room(question, m.id(), KeyLoss.NONE)))
+                .collect(Collectors.joining(", "));
         if (missing > 0) {
             String away = question.now().all().stream().filter(m -> m.role() == Role.PRIMARY && !m.available()
                     && !question.away().leaving().contains(m.id())).map(m -> m.name() + (m.reachable() ? " (its pod is not ready)"
@@ -62,6 +84,6 @@ final class CapacityAvailable implements Gate {
     }
 
     private static long room(Question question, NodeId id, KeyLoss allowed) {
-        return question.now().member(id).map(m -> Room.of(question.now(), m, allowed)).orElse(0L);
+        return question.now().member(id).map(m -> Room.of(question.now(), m, allowed, question.moving().to(id))).orElse(0L);
     }
 }

@@ -15,7 +15,8 @@ public enum GateName {
             "Does every affected shard keep an in-sync copy on another machine, and as many replicas as min-replicas-to-write demands?",
             "Add a replica on another machine, or wait until one is in sync. If all copies are on one machine, use nodeName."),
     CapacityAvailable(
-            "Do the primaries that will take slots have enough memory for them, below maxmemory and below the limit of their container?",
+            "Does every node that will take a shard, a copy or slots have enough memory for them, below maxmemory and below the limit of "
+                    + "its container, and every node that will send them?",
             "Raise maxmemory or the memory limit, add a primary or a replica, or delete data."),
     CommandsPermitted(
             "May the Redis user run every command that the maintenance needs, on every node?",

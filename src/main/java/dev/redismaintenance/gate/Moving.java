@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotJob;
 import dev.redismaintenance.cluster.SlotRanges;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What the gates have to know of slots on their way.
@@ -14,17 +15,25 @@ import java.util.Map;
  * @param ours     slots that this maintenance has told to go, or is to tell: half-way, or in a job, they are its own business
  * @param left     slots that somebody has left half-way: nothing has become of them for a while
  * @param allowed  which keys may be lost for want of room
+ * @param sending  by node, the memory that it takes beside its data while it sends them
+ * @param home     the node in maintenance: whatever goes there returns
  */
-public record Moving(Map<NodeId, Long> incoming, long unplaced, SlotRanges ours, SlotRanges left, KeyLoss allowed) {
+public record Moving(Map<NodeId, Long> incoming, long unplaced, SlotRanges ours, SlotRanges left, KeyLoss allowed,
+                     Map<NodeId, Long> sending, Optional<NodeId> home) {
     public static final Moving NOTHING = new Moving(Map.of(), 0, SlotRanges.NONE, SlotRanges.NONE);
 
     public Moving {
         incoming = Map.copyOf(incoming);
+        sending = Map.copyOf(sending);
     }
 
     /** No key may be lost. */
     public Moving(Map<NodeId, Long> incoming, long unplaced, SlotRanges ours, SlotRanges left) {
-        this(incoming, unplaced, ours, left, KeyLoss.NONE);
+        this(incoming, unplaced, ours, left, KeyLoss.NONE, Map.of(), Optional.empty());
+    }
+
+    Room.Data to(NodeId taker) {
+        return home.filter(taker::equals).isPresent() ? Room.Data.OWN : Room.Data.OF_OTHERS;
     }
 
     boolean isOurs(SlotJob job) {

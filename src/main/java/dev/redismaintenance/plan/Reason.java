@@ -9,8 +9,8 @@ import java.util.Optional;
 public enum Reason {
     // starting
     TakingSnapshot("Roles, slots, replicas and settings are being recorded in a snapshot ConfigMap."),
-    Closing("The node is being put into maintenance: its pod is labelled, and its server is kept from being promoted and from changing "
-            + "shards.", Fix.OF_A_STEP),
+    Closing("The node is being put into maintenance: its pod is labelled, and its server is kept from changing shards.",
+            Fix.OF_A_STEP),
     HandingOver("An in-sync replica takes over the shard by a manual failover (CLUSTER FAILOVER).", Fix.OF_A_STEP),
     CountingSlots("The keys and bytes of the slots that will move are being counted. Nothing is changed.", Fix.OF_A_STEP),
     PreparingMove("Settings that would slow down the slot migration are being changed. They are restored at the end."),
@@ -20,7 +20,7 @@ public enum Reason {
                     + "server that the message names. The migration continues where it stopped."),
     MovingReplicaDuty("A spare node becomes a replica in place of this node. It is in sync before this node stops replicating.",
             Fix.OF_A_STEP),
-    PreparingReturn("The replication backlog is being enlarged so that the node can resynchronise partially when it returns."),
+    PreparingReturn("No step has this reason. A status that an earlier version wrote can still show it."),
     InMaintenance("The node is in maintenance: it owns no slot, every shard has an in-sync copy elsewhere, and the machine may be "
             + "serviced."),
     // starting and ending with nodeName
@@ -80,6 +80,10 @@ public enum Reason {
             "Wait until the copy is complete. If the maintenance is stalled, no copy has made progress for a minute: check the "
                     + "replication link of the replica that the message names. If the maintenance has not started yet, demoteNode: "
                     + "false lets the slots move instead."),
+    WaitingForFailedNode(
+            "The primary of the shard has failed, and the node in maintenance was promoted. Its machine must not be shut down now.",
+            "Bring the failed node back: the operator then hands the shard over again. After 5 minutes it uses a spare node or moves the "
+                    + "slots instead. To move the slots at once, set demoteNode: false."),
     WaitingForClients(
             "Clients still send commands to the node that has handed its shard over. It stays until they know the new primary.",
             "Wait: at most 10 seconds."),
@@ -178,8 +182,9 @@ public enum Reason {
             "The node cannot write to its disk, and no replica can take over at once. Nothing was changed.",
             "Free disk space in the pod that the message names."),
     InsufficientCapacity(
-            "Slots must move, but the other primaries have too little memory. The message has the numbers.",
-            "Raise maxmemory or the memory limit of the containers, or add a primary, a replica or an empty node."),
+            "A node has too little memory to take over a shard or slots, or to send them. The message has the numbers.",
+            "Raise maxmemory or the memory limit of the containers, or add a primary, a replica or an empty node. If the node cannot "
+                    + "take its shard back, you can also end without restoring."),
     LibrariesMissing(
             "Slots must move, but the other primaries lack function libraries of the node. Functions do not migrate with slots.",
             "Load the library on the node that the message names (FUNCTION LOAD)."),
@@ -207,8 +212,7 @@ public enum Reason {
             "Check the logs of both servers. The operator tries again every minute."),
     NoLongerSafe(
             "The node is in maintenance, but the machine must not be shut down now: for example, another copy of a shard has failed.",
-            "Bring back the node that the message names before you service the machine. Ready becomes True again automatically. If that "
-                    + "node has failed for good and the pod in maintenance runs, delete the NodeMaintenance: its server takes over the shard."),
+            "Bring back the node that the message names before you service the machine. Ready becomes True again automatically."),
     MissingPermission(
             "The operator lacks a permission in the Kubernetes API. The message names it.",
             "Grant the permission. For nodeName, install the chart with nodeName.allowed=true."),

@@ -1,5 +1,6 @@
 package dev.redismaintenance.plan;
 
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -12,10 +13,11 @@ import java.util.Optional;
  * @param since        when its pod was closed, as was noted, for a pod that has lost its mark; now where it was not closed yet
  * @param scope        what goes together with it
  * @param relief       when another node takes its replica duty over
+ * @param replicaUntil when the node was last a replica in this maintenance, by the status; now where the status says that it is one
  */
 public record Request(String name, String uid, String podName, String reason, String now, String since, boolean overwriteSnapshot,
                       Optional<Boolean> demoteNode, boolean evictHaReplica, boolean skipShardsRestore, Scope scope,
-                      Relief relief) {
+                      Relief relief, Optional<Instant> replicaUntil) {
 
     /** When does another node take a replica's duty over? */
     public enum Relief {
@@ -31,7 +33,7 @@ public record Request(String name, String uid, String podName, String reason, St
     public Request(String name, String uid, String podName, String reason, String now, String since, boolean overwriteSnapshot,
                    Optional<Boolean> demoteNode, boolean evictHaReplica, boolean skipShardsRestore) {
         this(name, uid, podName, reason, now, since, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore, Scope.MACHINE,
-                Relief.ALWAYS);
+                Relief.ALWAYS, Optional.empty());
     }
 
     /** Of a pod that was not closed yet. */
@@ -43,18 +45,18 @@ public record Request(String name, String uid, String podName, String reason, St
     /** The same with another scope. */
     public Request in(Scope other) {
         return new Request(name, uid, podName, reason, now, since, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore, other,
-                relief);
+                relief, replicaUntil);
     }
 
     /** The same; its pod goes by another name now. */
     public Request ofPod(String pod) {
         return new Request(name, uid, pod, reason, now, since, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore, scope,
-                relief);
+                relief, replicaUntil);
     }
 
     /** The same; the node keeps its replica duty. */
     public Request staying() {
         return new Request(name, uid, podName, reason, now, since, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore, scope,
-                Relief.NEVER);
+                Relief.NEVER, replicaUntil);
     }
 }

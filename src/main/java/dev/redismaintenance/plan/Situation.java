@@ -210,13 +210,6 @@ public record Situation(ClusterView view, Subject subject, Others others, Rights
         return ours.isEmpty() || slots.moving() || !view.activeJobs().isEmpty() ? SlotRanges.NONE : view.unclaimed().common(ours);
     }
 
-    /** The node answers, the primary that it follows is held for failed, and there is no other replica that could take over. */
-    public boolean hasOnlyCopy() {
-        Optional<Member> lost = target().filter(Member::reachable).flatMap(Member::primary).flatMap(view::member).filter(Member::failing);
-        return lost.filter(p -> view.replicasOf(p.id()).stream().noneMatch(r -> r.available() && !node().equals(Optional.of(r.id()))))
-                .isPresent();
-    }
-
     /** The mark on the pod, closed or open. */
     public Optional<Mark> mark() {
         return pod().flatMap(PodFacts::mark);

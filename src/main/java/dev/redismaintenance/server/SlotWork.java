@@ -17,6 +17,9 @@ public interface SlotWork {
     /** Counts keys and bytes of a primary's slots; where slots move key by key, or servers drop keys, it looks at every key. Reads only. */
     Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException;
 
+    /** Counts for a move that goes key by key, whichever other way the server knows. */
+    Inventory countEveryKey(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException;
+
     /**
      * Moves the slots of one transfer; what has already moved, or is half-way between the two, is gone on with. Returns when all
      * are the target's, or soon after {@link Listener#stopped()}, with no slot left half-way.
@@ -29,11 +32,18 @@ public interface SlotWork {
      * @param witnesses the other primaries, which are told the new owner
      * @param inventory what the slots hold, where it was counted
      * @param allowed   which keys may be lost where the target has no room for them
+     * @param mayFork   false where the source has no room for a fork: the slots go key by key
      */
     record Order(Transfer transfer, Endpoint source, Endpoint target, List<Endpoint> witnesses, Optional<Inventory> inventory,
-                 KeyLoss allowed) {
+                 KeyLoss allowed, boolean mayFork) {
         public Order {
             witnesses = List.copyOf(witnesses);
+        }
+
+        /** The source has room for a fork. */
+        public Order(Transfer transfer, Endpoint source, Endpoint target, List<Endpoint> witnesses, Optional<Inventory> inventory,
+                KeyLoss allowed) {
+            this(transfer, source, target, witnesses, inventory, allowed, true);
         }
 
         /** No key may be lost. */

@@ -103,10 +103,9 @@ class ViewBuilderTest {
         Simulation simulation = new Simulation(Topology.of(3, 2, 0), new InMemoryCluster(Topology.of(3, 2, 0), Flavour.REDIS_8, Timing.PROMPT));
         Maintenance first = simulation.ask("first", "cache-3");
         simulation.run(first);
-        NodeId primary = simulation.cluster().id("cache-0");
+        NodeId pinned = simulation.cluster().id("cache-3");
+        assertEquals("no", simulation.cluster().setting("cache-3", Setting.ALLOW_REPLICA_MIGRATION));
         Placement own = simulation.placement(simulation.ask("second", "cache-6"));
-        assertEquals(Optional.of("1048576"), own.setting(primary, Setting.REPL_BACKLOG_SIZE));
-        simulation.cluster().personSets("cache-0", Setting.REPL_BACKLOG_SIZE, "77777777");
-        assertEquals(Optional.of("77777777"), simulation.placement(simulation.ask("third", "cache-6")).setting(primary, Setting.REPL_BACKLOG_SIZE));
+        assertEquals(Optional.of("yes"), own.setting(pinned, Setting.ALLOW_REPLICA_MIGRATION));
     }
 }

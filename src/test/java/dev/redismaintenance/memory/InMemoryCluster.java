@@ -44,6 +44,7 @@ public final class InMemoryCluster implements Servers {
     private final List<Call> calls = new ArrayList<>();
     private final Map<String, ServerException> troubles = new HashMap<>();
     private final List<Consumer<Call>> listeners = new ArrayList<>();
+    private final OperatorRules rules = new OperatorRules();
     private int addresses;
     private int changes;
 
@@ -66,6 +67,9 @@ public final class InMemoryCluster implements Servers {
             SlotRanges slots = SlotRanges.of(i * SlotRanges.ALL / count, (i + 1) * SlotRanges.ALL / count - 1);
             primary.become(Role.PRIMARY, Optional.empty(), slots, i + 1L, 0);
             primary.offset = 100 << 20;
+            for (String pod : shard) {
+                bus.named(pod).shard = i;
+            }
             shard.stream().skip(1).map(bus::named).forEach(r -> r.become(Role.REPLICA, Optional.of(primary.id), SlotRanges.NONE, 0, 0));
         }
         for (MemoryNode node : bus.nodes()) {
@@ -103,6 +107,7 @@ public final class InMemoryCluster implements Servers {
         }
         MemoryNode primary = node.primary().flatMap(bus::node).filter(p -> p.up)
                 .orElseThrow(() -> new ServerException(Kind.Refused, "ERR Master is down or failed, please use CLUSTER FAILOVER FORCE"));
+        rules.takesOver(node, primary);
         elections.ask(node, primary, false);
     }
 
@@ -122,6 +127,7 @@ public final class InMemoryCluster implements Servers {
         }
         if (!node.replicaOf(primary)) {
             saveNodes(node, replica);
+            bus.node(primary).ifPresent(source -> rules.copies(node, source));
             bus.follow(node, primary, true);
         }
     }
@@ -188,6 +194,7 @@ public final class InMemoryCluster implements Servers {
         if (name.equals(Setting.REPLICA_NO_FAILOVER) && node.flavour != Flavour.REDIS_7) {
             saveNodes(node, server);
         }
+        rules.sets(node, name, value);
         node.settings.put(name, value);
         node.announce(bus.now());
     }
@@ -262,6 +269,7 @@ public final class InMemoryCluster implements Servers {
         MemoryNode target = reach("carry", to, slots.toString());
         MemoryNode source = reach("carry", from, slots.toString());
         room(target, slots);
+        rules.takesSlots(target, slots.count() * BYTES_PER_SLOT);
         source.data.keySet().stream().filter(slots::contains).toList().forEach(slot -> target.data.put(slot, source.data.remove(slot)));
     }
 
@@ -277,6 +285,8 @@ public final class InMemoryCluster implements Servers {
         MemoryNode target = permitted(reach("migrate", to, slots.toString()), "cluster|migrateslots");
         MemoryNode source = reach("migrate", from, slots.toString());
         room(target, slots);
+        rules.takesSlots(target, slots.count() * BYTES_PER_SLOT);
+        rules.forks(source);
         source.data.keySet().stream().filter(slots::contains).toList().forEach(slot -> target.data.put(slot, source.data.remove(slot)));
         give(source, target, slots);
     }
@@ -491,6 +501,7 @@ public final class InMemoryCluster implements Servers {
 
     private List<String> broken(Collection<String> countedAsDown) {
         List<String> broken = new ArrayList<>(ledger.lost());
+        broken.addAll(rules.broken());
         Map<NodeId, SlotRanges> owners = bus.truth();
         int covered = owners.values().stream().mapToInt(SlotRanges::count).sum();
         if (covered != SlotRanges.ALL) {
@@ -684,6 +695,14 @@ public final class InMemoryCluster implements Servers {
     public synchronized void memory(String pod, long used, long limit) {
         bus.named(pod).usedMemory = used;
         bus.named(pod).memoryLimit = limit;
+    }
+
+    synchronized void containerLimit(String pod, long bytes) {
+        bus.named(pod).containerLimit = bytes;
+    }
+
+    synchronized long containerLimit(String pod) {
+        return bus.named(pod).containerLimit;
     }
 
     /** Its last writes are gone: what must never happen, for tests of {@link #assertInvariants}. */

@@ -55,6 +55,9 @@ final class MemoryNode {
     long currentEpoch;
     long usedMemory = 64 << 20;
     long memoryLimit;
+    long containerLimit;
+    /** The number of the shard that it was in at first; none for a spare. */
+    int shard = -1;
     /** Nothing can be written there any more; {@link #persistence} is what it says of it. */
     boolean diskFull;
     Persistence persistence = Persistence.SOUND;

@@ -30,6 +30,11 @@ public final class MemorySlotWork implements SlotWork {
     }
 
     @Override
+    public Inventory countEveryKey(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
+        return count(server, node, slots, listener);
+    }
+
+    @Override
     public Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
         return call("count " + slots + " on " + server, () -> cluster.count(server, node, slots));
     }
@@ -44,7 +49,7 @@ public final class MemorySlotWork implements SlotWork {
             if (rest.isEmpty()) {
                 continue;
             }
-            if (cluster.atomic(order.source())) {
+            if (order.mayFork() && cluster.atomic(order.source())) {
                 change("migrate " + rest + " to " + order.target(), () -> cluster.migrate(order.source(), order.target(), rest));
             } else {
                 change("open " + rest + " to " + order.target(), () -> cluster.open(order.source(), order.target(), rest));

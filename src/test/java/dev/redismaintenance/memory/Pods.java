@@ -26,7 +26,6 @@ public final class Pods {
     private final Set<String> missing = new TreeSet<>();
     private final Map<String, InServiceGate> gates = new TreeMap<>();
     private final Set<String> gated = new TreeSet<>();
-    private final Map<String, Long> limits = new TreeMap<>();
     private final Map<String, String> machines = new TreeMap<>();
     private final Set<String> unregistered = new TreeSet<>();
     private final Set<String> unowned = new TreeSet<>();
@@ -69,7 +68,8 @@ public final class Pods {
         String machine = machines.get(pod);
         PodFacts facts = new PodFacts(pod, uid(pod), Optional.of(cluster.ip(pod)),
                 Optional.of(machine), topology.zone(pod), cordoned.contains(machine), up, up && !unready.contains(pod),
-                terminating.contains(pod), List.of("data-" + pod), Optional.ofNullable(marks.get(pod)), limits.getOrDefault(pod, 0L), Optional.empty(),
+                terminating.contains(pod), List.of("data-" + pod), Optional.ofNullable(marks.get(pod)),
+                cluster.containerLimit(pod), Optional.empty(),
                 gated.contains(pod) ? gates.getOrDefault(pod, InServiceGate.NOT_SET) : InServiceGate.NOT_DECLARED,
                 reach(pod), Optional.empty());
         return Optional.of(astray.contains(pod) ? facts.astray(pod + ".cache.example") : facts);
@@ -186,7 +186,7 @@ public final class Pods {
     }
 
     public void memoryLimit(String pod, long bytes) {
-        limits.put(pod, bytes);
+        cluster.containerLimit(pod, bytes);
     }
 
     public void notReady(String pod) {

@@ -17,6 +17,7 @@ import dev.redismaintenance.cluster.ViewBuilder;
 import dev.redismaintenance.gate.Others;
 import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.gate.Peer;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
@@ -402,7 +403,8 @@ public final class Simulation {
         counted.remove(maintenance.pod());
         for (Transfer t : move.transfers()) {
             try {
-                work.move(new SlotWork.Order(t, endpoint(t.from()), endpoint(t.to()), List.of(), Optional.empty()), new SlotWork.Listener() {
+                work.move(new SlotWork.Order(t, endpoint(t.from()), endpoint(t.to()), List.of(), Optional.empty(), KeyLoss.NONE,
+                        view().member(t.from()).flatMap(Room::cannotFork).isEmpty()), new SlotWork.Listener() {
                     @Override
                     public boolean stopped() {
                         return false;

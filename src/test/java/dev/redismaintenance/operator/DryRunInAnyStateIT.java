@@ -86,7 +86,7 @@ class DryRunInAnyStateIT {
         asked();
         told("asked", Reason.Planned, "status.plan has ");
         told("held", Reason.Planned, "status.plan has ");
-        assertEquals(List.of("TakeSnapshot", "WriteMark", "SetSetting", "Handover", "SetSetting"), foreseen("asked").subList(0, 5));
+        assertEquals(List.of("TakeSnapshot", "WriteMark", "SetSetting", "Handover"), foreseen("asked").subList(0, 4));
         assertTrue(foreseen("held").containsAll(List.of("WriteMark", "Handover", "RemoveMark", "DeleteSnapshot")), () -> foreseen("held").toString());
     }
 

@@ -23,13 +23,13 @@ class DryRunTest {
     void the_plan_is_in_the_status_and_nothing_is_touched() {
         plan("patch", "cache-1");
         List<PlanStep> plan = world.kubernetes.get("patch").orElseThrow().getStatus().getPlan();
-        assertEquals(List.of("TakeSnapshot", "WriteMark", "SetSetting", "Handover", "SetSetting", "RecordLoan", "SetSetting", "Replicate",
+        assertEquals(List.of("TakeSnapshot", "WriteMark", "SetSetting", "Handover", "RecordLoan", "SetSetting", "Replicate",
                 "LetGo"), kinds(plan));
         PlanStep handover = plan.get(3);
         assertEquals("cache-1 cache-4", handover.getFrom() + " " + handover.getTo());
         assertEquals(6, handover.getGates().size());
         assertEquals(1, handover.getSurvives());
-        assertTrue(world.message("patch").contains("status.plan has 9 steps") && world.message("patch").contains("dryRun: false"), world.message("patch"));
+        assertTrue(world.message("patch").contains("status.plan has 8 steps") && world.message("patch").contains("dryRun: false"), world.message("patch"));
         assertEquals(before, state());
         assertEquals(List.of(), world.cluster.changes());
     }

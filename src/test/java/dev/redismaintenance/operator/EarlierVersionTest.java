@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a maintenance that an earlier version began has changed is put back, though no new one changes it. */
 class EarlierVersionTest {
@@ -98,12 +100,71 @@ class EarlierVersionTest {
         assertEquals("7000", world.cluster.setting("cache-3", Setting.NODE_TIMEOUT));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"stays on", "is deleted", "is a dry run now"})
+    void the_node_can_be_promoted_again_and_the_backlog_is_as_recorded_after_the_first_turn(String meanwhile) {
+        World world = new World(Topology.of(3, 1, 0));
+        String before = world.state();
+        Map<String, String> settings = world.settings();
+        enterAsReleased(world);
+        if (meanwhile.equals("is deleted")) {
+            world.kubernetes.delete("patch");
+        } else {
+            world.kubernetes.apply("patch", "cache-0", spec -> spec.setDryRun(meanwhile.equals("is a dry run now")));
+        }
+        MaintenanceLoop today = world.operator();
+        world.turn(today);
+        settings.put(Setting.ALLOW_REPLICA_MIGRATION + " on cache-0", "no");
+        assertEquals(settings, world.settings());
+        world.kubernetes.delete("patch");
+        world.until(today, "gone", () -> world.kubernetes.names().isEmpty());
+        assertEquals(before, world.state());
+    }
+
+    @Test
+    void a_shard_that_has_lost_its_primary_under_an_earlier_version_gets_one_again() {
+        World world = new World(Topology.of(3, 1, 0));
+        enterAsReleased(world);
+        world.foreignHands();
+        world.cluster.kill("cache-3");
+        world.cluster.tick(30);
+        assertEquals(Role.REPLICA, world.cluster.role("cache-0"));
+        world.until(world.operator(), "promoted", () -> world.ready("patch").equals("False " + Reason.WaitingForFailedNode));
+    }
+
+    @Test
+    void what_the_owner_had_set_before_and_has_set_on_other_servers_since_stays() {
+        World world = new World(Topology.of(3, 1, 0));
+        world.cluster.configure("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");
+        enter(world, "cache-0", snapshot -> asReleased(snapshot).replaceAll("(?s)(" + world.cluster.id("cache-0").value()
+                + "\"?:\n.*?cluster-replica-no-failover: )\"no\"", "$1\"yes\""));
+        world.cluster.personSets("cache-4", Setting.REPLICA_NO_FAILOVER, "yes");
+        world.cluster.personSets("cache-1", Setting.REPL_BACKLOG_SIZE, "67108864");
+        world.kubernetes.delete("patch");
+        world.until(world.operator(), "gone", () -> world.kubernetes.names().isEmpty());
+        assertEquals("yes", world.cluster.setting("cache-0", Setting.REPLICA_NO_FAILOVER));
+        assertEquals("yes", world.cluster.setting("cache-4", Setting.REPLICA_NO_FAILOVER));
+        assertEquals("67108864", world.cluster.setting("cache-1", Setting.REPL_BACKLOG_SIZE));
+    }
+
+    /** With the settings that both 6dd4899 and 498532b recorded and gave in a handover. */
+    private static void enterAsReleased(World world) {
+        enter(world, "cache-0", EarlierVersionTest::asReleased);
+        world.cluster.personSets("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");
+        world.cluster.personSets("cache-3", Setting.REPL_BACKLOG_SIZE, "67108864");
+    }
+
+    private static String asReleased(String snapshot) {
+        return snapshot.replaceAll("( +)cluster-allow-replica-migration: \"yes\"\n",
+                "$0$1cluster-replica-no-failover: \"no\"\n$1repl-backlog-size: \"10485760\"\n");
+    }
+
     private static World withSpare() {
         return new World(Topology.of(3, 0, 1), Flavour.REDIS_7, Timing.SLOW);
     }
 
     private static String withNodeTimeout(String snapshot) {
-        return snapshot.replaceAll("( +)cluster-replica-no-failover: \"no\"\n", "$0$1cluster-node-timeout: \"5000\"\n");
+        return snapshot.replaceAll("( +)cluster-allow-replica-migration: \"yes\"\n", "$0$1cluster-node-timeout: \"5000\"\n");
     }
 
     /** In maintenance, with a snapshot that has what the earlier version recorded. */

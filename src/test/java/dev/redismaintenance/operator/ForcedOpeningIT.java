@@ -66,7 +66,7 @@ class ForcedOpeningIT {
     void what_was_recorded_is_put_back_and_who_asked_is_told(String image) {
         scene = new Scene(image, spec -> spec.args("--cluster-allow-replica-migration", "no", "--repl-backlog-size", "7mb")).withLedger();
         enter();
-        assertEquals("67108864", scene.setting("cache-4", "repl-backlog-size"));
+        assertEquals("7340032", scene.setting("cache-4", "repl-backlog-size"));
         force("alice-at-night");
         scene.maintenances.awaitReady("patch", Reason.OpenedWithoutRestore);
         scene.assertOpened();
@@ -99,9 +99,8 @@ class ForcedOpeningIT {
         scene.maintenances.awaitGone("patch");
         assertEquals(List.of(), scene.markedPods());
         assertTrue(scene.maintenances.snapshots().isEmpty());
-        assertEquals("yes", scene.setting("cache-1", "cluster-replica-no-failover"));
-        assertTrue(told().contains("cluster-replica-no-failover on cache-1 (was no, now unknown)")
-                && told().contains("repl-backlog-size on cache-4 (was 10485760, now unknown)"), told());
+        assertEquals("no", scene.setting("cache-1", "cluster-allow-replica-migration"));
+        assertTrue(told().contains("cluster-allow-replica-migration on cache-1 (was yes, now unknown)"), told());
     }
 
     @Test
@@ -116,8 +115,7 @@ class ForcedOpeningIT {
         force("alice");
         scene.maintenances.awaitReady("patch", Reason.OpenedWithoutRestore);
         assertFalse(scene.closed("cache-1"));
-        assertTrue(told().contains("cluster-replica-no-failover on cache-1 (was no, now unknown)"), told());
-        assertEquals("10485760", scene.setting("cache-4", "repl-backlog-size"), "a server that answers has its own back");
+        assertTrue(told().contains("cluster-allow-replica-migration on cache-1 (was yes, now unknown)"), told());
         new ShownOutput("docs/troubleshooting.md", scene.ground.api, scene.ground.namespace).check("ForcedOpeningIT majority-gone",
                 "kubectl get events --field-selector reason=LeftInPlace -o jsonpath='{.items[*].message}' | fold -s -w 140");
     }

@@ -57,13 +57,9 @@ class ForcedOpeningTest {
     @Test
     void what_was_recorded_is_put_back_and_not_what_is_usual() {
         world.cluster.configure("cache-1", Setting.ALLOW_REPLICA_MIGRATION, "no");
-        world.cluster.configure("cache-4", Setting.REPL_BACKLOG_SIZE, "7340032");
-        world.cluster.configure("cache-1", Setting.REPLICA_NO_FAILOVER, "no");
         enter();
         force(false);
         assertEquals("no", world.cluster.setting("cache-1", Setting.ALLOW_REPLICA_MIGRATION));
-        assertEquals("no", world.cluster.setting("cache-1", Setting.REPLICA_NO_FAILOVER));
-        assertEquals("7340032", world.cluster.setting("cache-4", Setting.REPL_BACKLOG_SIZE));
         assertTrue(told().contains("because of spec.skipShardsRestore (author unknown). Left in place: cache-1 was primary of"), told());
     }
 
@@ -73,10 +69,9 @@ class ForcedOpeningTest {
         enter();
         world.cluster.deny("cache-1", "config|set");
         force(delete);
-        assertEquals("yes", world.cluster.setting("cache-1", Setting.REPLICA_NO_FAILOVER));
-        assertEquals("10485760", world.cluster.setting("cache-4", Setting.REPL_BACKLOG_SIZE), "the others have theirs");
+        assertEquals("no", world.cluster.setting("cache-1", Setting.ALLOW_REPLICA_MIGRATION));
         assertTrue(told().contains("Not restored: ")
-                && told().contains("cluster-allow-replica-migration on cache-1 (was yes, now no)") && told().contains("cluster-replica-no-failover on cache-1 (was no, now yes)"), told());
+                && told().contains("cluster-allow-replica-migration on cache-1 (was yes, now no)"), told());
     }
 
     @ParameterizedTest
@@ -85,7 +80,7 @@ class ForcedOpeningTest {
         enter();
         world.cluster.trouble("cache-1", Kind.Unreachable, "no answer");
         force(delete);
-        assertTrue(told().contains("cluster-replica-no-failover on cache-1 (was no, now unknown)"), told());
+        assertTrue(told().contains("cluster-allow-replica-migration on cache-1 (was yes, now unknown)"), told());
     }
 
     /** Entering changes nothing on who takes slots; a Valkey 9 may have been changed. */
@@ -135,7 +130,7 @@ class ForcedOpeningTest {
         world.until(operator, "waited for", () -> world.ready("patch").equals("False " + Reason.WaitingForPod));
         world.cluster.noTrouble("cache-1");
         force(false);
-        assertEquals("no", world.cluster.setting("cache-1", Setting.REPLICA_NO_FAILOVER));
+        assertEquals("yes", world.cluster.setting("cache-1", Setting.ALLOW_REPLICA_MIGRATION));
         assertTrue(!told().contains("Not restored"), told());
     }
 
@@ -147,7 +142,7 @@ class ForcedOpeningTest {
         world.cluster.kill("cache-2");
         world.topology.pods().forEach(pod -> world.cluster.trouble(pod, Kind.AuthenticationFailed, "WRONGPASS"));
         force(delete);
-        assertTrue(told().contains("repl-backlog-size on cache-4 (was 10485760, now unknown)"), told());
+        assertTrue(told().contains("cluster-allow-replica-migration on cache-1 (was yes, now unknown)"), told());
     }
 
     @ParameterizedTest
@@ -176,7 +171,7 @@ class ForcedOpeningTest {
         world.kubernetes.delete("patch");
         world.until(operator, "missed", () -> world.ready("patch").equals("False " + Reason.SnapshotMissing));
         force(true);
-        assertEquals("yes", world.cluster.setting("cache-1", Setting.REPLICA_NO_FAILOVER), "nobody knows what it was");
+        assertEquals("no", world.cluster.setting("cache-1", Setting.ALLOW_REPLICA_MIGRATION), "nobody knows what it was");
         assertTrue(told().contains("The snapshot no longer exists"), told());
     }
 
@@ -197,7 +192,7 @@ class ForcedOpeningTest {
         Mark mark = world.pods.marks().get("cache-1");
         world.pods.mark("cache-1", new Mark(mark.owner(), mark.reason(), "yesterday", mark.snapshot(), false));
         force(delete);
-        assertEquals("no", world.cluster.setting("cache-1", Setting.REPLICA_NO_FAILOVER));
+        assertEquals("yes", world.cluster.setting("cache-1", Setting.ALLOW_REPLICA_MIGRATION));
     }
 
     @Test

@@ -241,7 +241,6 @@ class LoopTest {
         World wide = new World(Topology.of(3, 2, 0));
         String untouched = wide.state();
         MaintenanceLoop loop = wide.operator();
-        // both nodes follow the same primary, whose backlog the first raises
         wide.kubernetes.apply("a", "cache-3", spec -> { });
         wide.untilReady(loop, "a", Reason.InMaintenance);
         wide.kubernetes.apply("b", "cache-6", spec -> { });
@@ -259,8 +258,7 @@ class LoopTest {
         List<String> reasons = world.kubernetes.events().stream().map(Event::reason).toList();
         assertEquals(List.of("TakingSnapshot", "Closing", "Taken", "MarkedClosed", "HandingOver", "WaitingForHandover"), reasons.subList(0, 6));
         assertTrue(reasons.contains("InMaintenance"));
-        // its server is kept from promotion when it has handed over
-        assertEquals(List.of("Closing"), reasons.stream().filter(r -> Collections.frequency(reasons, r) > 1).distinct().toList());
+        assertEquals(List.of(), reasons.stream().filter(r -> Collections.frequency(reasons, r) > 1).distinct().toList());
     }
 
     @Test

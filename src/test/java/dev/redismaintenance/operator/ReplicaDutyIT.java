@@ -132,17 +132,10 @@ class ReplicaDutyIT {
         scene.maintenances.on("patch", "cache-4");
         NodeMaintenance in = scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         assertTrue(Maintenances.has(in, ConditionType.ReplicasEvicted, ConditionStatus.False, Finding.NoSpare), () -> "" + in.getStatus());
-        assertEquals("yes", scene.setting("cache-4", "cluster-replica-no-failover"));
+        assertEquals("no", scene.setting("cache-4", "cluster-replica-no-failover"));
         assertEquals(scene.placement(), scene.cluster.placement());
         assertTrue(scene.ground.client.v1().events().inNamespace(scene.ground.namespace).list().getItems().stream()
                 .anyMatch(e -> e.getReason().equals(Finding.NoSpare.name()) && e.getType().equals("Normal")));
-        scene.kill("cache-1");
-        scene.maintenances.await("patch", "no longer safe", m -> Maintenances.has(m, ConditionType.Ready, ConditionStatus.False, Reason.NoLongerSafe));
-        scene.awaitThat("failed in the eyes of the others", () -> view("cache-0").contains("master,fail "));
-        scene.awaitLooks();
-        assertFalse(scene.servesSlots("cache-4"), "it was to be kept from promotion");
-        scene.revive("cache-1");
-        scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         scene.maintenances.delete("patch");
         scene.maintenances.awaitGone("patch");
         scene.assertRestored();

@@ -90,19 +90,18 @@ class SharedPodIT {
     }
 
     @Test
-    void one_that_wants_replicas_promotable_does_not_undo_the_other() {
+    void one_that_wants_replicas_to_stay_does_not_undo_the_other() {
         maintenances.on("patch", "cache-1");
         maintenances.awaitReady("patch", Reason.InMaintenance);
         maintenances.on("firmware", "cache-1", spec -> spec.setEvictHaReplica(false));
         maintenances.awaitReady("firmware", Reason.InMaintenance);
         scene.awaitLooks();
-        assertEquals("yes", scene.setting("cache-1", "cluster-replica-no-failover"));
         int set = scene.brake.count("set");
         scene.awaitLooks();
         assertEquals(set, scene.brake.count("set"), "they take turns in changing the setting");
         maintenances.delete("patch");
         maintenances.awaitGone("patch");
-        scene.awaitThat("promotable again", () -> scene.setting("cache-1", "cluster-replica-no-failover").equals("no"));
+        assertEquals("no", scene.setting("cache-1", "cluster-allow-replica-migration"), "the other one still holds it");
         maintenances.delete("firmware");
         maintenances.awaitGone("firmware");
         scene.assertRestored();

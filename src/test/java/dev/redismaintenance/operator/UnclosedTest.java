@@ -8,6 +8,7 @@ import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.report.EventReason;
+import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.ServerException;
 import java.util.List;
@@ -33,16 +34,16 @@ class UnclosedTest {
     void one_that_is_back_and_could_not_be_closed_is_told_with_what_to_do_in_maintenance_and_on_the_way_out() {
         world.service("cache-1");
         world.cluster.trouble("cache-1", ServerException.Kind.AuthenticationFailed, REFUSED);
-        world.until(operator, "told", () -> world.ready("patch").equals("False AuthenticationFailed"));
-        assertTrue(world.stalled("patch"));
-        assertEquals(Optional.of("False NotClosed"), world.condition("patch", ConditionType.Closed));
+        world.until(operator, "told", this::notClosed);
+        assertEquals("True InMaintenance", world.ready("patch"), "the others say that it owns no slot");
         assertTrue(world.kubernetes.events().stream().anyMatch(e -> e.warning() && e.reason().equals(EventReason.NotClosed.name())));
-        assertSaysWhatToDo();
+        assertSaysWhatToDo(ConditionList.find(world.kubernetes.get("patch").orElseThrow(), ConditionType.Closed).orElseThrow()
+                .getMessage());
 
         world.kubernetes.delete("patch");
         world.until(operator, "told on the way out", () -> world.ready("patch").equals("False AuthenticationFailed")
                 && world.condition("patch", ConditionType.Restored).isPresent());
-        assertSaysWhatToDo();
+        assertSaysWhatToDo(world.message("patch"));
         world.cluster.noTrouble("cache-1");
         world.until(operator, "gone", () -> world.kubernetes.get("patch").isEmpty());
         assertEquals(before, world.state());
@@ -52,15 +53,15 @@ class UnclosedTest {
     void once_it_lets_the_operator_in_it_is_closed_and_in_maintenance_again() {
         world.service("cache-1");
         world.cluster.trouble("cache-1", ServerException.Kind.AuthenticationFailed, REFUSED);
-        world.until(operator, "told", () -> world.ready("patch").equals("False AuthenticationFailed"));
+        world.until(operator, "told", this::notClosed);
         world.cluster.noTrouble("cache-1");
+        world.until(operator, "closed", () -> world.cluster.setting("cache-1", "cluster-allow-replica-migration").equals("no"));
         world.untilReady(operator, "patch", Reason.InMaintenance);
-        assertEquals("yes", world.cluster.setting("cache-1", "cluster-replica-no-failover"));
         assertEquals(Optional.of("True MarkedClosed"), world.condition("patch", ConditionType.Closed));
     }
 
     @Test
-    void one_that_refuses_the_operator_without_a_restart_is_closed_still() {
+    void one_that_refuses_the_operator_without_a_restart_stays_in_maintenance() {
         world.cluster.trouble("cache-1", ServerException.Kind.AuthenticationFailed, REFUSED);
         for (int i = 0; i < 30; i++) {
             world.turn(operator);
@@ -82,8 +83,11 @@ class UnclosedTest {
                 moved.message("patch"));
     }
 
-    private void assertSaysWhatToDo() {
-        String message = world.message("patch");
+    private boolean notClosed() {
+        return world.condition("patch", ConditionType.Closed).equals(Optional.of("False NotClosed"));
+    }
+
+    private static void assertSaysWhatToDo(String message) {
         for (String part : List.of(REFUSED, "The other 5 nodes accept this login", "ACL SAVE")) {
             assertTrue(message.contains(part), message);
         }

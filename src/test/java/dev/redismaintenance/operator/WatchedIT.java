@@ -58,8 +58,7 @@ class WatchedIT {
         scene.cluster.recreatePod("cache-1");
         assertNotEquals(oldIp, scene.cluster.ip("cache-1"));
         scene.awaitThat("marked again", () -> scene.closed("cache-1"));
-        scene.awaitThat("kept from promotion again", () -> scene.setting("cache-1", "cluster-replica-no-failover").equals("yes")
-                && scene.setting("cache-1", "cluster-allow-replica-migration").equals("no"));
+        scene.awaitThat("kept in its shard again", () -> scene.setting("cache-1", "cluster-allow-replica-migration").equals("no"));
         scene.awaitThat("own address", () -> slotsAsToldBy("cache-1").contains(scene.cluster.ip("cache-1")) && !slotsAsToldBy("cache-1").contains(oldIp));
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         scene.cluster.awaitHealthy(java.time.Duration.ofSeconds(30));

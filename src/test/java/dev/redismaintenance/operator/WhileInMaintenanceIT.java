@@ -97,9 +97,9 @@ class WhileInMaintenanceIT {
         scene = new Scene(image);
         enter();
         try (Jedis jedis = scene.cluster.jedis("cache-1")) {
-            jedis.configSet("cluster-replica-no-failover", "no");
+            jedis.configSet("cluster-allow-replica-migration", "yes");
         }
-        scene.awaitThat("kept from promotion again", () -> scene.setting("cache-1", "cluster-replica-no-failover").equals("yes"));
+        scene.awaitThat("kept in its shard again", () -> scene.setting("cache-1", "cluster-allow-replica-migration").equals("no"));
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         leave();
     }

@@ -139,11 +139,24 @@ public final class RandomWorld {
                     // all slots may have to come back to it
                     cluster().memory(pod, 64 << 20, 92 << 20);
                 }
-                default -> {
-                }
+                default -> limitMemory(pod);
             }
         }
         cluster().tick(random.nextInt(12));
+    }
+
+    /** Every server uses 64 MiB. */
+    private void limitMemory(String pod) {
+        if (cluster().role(pod) == Role.REPLICA && oneIn(2)) {
+            tell("maxmemory below its data: " + pod);
+            cluster().memory(pod, 64 << 20, 32 << 20);
+        } else if (oneIn(2)) {
+            tell("container nearly full: " + pod);
+            simulation.pods().memoryLimit(pod, 90 << 20);
+        } else {
+            tell("no container has room for a fork");
+            topology.pods().forEach(each -> simulation.pods().memoryLimit(each, 100 << 20));
+        }
     }
 
     /** Something that an operator cannot prevent. */

@@ -54,7 +54,7 @@ class SlotsStoryTest {
                         + "cache-1 cluster-slot-migration-log-max-len 21, cache-0 cluster-slot-migration-log-max-len 21, "
                         + "cache-2 cluster-slot-migration-log-max-len 21",
                 "move 5462-8191 from cache-1 to cache-0, 8192-10921 from cache-1 to cache-2", "count cache-0 cache-1 cache-2",
-                        "move 5461 from cache-1 to cache-0", "cache-1 cluster-replica-no-failover yes");
+                        "move 5461 from cache-1 to cache-0");
     }
 
     /** Else each waits for its server's clock. */

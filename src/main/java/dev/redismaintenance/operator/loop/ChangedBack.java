@@ -33,7 +33,7 @@ final class ChangedBack {
     private static final Duration WITHIN = Duration.ofMinutes(10);
     private static final int ROUNDS = 2;
     private static final String LABEL = "label";
-    private static final Set<String> GUARDS = Set.of(Setting.ALLOW_REPLICA_MIGRATION, Setting.REPLICA_NO_FAILOVER);
+    private static final Set<String> GUARDS = Set.of(Setting.ALLOW_REPLICA_MIGRATION);
 
     private final Map<String, Past> pasts = new ConcurrentHashMap<>();
 

@@ -15,10 +15,11 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.LeavePlanner;
+import dev.redismaintenance.plan.pod.Promotion;
 import dev.redismaintenance.plan.pod.SnapshotPlanner;
+import dev.redismaintenance.plan.pod.UpgradePlanner;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,6 +27,7 @@ import java.util.Set;
  * What is to be done for a resource, given a look?
  *
  * <ol>
+ * <li>Settings that only earlier versions changed are restored first, whatever else waits ({@link UpgradePlanner}).</li>
  * <li>What hinders anything from being done is refused, unless the resource asks for something that does not need it.</li>
  * <li>A dry run asks the planner for all steps to the end ({@link Rehearsal}).</li>
  * <li>{@link EnterPlanner} or {@link LeavePlanner} decides; a snapshot that is asked for meanwhile is taken first ({@link SnapshotPlanner}).</li>
@@ -68,6 +70,10 @@ final class Judgement {
         if (outOfPatience && situation.slots().moving()) {
             workers.stop(Intent.pod(resource));
         }
+        Optional<Decision> upgrade = outOfPatience ? Optional.empty() : UpgradePlanner.decide(situation, Intent.dryRun(resource));
+        if (upgrade.isPresent()) {
+            return Considered.of(upgrade.get());
+        }
         Optional<Decision> blocked = seen.hindrance(resource, request, outOfPatience);
         if (blocked.isEmpty() && Intent.dryRun(resource)) {
             if (situation.slots().moving()) {
@@ -78,7 +84,7 @@ final class Judgement {
             return new Considered(rehearsal.decision(), Optional.of(rehearsal), false);
         }
         if (blocked.isEmpty() && takenBack.refilled()) {
-            return Considered.of(undone.refusedSlots(resource));
+            return Considered.of(undone.refusedSlots(resource, Promotion.since(situation, request).isPresent()));
         }
         if (blocked.isEmpty() && changed.label()) {
             return Considered.of(undone.refusedLabel(resource));

@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.Placement;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.Observation;
@@ -27,6 +28,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Carries out one step: a few calls, none of which waits for an outcome. Whether it worked shows the next look. */
 public final class StepRunner {
@@ -77,12 +80,12 @@ public final class StepRunner {
             // whoever still knows it could tell the others again when their ban is over
             forEach(s.by(), id -> servers.forget(endpoint(seen, id), s.dead()));
         } else if (step instanceof Step.CountSlots s) {
-            workers.count(Intent.pod(resource), s.slots(), seen.endpoints());
+            workers.count(Intent.pod(resource), s.slots(), seen.endpoints(), noFork(seen));
         } else if (step instanceof Step.MoveSlots s) {
             List<NodeId> primaries = seen.situation().view().all().stream().filter(m -> m.role() == Role.PRIMARY).map(Member::id).toList();
             workers.move(Intent.pod(resource), s.transfers(),
-                    new SlotWorkers.Terms(resource.getSpec().getMaxConcurrentMoves(), allowed(s, seen.situation())), seen.endpoints(),
-                    primaries);
+                    new SlotWorkers.Terms(resource.getSpec().getMaxConcurrentMoves(), allowed(s, seen.situation()), noFork(seen)),
+                    seen.endpoints(), primaries);
         } else if (step instanceof Step.Adopt s) {
             adopt(s, seen);
         } else if (step instanceof Step.StopSlots s) {
@@ -108,6 +111,11 @@ public final class StepRunner {
         } else {
             throw new IllegalStateException("no way to carry out " + step);
         }
+    }
+
+    private static Set<NodeId> noFork(Observation seen) {
+        return seen.situation().view().all().stream().filter(m -> Room.cannotFork(m).isPresent())
+                .map(Member::id).collect(Collectors.toSet());
     }
 
     /** Of what others have left half-way no key is lost: nobody has allowed it. */

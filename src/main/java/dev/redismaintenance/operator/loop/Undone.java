@@ -77,16 +77,17 @@ final class Undone {
     }
 
     /** Nothing is done any more until a person has acted. */
-    Decision refusedSlots(NodeMaintenance resource) {
-        return refusal(resource, "was given slots again twice after they had moved away");
+    Decision refusedSlots(NodeMaintenance resource, boolean promoted) {
+        return refusal(resource, "was given slots again twice after they had moved away",
+                promoted ? ". If it was promoted because the other node of its shard failed each time, repair that node instead" : "");
     }
 
     /** The same. */
     Decision refusedLabel(NodeMaintenance resource) {
-        return refusal(resource, "lost its maintenance label twice");
+        return refusal(resource, "lost its maintenance label twice", "");
     }
 
-    private Decision refusal(NodeMaintenance resource, String what) {
+    private Decision refusal(NodeMaintenance resource, String what, String otherCause) {
         String pod = resource.getSpec().getPodName();
         Optional<Keeper> keeper = keeper(resource.getMetadata().getNamespace(), pod);
         return new Decision.Refuse(Reason.UndoneByOthers, "pod " + pod + " " + what + ", "
@@ -94,7 +95,7 @@ final class Undone {
                 .orElse("most likely by an operator of the cluster")
                 + ". Pause that operator until this maintenance is over, "
                 + keeper.flatMap(Keeper::pause).map(command -> "with: " + command).orElse("for example by scaling its Deployment to 0")
-                + "; then change this NodeMaintenance, for example its reason, and it continues", List.of());
+                + "; then change this NodeMaintenance, for example its reason, and it continues" + otherCause, List.of());
     }
 
     private Optional<Keeper> keeper(String namespace, String pod) {

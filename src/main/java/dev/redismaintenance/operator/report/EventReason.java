@@ -27,6 +27,7 @@ public enum EventReason {
     PodAbsent(Type.Normal, ConditionType.Closed, ConditionStatus.Unknown, Finding.PodAbsent),
     Uncordoned(Type.Warning, ConditionType.Closed, ConditionStatus.False, Finding.Uncordoned),
     OwnsNoSlot(ConditionType.ShardsMigrated, Finding.OwnsNoSlot),
+    Promoted(Type.Warning, ConditionType.ShardsMigrated, ConditionStatus.False, Finding.Promoted),
     NoSpare(Type.Normal, ConditionType.ReplicasEvicted, ConditionStatus.False, Finding.NoSpare),
     OutOfService(ConditionType.EndpointsRebound, Finding.OutOfService),
     InService(ConditionType.EndpointsRebound, Finding.InService),

@@ -6,9 +6,9 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.Inventory;
 import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
 import dev.redismaintenance.plan.slots.BigKeyText;
@@ -53,7 +53,7 @@ final class MoveReport {
     private MoveStatus moving(SlotsSeen.Working w) {
         MoveStatus move = new MoveStatus();
         List<Transfer> transfers = w.transfers();
-        s.view().member(transfers.get(0).from()).flatMap(Member::report).map(NodeReport::way).ifPresent(way -> move.setWay(way.words()));
+        s.view().member(transfers.get(0).from()).flatMap(Room::way).ifPresent(way -> move.setWay(way.words()));
         move.setTotalBytes(w.bytes());
         move.setPercent(w.bytes() == 0 ? 0 : (int) Math.min(99, w.moved() * 100 / w.bytes()));
         long rate = w.millis() == 0 ? 0 : w.moved() * MILLIS / w.millis();

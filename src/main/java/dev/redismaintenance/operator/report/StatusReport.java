@@ -22,6 +22,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Placement;
 import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.TimeText;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -36,6 +37,7 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.pod.Differences;
 import dev.redismaintenance.plan.pod.LeftBehind;
+import dev.redismaintenance.plan.pod.Promotion;
 import dev.redismaintenance.plan.pod.Unclosed;
 import dev.redismaintenance.plan.pod.WantedSnapshot;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
@@ -272,7 +274,7 @@ public final class StatusReport {
 
     private void closed() {
         Optional<Mark> mark = s.mark();
-        Optional<Trouble> unclosed = entering && resource.getSpec().isEvictHaReplica() ? Unclosed.of(s) : Optional.empty();
+        Optional<Trouble> unclosed = entering ? Unclosed.of(s) : Optional.empty();
         if (mark.isPresent() && unclosed.isPresent()) {
             conditions.add(ConditionType.Closed, False, Finding.NotClosed, unclosed.get().message());
         } else if (mark.isPresent()) {
@@ -313,8 +315,12 @@ public final class StatusReport {
 
     private void shardsMigrated() {
         Optional<Member> node = s.target();
+        Optional<Instant> promoted = entering ? Promotion.since(s, Reported.request(resource, now)) : Optional.empty();
         if (node.isEmpty()) {
             conditions.add(ConditionType.ShardsMigrated, Unknown, Finding.NodeUnknown, Finding.NodeUnknown.sentence());
+        } else if (promoted.isPresent()) {
+            conditions.keep(new Condition(ConditionType.ShardsMigrated, False, resource.getMetadata().getGeneration(),
+                    TimeText.of(promoted.get()), Finding.Promoted.name(), Promotion.text(s)));
         } else if (node.get().voter()) {
             conditions.add(ConditionType.ShardsMigrated, False, Finding.OwnsSlots, node.get().name() + " owns the slots " + node.get().slots());
         } else {
@@ -348,7 +354,7 @@ public final class StatusReport {
 
     /** The planner has come past the search for a spare, now or before what it waits for at present. */
     private boolean stays() {
-        return Set.of(Reason.PreparingReturn, Reason.InMaintenance, Reason.NoLongerSafe).contains(decision.reason())
+        return Set.of(Reason.InMaintenance, Reason.NoLongerSafe).contains(decision.reason())
                 || conditions.before(ConditionType.ReplicasEvicted).filter(c -> c.getReason().equals(Finding.NoSpare.name())).isPresent();
     }
 

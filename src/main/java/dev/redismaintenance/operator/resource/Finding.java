@@ -27,8 +27,8 @@ public enum Finding {
             "The pod is in maintenance and runs on another Kubernetes node than when its maintenance started.",
             "Nothing: the pod returns to service where it runs. To have it serve there at once, delete its NodeMaintenance."),
     NotClosed(
-            "The server has returned and could be promoted: the operator cannot log in, so it could not prevent that.",
-            "Correct the user or password. Do not rely on the node until then."),
+            "The server refuses the operator, which can neither keep it in its shard nor restore it.",
+            "Correct the user or password. The maintenance cannot end until then."),
     BeingOpened("The node is being put back into service."),
     Open("The pod is not labelled as in maintenance."),
     Cordoned("It is cordoned for this maintenance, and uncordoned when the last one that needs the cordon ends."),
@@ -42,12 +42,15 @@ public enum Finding {
     // ShardsMigrated
     OwnsNoSlot("The node owns no slot."),
     OwnsSlots("The node owns slots."),
+    Promoted(
+            "The node in maintenance was promoted, and owns the slots of its shard.",
+            "Do not shut its machine down until Ready is True again. If the former primary has failed, bring it back."),
     NodeUnknown("The cluster does not know the node."),
     // ReplicasEvicted
     HoldsNoReplica("The node is no replica: it holds no copy of a shard."),
     NoSpare("No spare node is available, so the replica stays here. Every shard has an in-sync copy elsewhere."),
-    AttachedByOthers("Someone else has made the node a replica again, twice. It stays one, and is not promoted during the maintenance."),
-    NotRequested("evictHaReplica is false: the replica stays and may be promoted."),
+    AttachedByOthers("Someone else has made the node a replica again, twice. It stays one."),
+    NotRequested("evictHaReplica is false: the replica stays."),
     BeingMoved("A spare node is taking over the replica role."),
     IsPrimary("The node still has the primary role."),
     // EndpointsRebound

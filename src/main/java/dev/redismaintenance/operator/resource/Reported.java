@@ -6,6 +6,7 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.api.NodeRole;
 import dev.redismaintenance.api.SnapshotOrigin;
 import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.TimeText;
@@ -94,6 +95,17 @@ public final class Reported {
         String since = restoresFrom(m).flatMap(snapshot -> Optional.ofNullable(m.getStatus().getSince())).orElse(TimeText.of(now));
         return new Request(m.getMetadata().getName(), m.getMetadata().getUid(), spec.getPodName(), Intent.why(m), TimeText.of(now), since,
                 spec.isOverwriteSnapshot(), Optional.ofNullable(spec.getDemoteNode()), spec.isEvictHaReplica(), spec.isSkipShardsRestore(),
-                Children.scope(m), Automatic.is(m) ? Request.Relief.WHEN_LAST : Request.Relief.ALWAYS);
+                Children.scope(m), Automatic.is(m) ? Request.Relief.WHEN_LAST : Request.Relief.ALWAYS, replicaUntil(m, now));
+    }
+
+    /** The status keeps the time of a promotion, so that a new process does not begin to wait anew. Restored is there on the way out. */
+    private static Optional<Instant> replicaUntil(NodeMaintenance m, Instant now) {
+        if (!notedBegun(m) || ConditionList.find(m, ConditionType.Restored).isPresent()) {
+            return Optional.empty();
+        }
+        boolean replica = m.getStatus().getNodes().stream().anyMatch(node -> node.getRole() == NodeRole.REPLICA);
+        return replica ? Optional.of(now) : ConditionList.find(m, ConditionType.ShardsMigrated)
+                .filter(c -> c.getReason().equals(Finding.Promoted.name())).map(Condition::getLastTransitionTime)
+                .filter(TimeText::isTime).map(Instant::parse);
     }
 }

@@ -17,6 +17,11 @@ public record CountedSlotWork(SlotWork work, LongConsumer moved) implements Slot
     }
 
     @Override
+    public Inventory countEveryKey(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
+        return work.countEveryKey(server, node, slots, listener);
+    }
+
+    @Override
     public void move(Order order, Listener listener) throws ServerException {
         work.move(order, new Listener() {
             @Override

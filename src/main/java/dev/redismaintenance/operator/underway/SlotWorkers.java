@@ -76,8 +76,9 @@ public final class SlotWorkers {
      *
      * @param atOnce  how many transfers may run side by side
      * @param allowed which keys may be lost for want of room
+     * @param noFork  the servers that have no room for a fork
      */
-    public record Terms(int atOnce, KeyLoss allowed) {
+    public record Terms(int atOnce, KeyLoss allowed, Set<NodeId> noFork) {
     }
 
     /** What a pod's worker does and has found. */
@@ -138,14 +139,20 @@ public final class SlotWorkers {
         this.clock = clock;
     }
 
-    /** Counts, several servers side by side, unless something is being done for this pod already. */
-    public void count(String pod, Map<NodeId, SlotRanges> slots, Map<NodeId, Endpoint> endpoints) {
+    /**
+     * Counts, several servers side by side, unless something is being done for this pod already.
+     *
+     * @param noFork the servers that have no room for a fork, whose slots will move key by key
+     */
+    public void count(String pod, Map<NodeId, SlotRanges> slots, Map<NodeId, Endpoint> endpoints, Set<NodeId> noFork) {
         Desk desk = desk(pod);
         Queue<Map.Entry<NodeId, SlotRanges>> queue = new ConcurrentLinkedQueue<>(new TreeMap<>(slots).entrySet());
         Task task = new Task(List.of(), 0, clock.instant(), Math.max(1, Math.min(COUNTED_AT_ONCE, slots.size())), () -> true);
         begin(desk, task, () -> {
             for (Map.Entry<NodeId, SlotRanges> e = queue.poll(); e != null && !task.stop; e = queue.poll()) {
-                Inventory inventory = work.count(endpoint(endpoints, e.getKey()), e.getKey(), e.getValue(), task);
+                Endpoint server = endpoint(endpoints, e.getKey());
+                Inventory inventory = noFork.contains(e.getKey()) ? work.countEveryKey(server, e.getKey(), e.getValue(), task)
+                        : work.count(server, e.getKey(), e.getValue(), task);
                 if (!task.stop) {
                     desk.counted.put(e.getKey(), inventory);
                     desk.countedAt = clock.instant();
@@ -187,7 +194,7 @@ public final class SlotWorkers {
         try {
             work.move(new SlotWork.Order(t, endpoint(endpoints, t.from()), endpoint(endpoints, t.to()), witnesses,
                     Optional.ofNullable(desk.counted.get(t.from())).filter(i -> i.covers(t.slots())),
-                    errand.terms().allowed()), one);
+                    errand.terms().allowed(), !errand.terms().noFork().contains(t.from())), one);
         } finally {
             if (!one.arrived.isEmpty()) {
                 desk.finished.add(new Finished(new Transfer(t.from(), t.to(), one.arrived), one.keys, one.bytes, one.dropped,

@@ -2,9 +2,7 @@ package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.Mark;
 import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.Memory;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
 import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.Setting;
@@ -25,7 +23,6 @@ import dev.redismaintenance.plan.member.Membership;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.member.Succession;
 import dev.redismaintenance.plan.replica.Followers;
-import dev.redismaintenance.plan.replica.Rejoining;
 import dev.redismaintenance.plan.replica.StandIn;
 import dev.redismaintenance.plan.slots.LeftOpen;
 import java.util.List;
@@ -44,27 +41,22 @@ import java.util.stream.Stream;
  * <li>Before anything is changed: servers that all came back at new addresses are brought together ({@link Reunion}); every gate, for the
  * cluster as it is and as it will be, and a way to give up the slots.</li>
  * <li>Take the snapshot, unless one is there.</li>
- * <li>Close: mark the pod, keep the server from changing shards, and from promotion once it owns no slot. Re-asserted whenever it is found
- *     missing (a restart loses both; since when is then as was noted before).</li>
+ * <li>Close: mark the pod, and keep the server from changing shards. Re-asserted whenever it is found missing (a restart loses both; since
+ *     when is then as was noted before). The server can always be promoted: it may be the last copy of its shard ({@link Promotion}).</li>
  * <li>Bring servers together again that all came back at new addresses ({@link Reunion}).</li>
- * <li>Bring the node back into the cluster, or make it tell its right address, where it came back changed. End what a way out has begun that was broken
- *     off ({@link Rejoining}). Finish slots that are half-way, its own and those that somebody has left so ({@link LeftOpen}).</li>
+ * <li>Bring the node back into the cluster, or make it tell its right address, where it came back changed. Finish slots that are half-way,
+ *     its own and those that somebody has left so ({@link LeftOpen}).</li>
  * <li>A primary gives up its slots in the safest way that there is ({@link WayOut}). Replicas that still follow it then are sent to the new
  *     primary ({@link Followers}).</li>
  * <li>A replica's duty goes to a spare that is pinned to the shard and in sync before the node lets go; without a spare it stays.</li>
- * <li>The shard's primary keeps more of its stream, for the node's return.</li>
- * <li>Nothing left to do: a server that is back and could not be closed is told of ({@link Unclosed}); the gates are asked once more, and
- *     only when they pass is the node in maintenance. Where other nodes of its machine have still to follow, it waits for them
- *     ({@link Scope}).</li>
+ * <li>Nothing left to do: the gates are asked once more, and only when they pass is the node in maintenance. Where other nodes of its
+ *     machine have still to follow, it waits for them ({@link Scope}).</li>
  * </ol>
  *
  * <p>Properties: a pure function; each step is decided from a fresh view alone, so it may be cut and repeated anywhere; every
  * disruptive step (7, 8) asks all gates again for the view after it; a refusal before step 3 has changed nothing.
  */
 public final class EnterPlanner {
-    /** What a shard's primary keeps of its stream while the node is away: seconds of heavy traffic, small beside its data. */
-    static final long BACKLOG_BYTES = Long.parseLong(Setting.given(Setting.REPL_BACKLOG_SIZE));
-
     private static final int SIDE_CARS_TOLD = 5;
 
     private final Situation s;
@@ -80,9 +72,8 @@ public final class EnterPlanner {
     public static Decision decide(Situation situation, Request request) {
         EnterPlanner planner = new EnterPlanner(situation, request);
         return Stream.<Supplier<Optional<Decision>>>of(
-                        planner::find, planner::admit, planner::snapshot, planner::close, planner::reunite, planner::mend, () -> Rejoining.brokenOff(situation),
-                        planner::finishHalfWay, planner::giveUpSlots, planner::gatherReplicas, planner::moveReplicaDuty,
-                        planner::prepareReturn, planner::tellUnclosed)
+                        planner::find, planner::admit, planner::snapshot, planner::close, planner::reunite, planner::mend,
+                        planner::finishHalfWay, planner::giveUpSlots, planner::gatherReplicas, planner::moveReplicaDuty)
                 .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
     }
 
@@ -165,36 +156,12 @@ public final class EnterPlanner {
             return Optional.of(Decisions.act(new Step.WriteMark(new Mark(request.name(), request.reason(), since, s.recorded().orElseThrow().snapshot(), false)),
                     Reason.Closing, "labelling pod " + request.podName() + " as in maintenance"));
         }
-        Optional<Member> target = s.target().filter(Member::reachable);
-        return target.flatMap(t -> differing(t, Setting.ALLOW_REPLICA_MIGRATION, Setting.given(Setting.ALLOW_REPLICA_MIGRATION)))
-                .or(() -> target.filter(EnterPlanner::survivesBeingKept)
-                        .flatMap(t -> keptFromPromotion().flatMap(wanted -> differing(t, Setting.REPLICA_NO_FAILOVER, wanted))));
-    }
-
-    /**
-     * With this setting a server writes its {@code nodes.conf}, and ends where its disk is full (redis 8.0, valkey 8.1 and 9.1, measured;
-     * the other settings do no harm). So it is not told while it serves slots, when nobody could promote it anyway; nor where its disk
-     * seems to be full, since it would end when it is promoted as well.
-     */
-    private static boolean survivesBeingKept(Member target) {
-        return !target.voter() && !diskSeemsFull(target);
+        return s.target().filter(Member::reachable)
+                .flatMap(t -> differing(t, Setting.ALLOW_REPLICA_MIGRATION, Setting.given(Setting.ALLOW_REPLICA_MIGRATION)));
     }
 
     private static boolean diskSeemsFull(Member m) {
         return m.diskTrouble().isPresent() || m.report().filter(r -> r.persistence().ended()).isPresent();
-    }
-
-    /**
-     * Replicas that stay on purpose may be promoted, unless they could not be before either. Another resource on the same
-     * pod may ask for more; then it decides, or the two would undo each other.
-     */
-    private Optional<String> keptFromPromotion() {
-        if (request.evictHaReplica()) {
-            return Optional.of("yes");
-        }
-        return s.alsoHeldBy().isEmpty()
-                ? s.recorded().flatMap(r -> r.placement().setting(r.placement().node(), Setting.REPLICA_NO_FAILOVER)).or(() -> Optional.of("no"))
-                : Optional.empty();
     }
 
     private Optional<Decision> differing(Member node, String name, String wanted) {
@@ -228,11 +195,6 @@ public final class EnterPlanner {
         return Followers.gather(s, departure.steps(), Reason.HandingOver);
     }
 
-    /** Last: whatever else is to be done for the shard does not need this server. */
-    private Optional<Decision> tellUnclosed() {
-        return request.evictHaReplica() ? Unclosed.decide(s) : Optional.empty();
-    }
-
     private Optional<Decision> moveReplicaDuty() {
         // a pod that moves takes its duty with it
         Optional<Member> replica = s.target().filter(m -> m.role() == Role.REPLICA && request.evictHaReplica()
@@ -260,24 +222,6 @@ public final class EnterPlanner {
     private boolean hasOther(Member primary, Member replica) {
         return s.view().replicasOf(primary.id()).stream().anyMatch(r -> !r.id().equals(replica.id()) && r.inSync() && !r.failing()
                 && !departure.release().leaving().contains(r.id()));
-    }
-
-    /** Only for a replica that stays: one that let go starts from nothing anyway. */
-    private Optional<Decision> prepareReturn() {
-        Optional<Member> primary = s.node().flatMap(s.view()::member).filter(m -> m.role() == Role.REPLICA)
-                .flatMap(Member::primary).flatMap(s.view()::member).filter(Member::reachable)
-                // a view that has not heard of all yet may not show that a spare is taking the duty over
-                .filter(p -> s.view().agreed());
-        return primary.filter(p -> s.recorded().flatMap(r -> r.placement().setting(p.id(), Setting.REPL_BACKLOG_SIZE)).isPresent())
-                .filter(p -> p.report().flatMap(r -> r.setting(Setting.REPL_BACKLOG_SIZE)).filter(v -> Long.parseLong(v) < BACKLOG_BYTES).isPresent())
-                .filter(p -> p.report().map(NodeReport::memory).filter(EnterPlanner::roomForBacklog).isPresent())
-                .map(p -> Decisions.act(new Step.SetSetting(p.id(), Setting.REPL_BACKLOG_SIZE, String.valueOf(BACKLOG_BYTES)), Reason.PreparingReturn,
-                        p.name() + " keeps a replication backlog of " + BACKLOG_BYTES + " bytes, so that only the changes are copied when "
-                        + request.podName() + " returns"));
-    }
-
-    private static boolean roomForBacklog(Memory memory) {
-        return memory.limit() == 0 || memory.limit() - memory.used() >= 4 * BACKLOG_BYTES;
     }
 
     private Decision settle() {

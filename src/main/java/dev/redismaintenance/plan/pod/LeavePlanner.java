@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  *     Bring the node back into the cluster, or make it tell its right address, where it came back changed.
  *     Where it announces a name, that has to lead to its pod, for clients would be sent there; not for longer than DNS may take.</li>
  * <li>Slots that somebody has left half-way are finished ({@link LeftOpen}): nothing is given back in a cluster that is not in order.</li>
- * <li>Open: the mark says so, and the server may be promoted again.</li>
+ * <li>Open: the mark says so.</li>
  * <li>Slots that moved come back ({@link SlotsBack}); a replica of the node that was promoted meanwhile follows it again.</li>
  * <li>Replica duty: the node becomes a replica of whoever is primary of its shard now, and gets in sync.
  *     Primary role: handed back by a coordinated failover, when all prechecks hold.</li>
@@ -164,8 +164,8 @@ public final class LeavePlanner {
     /** Those of its settings that have the value maintenance gives them; all that it may change where the server cannot be asked. */
     private String changed() {
         Optional<NodeReport> report = s.node().flatMap(s.view()::member).flatMap(Member::report);
-        List<String> names = Setting.PUT_BACK.stream()
-                .filter(name -> report.isEmpty() || report.get().setting(name).filter(value -> Setting.isOurs(name, value)).isPresent()).toList();
+        List<String> names = report.map(r -> Setting.PUT_BACK.stream()
+                .filter(name -> r.setting(name).filter(value -> Setting.isOurs(name, value)).isPresent()).toList()).orElse(Setting.CHANGED);
         return names.isEmpty() ? "its settings are" : "its settings " + String.join(", ", names) + " are";
     }
 
@@ -217,8 +217,7 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> open() {
-        // the cluster is not in order before it has taken over
-        if (!request.skipShardsRestore() && !(s.hasOnlyCopy() && kept())) {
+        if (!request.skipShardsRestore()) {
             List<Verdict> verdicts = Decisions.ask(s, s.view(), s.awayWithoutTarget(), Set.of());
             Optional<Decision> blocked = Decisions.blocked(Moment.OPENING, verdicts, Reason.GateRefused);
             if (blocked.isPresent()) {
@@ -240,22 +239,9 @@ public final class LeavePlanner {
                         + ". Fix this, name another snapshot in snapshotName, or set skipShardsRestore: true"));
             }
         }
-        Optional<Mark> mark = s.mark();
-        if (mark.filter(m -> !m.open()).isPresent()) {
-            Mark m = mark.get();
-            return Optional.of(Decisions.act(new Step.WriteMark(new Mark(m.owner(), m.reason(), m.since(), m.snapshot(), true)),
-                    Reason.Reopening, "putting pod " + request.podName() + " back into service"));
-        }
-        SettingsBack settings = new SettingsBack(s, s.recorded().orElseThrow());
-        return outOfPatience || request.skipShardsRestore() && settings.refused(placement().node()) ? Optional.empty()
-                : settings.putBack(placement().node(), Setting.REPLICA_NO_FAILOVER, Reason.Reopening).or(settings::ofEarlierVersions);
-    }
-
-    /** It is not open to promotion yet. */
-    private boolean kept() {
-        return s.mark().filter(m -> !m.open()).isPresent()
-                || new SettingsBack(s, s.recorded().orElseThrow()).putBack(placement().node(), Setting.REPLICA_NO_FAILOVER,
-                Reason.Reopening).isPresent();
+        return s.mark().filter(m -> !m.open())
+                .map(m -> Decisions.act(new Step.WriteMark(new Mark(m.owner(), m.reason(), m.since(), m.snapshot(), true)),
+                        Reason.Reopening, "putting pod " + request.podName() + " back into service"));
     }
 
     private List<String> obstacles() {
@@ -315,10 +301,7 @@ public final class LeavePlanner {
                 return Optional.empty();
             }
             // a restart has lost the pin; it is taken off with the other settings, when nothing is under way any more
-            return Pin.pin(node, s.recorded()).or(() -> Optional.of(Decisions.gated(s,
-                    s.view().afterReplicate(node.id(), Optional.of(owner.id())), s.awayWithoutTarget(), Set.of(node.id()),
-                    new Step.Replicate(node.id(), owner.id()), Reason.RestoringShards,
-                    node.name() + " becomes a replica of " + owner.name())));
+            return Pin.pin(node, s.recorded()).or(() -> Optional.of(replicate(node, owner)));
         }
         if (was.role() == Role.PRIMARY) {
             Optional<String> lacks = Candidates.notReady(s.view(), owner, node);
@@ -330,6 +313,16 @@ public final class LeavePlanner {
         // while a spare stands in for it, it has to be as good as the spare; else it may lag as it may have done before
         return node.inSync() || s.loans().isEmpty() && node.receivesStream() ? Optional.empty()
                 : Optional.of(Decisions.wait(Reason.WaitingForReplica, node.name() + " is not in sync with " + owner.name() + " yet"));
+    }
+
+    /** A shard without a spare lacks this replica, as after any loss of a disk: that copy is due with or without a maintenance. */
+    private Decision replicate(Member node, Member owner) {
+        String message = node.name() + " becomes a replica of " + owner.name();
+        boolean replaced = s.loans().stream().flatMap(l -> s.view().member(l.spare()).stream())
+                .anyMatch(spare -> spare.replicaOf(owner.id()) && spare.inSync());
+        return replaced ? Decisions.copy(s, node, owner, s.awayWithoutTarget(), Set.of(node.id()), Reason.RestoringShards, message)
+                : Decisions.gated(s, s.view().afterReplicate(node.id(), Optional.of(owner.id())), s.awayWithoutTarget(), Set.of(node.id()),
+                        new Step.Replicate(node.id(), owner.id()), Reason.RestoringShards, message);
     }
 
     private Optional<Decision> gatherReplicas() {
@@ -383,9 +376,8 @@ public final class LeavePlanner {
             return Optional.empty();
         }
         Member home = owners.get(0);
-        return Optional.of(Decisions.gated(s, s.view().afterReplicate(spare.id(), Optional.of(home.id())), s.awayWithoutTarget(),
-                touched(spare),
-                new Step.Replicate(spare.id(), home.id()), Reason.RestoringShards, spare.name() + " becomes a replica of " + home.name() + " again"));
+        return Optional.of(Decisions.copy(s, spare, home, s.awayWithoutTarget(), touched(spare), Reason.RestoringShards,
+                spare.name() + " becomes a replica of " + home.name() + " again"));
     }
 
     /** Somebody has made it a replica of another shard meanwhile, which may have no other: it stays there, and that is told as a difference. */

@@ -1,24 +1,20 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeRow;
 import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Is the node's server up again, open to promotion, and out of the operator's reach, so that it could not be closed?
+ * Does the node's server run and refuse the operator, so that it cannot be kept in its shard, nor be restored later?
  *
- * <p>A restart undoes what was set at run time, and with it a user that was made by {@code ACL SETUSER}. The others tell of the node
- * whether it may be promoted (the flag {@code nofailover} in their {@code CLUSTER NODES}): of a server that is down they go on saying
- * what it said last.
+ * <p>A restart undoes what was set at run time, and with it a user that was made by {@code ACL SETUSER}. The machine may be serviced all
+ * the same while the other nodes say that the server owns no slot.
  */
 public final class Unclosed {
     /** The server answers, and a person has to do something before it lets the operator in. */
@@ -28,28 +24,12 @@ public final class Unclosed {
     private Unclosed() {
     }
 
-    /** Why it could not be closed; empty where it is closed, or down. */
+    /** Why it could not be closed; empty where it lets the operator in, or is down. */
     public static Optional<Trouble> of(Situation s) {
-        Optional<Member> node = s.target().filter(t -> !t.reachable() && !t.failing() && s.pod().filter(PodFacts::running).isPresent()
-                && s.begun());
-        return node.filter(t -> saidOpen(s, t.id())).map(t -> {
-            Trouble why = s.trouble().orElseGet(() -> new Trouble(Reason.NodeUnreachable, t.problem().orElse("it does not answer")));
-            return new Trouble(REFUSES.contains(why.reason()) ? why.reason() : Reason.WaitingForPod, "the server in pod "
-                    + s.pod().orElseThrow().name() + " has returned and may be promoted, because its settings could not be changed: "
-                    + explained(s, why));
-        });
-    }
-
-    private static boolean saidOpen(Situation s, NodeId node) {
-        List<NodeRow> told = s.view().all().stream().filter(m -> !m.id().equals(node)).flatMap(m -> m.report().stream())
-                .flatMap(r -> r.row(node).stream()).filter(row -> row.linkUp() && !row.failing()).toList();
-        return !told.isEmpty() && told.stream().noneMatch(row -> row.flags().contains("nofailover"));
-    }
-
-    /** What to do about it; empty where nothing is wrong. */
-    static Optional<Decision> decide(Situation s) {
-        return of(s).map(t -> REFUSES.contains(t.reason()) ? t.refusal()
-                : Decisions.wait(t.reason(), t.message()));
+        boolean runs = s.target().filter(t -> !t.reachable() && !t.failing()).isPresent() && s.pod().filter(PodFacts::running).isPresent();
+        return s.trouble().filter(why -> runs && s.begun() && REFUSES.contains(why.reason()))
+                .map(why -> new Trouble(why.reason(), "the operator cannot check or change the settings of the server in pod "
+                        + s.pod().orElseThrow().name() + ": " + explained(s, why)));
     }
 
     /** A node that owns slots cannot give them up as long as its server refuses the operator. */

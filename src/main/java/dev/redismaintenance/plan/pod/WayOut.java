@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -34,6 +35,9 @@ import java.util.TreeSet;
  * handover.</li>
  * <li>The slots move ({@link SlotsOut}); fewer voters are left then. Once slots have been told to go, the rest follows them.</li>
  * </ol>
+ *
+ * <p>A node that was promoted during its maintenance waits for the failed one before it takes another way than the first
+ * ({@link Promotion}).
  *
  * <p>Unless the request names the way, none is taken on which the node could not come back as it is now. A node whose disk is full has only
  * the first way: with any other change of the cluster it would have to write its {@code nodes.conf}, and end ({@code
@@ -88,8 +92,13 @@ final class WayOut {
     /** After closing. Empty: nothing is left to do for its slots. */
     Optional<Decision> next() {
         Way way = way();
-        Optional<Decision> full = diskFull(way);
-        return full.isPresent() ? full : next(way);
+        return awaitFailedNode(way).or(() -> diskFull(way)).or(() -> next(way));
+    }
+
+    /** Any way but a handover copies the whole shard from what may be its only copy. */
+    private Optional<Decision> awaitFailedNode(Way way) {
+        boolean couldHandOver = request.demoteNode().orElse(true) && s.transfers().isEmpty();
+        return couldHandOver && way != Way.HANDOVER && way != Way.AWAIT ? Promotion.await(s, request) : Optional.empty();
     }
 
     private Optional<Decision> next(Way way) {
@@ -205,7 +214,8 @@ final class WayOut {
 
     private String nobody() {
         return "no node can take over from " + target.name() + ": no replica (" + candidates.whyNone()
-                + ") and no spare node. Add a replica or an empty node on another machine, wait until one is available, or remove "
+                + ") and no spare node" + Room.cannotFork(target).map(why -> " (" + target.name() + " " + why + ")").orElse("")
+                + ". Add a replica or an empty node on another machine, wait until one is available, or remove "
                 + "demoteNode so that the slots may move";
     }
 }

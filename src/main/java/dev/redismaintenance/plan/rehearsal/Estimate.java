@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.MoveWay;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.NodeReport;
 import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import java.util.Map;
@@ -38,7 +39,8 @@ record Estimate(long bytes, long seconds) {
         boolean atomic = true;
         for (Transfer t : move.transfers()) {
             bytes += bytes(t, s);
-            atomic &= way(s.view(), t.from()).equals(way(s.view(), t.to())) && way(s.view(), t.from()).filter(MoveWay::atomic).isPresent();
+            atomic &= way(s.view(), t.from()).equals(way(s.view(), t.to()))
+                    && s.view().member(t.from()).flatMap(Room::way).filter(MoveWay::atomic).isPresent();
         }
         return of(bytes, atomic ? ATOMIC : KEY_BY_KEY);
     }

@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.ReplicaLink;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -23,9 +24,10 @@ import java.util.stream.Collectors;
 /**
  * Which replica should take over from this primary?
  *
- * <p>Eligible is a replica of it on an available node that is counted on, and that could serve the shard ({@link Fitness}). Among those: in
- * sync first, then one whose machine is neither cordoned nor asked for, another machine, the same version, another zone, the least lag, and
- * by id so that the answer is always the same. A spare that another maintenance has lent comes last: it has to go home.
+ * <p>Eligible is a replica of it on an available node that is counted on, and that could serve the shard ({@link Fitness},
+ * {@link Room}). Among those: in sync first, then one whose machine is neither cordoned nor asked for, another machine, the same version,
+ * another zone, the least lag, and by id so that the answer is always the same. A spare that another maintenance has lent comes last: it
+ * has to go home.
  */
 public final class Candidates {
     private final ClusterView view;
@@ -111,7 +113,7 @@ public final class Candidates {
         if (Fitness.keptByOwner(m, primary)) {
             return Optional.of("must not be promoted (" + Setting.REPLICA_NO_FAILOVER + " is yes)");
         }
-        return Fitness.cannotWrite(m)
+        return Fitness.cannotWrite(m).or(() -> Room.cannotServe(m, primary))
                 .or(() -> view.shardOf(primary.id()).filter(other -> !forGood && !Fitness.follows(other, m)).findFirst()
                 .map(older -> "runs " + Fitness.version(m) + ", and " + older.name() + " with " + Fitness.version(older)
                         + " cannot load its data: update that one first, or set demoteNode: true if it returns updated"));

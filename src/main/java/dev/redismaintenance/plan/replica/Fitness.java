@@ -3,8 +3,8 @@ package dev.redismaintenance.plan.replica;
 import dev.redismaintenance.cluster.DataFormat;
 import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.gate.Room;
 import java.util.Optional;
 
 /**
@@ -21,12 +21,9 @@ public final class Fitness {
         return m.diskTrouble().map(shown -> "cannot write to the disk of pod " + m.name() + " (" + shown + ")");
     }
 
-    /**
-     * Does its owner not want this replica promoted, unlike the primary? Replicas at a second site are set so. What maintenance sets itself
-     * is known by the mark on the pod.
-     */
+    /** Does its owner not want this replica promoted, unlike the primary? Replicas at a second site are set so. */
     static boolean keptByOwner(Member replica, Member primary) {
-        return neverPromoted(replica) && !neverPromoted(primary) && replica.pod().flatMap(PodFacts::mark).isEmpty();
+        return neverPromoted(replica) && !neverPromoted(primary);
     }
 
     private static boolean neverPromoted(Member m) {
@@ -40,7 +37,7 @@ public final class Fitness {
 
     /** Could it take slots of that one? A Valkey's atomic migration sends commands, and no format. */
     public static boolean readsSlotsOf(Member taker, Member giver) {
-        return taker.report().isEmpty() || giver.report().isEmpty() || (atomic(taker) && atomic(giver))
+        return taker.report().isEmpty() || giver.report().isEmpty() || (atomic(taker) && atomic(giver) && Room.cannotFork(giver).isEmpty())
                 || format(taker).readsKeysOf(format(giver));
     }
 

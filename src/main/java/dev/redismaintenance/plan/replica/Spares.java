@@ -3,19 +3,17 @@ package dev.redismaintenance.plan.replica;
 import dev.redismaintenance.cluster.ClusterView;
 import dev.redismaintenance.cluster.Loan;
 import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.Memory;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
 import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Which spare could take over replica duty for this primary?
@@ -23,7 +21,8 @@ import java.util.stream.Stream;
  * <p>A spare is an available node that is counted on and holds no data: an empty primary, or a replica whose shard
  * keeps another in-sync replica that may be promoted, and as many as its min-replicas-to-write demands, without it, and whose owner allows
  * replicas to leave their shards ({@code cluster-allow-replica-migration}). It can serve the shard,
- * and the primary could follow it ({@link Fitness}). What another maintenance has lent is not lent again: it goes home when that one ends.
+ * and the primary could follow it ({@link Fitness}). It has room for the shard, and the primary has room to fork for the copy; so has the
+ * primary to which it returns ({@link Room}). What another maintenance has lent is not lent again: it goes home when that one ends.
  * Empty primaries first, then one whose machine is neither cordoned nor asked for, another machine than the primary's, another zone, then
  * by id.
  */
@@ -62,14 +61,14 @@ final class Spares {
 
     private boolean fits(Member m) {
         if (!m.available() || gone.contains(m.id()) || lent.contains(m.id()) || m.id().equals(primary.id()) || m.replicaOf(primary.id())
-                || !hasRoom(m) || !able(m)) {
+                || Room.cannotFork(primary).isPresent() || !able(m)) {
             return false;
         }
         return m.role() == Role.PRIMARY ? empty(m) : !staysByOwner(m) && m.primary().filter(p -> canGiveAway(p, m)).isPresent();
     }
 
     private boolean able(Member m) {
-        return Fitness.cannotWrite(m).isEmpty() && m.report().filter(r -> r.persistence().ended()).isEmpty()
+        return hasRoom(m) && Fitness.cannotWrite(m).isEmpty() && m.report().filter(r -> r.persistence().ended()).isEmpty()
                 && !Fitness.keptByOwner(m, primary) && Fitness.follows(m, primary)
                 && Fitness.follows(primary, m);
     }
@@ -92,12 +91,10 @@ final class Spares {
         boolean heir = others.stream()
                 .anyMatch(r -> Fitness.cannotWrite(r).isEmpty() && left.filter(p -> Fitness.keptByOwner(r, p)).isEmpty());
         int demanded = left.flatMap(Member::report).flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE)).map(Integer::parseInt).orElse(0);
-        return heir && others.size() >= demanded;
+        return heir && others.size() >= demanded && left.flatMap(Room::cannotFork).isEmpty();
     }
 
-    private boolean hasRoom(Member m) {
-        long needed = primary.report().map(NodeReport::memory).map(Memory::used).orElse(0L);
-        return Stream.of(m.report().map(NodeReport::memory).map(Memory::limit), m.pod().map(PodFacts::memoryLimit))
-                .flatMap(Optional::stream).allMatch(limit -> limit == 0 || limit >= needed);
+    boolean hasRoom(Member m) {
+        return Room.cannotServe(m, primary).isEmpty();
     }
 }

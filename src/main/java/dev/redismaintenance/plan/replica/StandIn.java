@@ -62,7 +62,7 @@ public final class StandIn {
         }
         return s.loans().stream().flatMap(loan -> s.view().member(loan.spare()).stream())
                 .filter(m -> m.reachable() ? m.replicaOf(source.id()) && going.equals(source.id()) : m.replicaOf(source.id()) || copies(m))
-                .filter(m -> !gone.contains(m.id()) && Candidates.mayServeSoon(m))
+                .filter(m -> !gone.contains(m.id()) && Candidates.mayServeSoon(m) && spares.hasRoom(m))
                 .findFirst();
     }
 
@@ -94,8 +94,8 @@ public final class StandIn {
             return pin;
         }
         if (!spare.replicaOf(source.id())) {
-            return Optional.of(Decisions.gated(s, s.view().afterReplicate(spare.id(), Optional.of(source.id())), away, touched(spare.id()),
-                    new Step.Replicate(spare.id(), source.id()), Reason.MovingReplicaDuty, spare.name() + " becomes a replica of " + source.name()));
+            return Optional.of(Decisions.copy(s, spare, source, away, touched(spare.id()), Reason.MovingReplicaDuty,
+                    spare.name() + " becomes a replica of " + source.name()));
         }
         return spare.inSync() ? Optional.empty()
                 : Optional.of(Decisions.wait(Reason.WaitingForReplica, spare.name() + " is not in sync with " + source.name() + " yet"));

@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.NodeReport;
 import dev.redismaintenance.cluster.Setting;
 import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -84,8 +85,10 @@ public enum MoveSetting {
         if (puttingBack || s.mark().isEmpty() && shared) {
             return Optional.empty();
         }
-        Set<NodeId> givers = transfers.stream().map(Transfer::from).collect(Collectors.toCollection(TreeSet::new));
-        Set<NodeId> takers = transfers.stream().map(Transfer::to).filter(id -> !givers.contains(id)).collect(Collectors.toCollection(TreeSet::new));
+        List<Transfer> forked = transfers.stream().filter(t -> s.view().member(t.from()).flatMap(Room::cannotFork).isEmpty()).toList();
+        Set<NodeId> givers = forked.stream().map(Transfer::from).collect(Collectors.toCollection(TreeSet::new));
+        Set<NodeId> takers = forked.stream().map(Transfer::to).filter(id -> !givers.contains(id))
+                .collect(Collectors.toCollection(TreeSet::new));
         List<Step.SetSetting> steps = new ArrayList<>();
         List<String> why = new ArrayList<>();
         for (MoveSetting setting : values()) {

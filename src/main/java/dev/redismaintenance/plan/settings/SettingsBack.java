@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Position;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -37,9 +38,12 @@ public final class SettingsBack {
         return putBack(ours());
     }
 
-    /** Those that only earlier versions changed, before anything goes by them. */
+    /**
+     * Those that only earlier versions changed, before anything else is done: with them a shard can lose its data. A server that would
+     * refuse holds nothing up here; the safety check for commands names it.
+     */
     public Optional<Decision> ofEarlierVersions() {
-        return putBack(ours().filter(o -> Setting.CHANGED_BEFORE.contains(o.name())));
+        return putBack(ours().filter(o -> Setting.CHANGED_BEFORE.contains(o.name()) && !refused(o.node())));
     }
 
     private Optional<Decision> putBack(Stream<Ours> ours) {
@@ -49,15 +53,11 @@ public final class SettingsBack {
     }
 
     /** A third value is somebody else's and stays. A server that is down forgets its run-time settings anyway. */
-    public Optional<Decision> putBack(NodeId id, String name, Reason reason) {
-        return back(id, name).map(step -> Decisions.act(step, reason, "restoring " + SettingsText.of(List.of(step), " to ", s.view())));
-    }
-
     private Optional<Step.SetSetting> back(NodeId id, String name) {
         return placement.setting(id, name).filter(was -> stillOurs(id, name, was).isPresent() && !refusesNow(id, name)).map(was -> new Step.SetSetting(id, name, was));
     }
 
-    public boolean refused(NodeId id) {
+    private boolean refused(NodeId id) {
         return Decisions.settingsDenied(s, id);
     }
 
@@ -143,13 +143,18 @@ public final class SettingsBack {
     }
 
     /**
-     * Only the node itself was closed, whoever closed another; lent spares were pinned; a primary goes on keeping more of
-     * its stream while another node in maintenance follows it; and whoever gave slots, out or back, was not held up. One
+     * Only the node itself was closed, whoever closed another; lent spares were pinned; earlier versions enlarged the backlog of
+     * the primary of its shard; and whoever gave slots, out or back, was not held up. One
      * that is in maintenance itself gets that back with its own.
      */
     private boolean mine(NodeId id, String setting) {
         if (setting.equals(Setting.REPL_BACKLOG_SIZE)) {
-            return s.view().replicasOf(id).stream().noneMatch(r -> closedByOthers(r.id()));
+            SlotRanges shard = placement.shardSlots(placement.node());
+            return lent(id) || placement.shardSlots(id).equals(shard)
+                    || s.view().member(id).filter(m -> m.slots().intersects(shard)).isPresent();
+        }
+        if (setting.equals(Setting.REPLICA_NO_FAILOVER)) {
+            return id.equals(placement.node());
         }
         if (MoveSetting.of(setting).isPresent()) {
             return id.equals(placement.node()) || recorded.slotsMoved() && !closedByOthers(id);

@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.SlotJob;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.Transfer;
 import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -210,7 +211,8 @@ public final class SlotsBack {
     private Optional<Decision> count(SlotRanges missing) {
         Map<NodeId, SlotRanges> uncounted = new TreeMap<>();
         s.view().ownersOf(missing).forEach(m -> uncounted.put(m.id(), m.slots().common(missing)));
-        uncounted.entrySet().removeIf(e -> Optional.ofNullable(s.slots().counted().get(e.getKey())).filter(i -> i.covers(e.getValue())).isPresent());
+        uncounted.entrySet().removeIf(e -> Optional.ofNullable(s.slots().counted().get(e.getKey()))
+                .filter(i -> i.covers(e.getValue()) && Room.suffices(i, s.view().members().get(e.getKey()))).isPresent());
         if (uncounted.isEmpty()) {
             return Optional.empty();
         }

@@ -14,6 +14,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.Transfer;
 import dev.redismaintenance.gate.Away;
 import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -188,7 +189,7 @@ public final class SlotsOut {
     }
 
     private boolean bringLibraries(NodeId taker) {
-        return Stream.of(target.id(), taker)
+        return Room.cannotFork(target).isEmpty() && Stream.of(target.id(), taker)
                 .allMatch(id -> s.view().member(id).flatMap(Member::report).filter(report -> report.way().bringsLibraries()).isPresent());
     }
 
@@ -205,7 +206,8 @@ public final class SlotsOut {
     private boolean stillTrue(Inventory inventory) {
         long now = target.report().map(r -> r.keys()).orElse(0L);
         long then = inventory.keys(target.slots());
-        return s.slots().moving() || inventory.covers(target.slots()) && Math.abs(now - then) <= Math.max(MANY, then / 4);
+        return s.slots().moving() || inventory.covers(target.slots()) && Room.suffices(inventory, target)
+                && Math.abs(now - then) <= Math.max(MANY, then / 4);
     }
 
     /**

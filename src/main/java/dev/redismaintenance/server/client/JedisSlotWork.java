@@ -53,9 +53,14 @@ public final class JedisSlotWork implements SlotWork {
                 return SlotCount.inventory(line, node, slots);
             }
         }
-        Inventory every = new KeyCount(Line.CONNECT, Line.ANSWER).count(server, node, slots, listener);
+        Inventory every = countEveryKey(server, node, slots, listener);
         // an atomic job copies in another process, and no key is so big that it would have to be told: 206 MB held clients up for 26 ms (measured, 9.1)
         return report.way().atomic() ? new Inventory(node, slots, every.slots(), false, List.of(), every.libraries()) : every;
+    }
+
+    @Override
+    public Inventory countEveryKey(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
+        return new KeyCount(Line.CONNECT, Line.ANSWER).count(server, node, slots, listener);
     }
 
     /**
@@ -66,7 +71,7 @@ public final class JedisSlotWork implements SlotWork {
     public void move(Order order, Listener listener) throws ServerException {
         NodeReport source = servers.report(order.source());
         NodeReport target = servers.report(order.target());
-        MoveWay way = source.way() == target.way() ? source.way() : MoveWay.KEY_BY_KEY;
+        MoveWay way = order.mayFork() && source.way() == target.way() ? source.way() : MoveWay.KEY_BY_KEY;
         if (way == MoveWay.KEY_BY_KEY) {
             move(order, way, listener);
             return;
@@ -144,7 +149,7 @@ public final class JedisSlotWork implements SlotWork {
 
     private static Order part(Order order, SlotRanges slots) {
         return new Order(new Transfer(order.transfer().from(), order.transfer().to(), slots), order.source(), order.target(), order.witnesses(),
-                order.inventory(), order.allowed());
+                order.inventory(), order.allowed(), order.mayFork());
     }
 
     private void moveAtomically(Order order, MoveWay way, Listener listener) throws ServerException {

@@ -17,7 +17,7 @@ public enum NeededCommand {
     CLUSTER_INFO("cluster|info", "Reads the state and the epoch of the cluster.", "CLUSTER", "INFO"),
     INFO("info", "Reads version, modules, memory, disk errors, replication and number of keys.", "INFO", "server"),
     CONFIG_GET("config|get", "Reads the settings that maintenance records and changes, and whether there are several databases.", "CONFIG", "GET", "save"),
-    CONFIG_SET("config|set", "Prevents that the server in maintenance is promoted or leaves its shard, prepares slot migrations, and restores the settings.",
+    CONFIG_SET("config|set", "Keeps the server in maintenance in its shard, prepares slot migrations, and restores the settings.",
             "CONFIG", "SET", "cluster-replica-no-failover", "no"),
     CLUSTER_FAILOVER("cluster|failover", "Fails over to a replica, and back.", "CLUSTER", "FAILOVER"),
     CLUSTER_REPLICATE("cluster|replicate", "Makes an empty node a replica, and removes the old replica from the shard.",

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.AuthSpec;
+import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.ConnectionSpec;
 import dev.redismaintenance.api.NodeMaintenance;
@@ -14,6 +15,7 @@ import dev.redismaintenance.ground.ClusterSpec;
 import dev.redismaintenance.kubernetes.PodReader;
 import dev.redismaintenance.operator.Ground;
 import dev.redismaintenance.operator.LogTape;
+import dev.redismaintenance.operator.Maintenances;
 import dev.redismaintenance.operator.Scene;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
@@ -219,12 +221,13 @@ class ConnectionsIT {
             scene.maintenances.on("patch", "cache-1", spec -> spec.setConnection(connection("mine", "user")));
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             scene.cluster.recreatePod("cache-1");
-            String message = ConditionList.find(scene.maintenances.awaitStalled("patch", Reason.AuthenticationFailed), ConditionType.Closed)
-                    .filter(c -> c.getReason().equals(Finding.NotClosed.name())).orElseThrow().getMessage();
+            String message = ConditionList.find(scene.maintenances.await("patch", "not closed",
+                    m -> Maintenances.has(m, ConditionType.Closed, ConditionStatus.False, Finding.NotClosed)), ConditionType.Closed)
+                    .orElseThrow().getMessage();
             assertTrue(message.contains("The other 5 nodes accept this login"), message);
             makeUser("cache-1");
+            scene.awaitThat("closed again", () -> scene.setting("cache-1", "cluster-allow-replica-migration").equals("no"));
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
-            assertEquals("yes", scene.setting("cache-1", "cluster-replica-no-failover"));
             scene.maintenances.delete("patch");
             scene.maintenances.awaitGone("patch");
         }

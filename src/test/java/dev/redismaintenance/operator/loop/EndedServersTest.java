@@ -3,40 +3,34 @@ package dev.redismaintenance.operator.loop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.Setting;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.World;
 import dev.redismaintenance.plan.Reason;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** A server whose disk is full, and that does not know it yet, ends when it is told to stay away from promotion. */
+/** A server whose disk is full, and that does not know it yet, ends when it is told to change its role. */
 class EndedServersTest {
-    private final World world = new World(Topology.of(3, 1, 0), Flavour.REDIS_8, Timing.PROMPT);
+    private final World world = new World(Topology.of(3, 1, 1), Flavour.REDIS_8, Timing.PROMPT);
     private final MaintenanceLoop operator = world.operator();
 
     private long told() {
-        return world.cluster.calls().stream().filter(c -> c.what().equals("set") && c.arguments().contains(Setting.REPLICA_NO_FAILOVER))
-                .count();
+        return world.cluster.calls().stream().filter(c -> c.what().equals("letGo")).count();
     }
 
     @Test
     void it_is_told_once_with_the_likely_cause_and_its_machine_may_be_serviced_all_the_same() {
         world.cluster.fillDisk("cache-1", false);
-        AtomicBoolean named = new AtomicBoolean();
         world.kubernetes.apply("patch", "cache-1", spec -> { });
         for (int i = 0; i < 60; i++) {
             world.turn(operator);
-            named.compareAndSet(false, world.message("patch").contains("Free space on the disk of pod cache-1"));
             if (!world.cluster.up("cache-1")) {
                 world.cluster.restart("cache-1");
             }
         }
         assertEquals(1, told());
-        assertTrue(named.get(), "the status named the disk");
         assertEquals("True " + Reason.InMaintenance, world.ready("patch"));
         assertTrue(world.message("patch").contains("the disk of the pod may be full"), world.message("patch"));
     }
@@ -86,7 +80,7 @@ class EndedServersTest {
         world.until(operator, "ended", () -> !world.cluster.up("cache-1"));
         world.cluster.freeDisk("cache-1");
         world.cluster.restartOnNewIp("cache-1");
-        world.until(operator, "kept from promotion", () -> world.cluster.setting("cache-1", Setting.REPLICA_NO_FAILOVER).equals("yes"));
+        world.until(operator, "no replica any more", () -> world.cluster.primaryOf("cache-1").isEmpty());
         assertEquals(2, told());
     }
 }

@@ -55,7 +55,7 @@ class EndingNamespacesTest {
         world.kubernetes.endNamespace();
         world.kubernetes.put(kept);
         gone();
-        assertEquals("no", world.cluster.setting("cache-1", Setting.REPLICA_NO_FAILOVER));
+        assertEquals("yes", world.cluster.setting("cache-1", Setting.ALLOW_REPLICA_MIGRATION));
         assertEquals(List.of(), world.kubernetes.snapshotNames());
     }
 

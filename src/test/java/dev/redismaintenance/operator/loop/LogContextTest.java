@@ -40,6 +40,11 @@ class LogContextTest {
     /** Work that never succeeds. */
     private static final SlotWork BROKEN = new SlotWork() {
         @Override
+        public Inventory countEveryKey(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
+            return count(server, node, slots, listener);
+        }
+
+        @Override
         public Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
             throw new ServerException(ServerException.Kind.Refused, "this server does not count");
         }

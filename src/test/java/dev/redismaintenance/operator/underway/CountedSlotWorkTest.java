@@ -33,6 +33,11 @@ class CountedSlotWorkTest {
         });
         new CountedSlotWork(new SlotWork() {
             @Override
+            public Inventory countEveryKey(Endpoint server, NodeId node, SlotRanges slots, Listener listener) {
+                return count(server, node, slots, listener);
+            }
+
+            @Override
             public Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) {
                 throw new UnsupportedOperationException();
             }

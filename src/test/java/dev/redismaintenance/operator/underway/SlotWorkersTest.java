@@ -41,6 +41,11 @@ class SlotWorkersTest {
 
     private final SlotWorkers workers = new SlotWorkers(new SlotWork() {
         @Override
+        public Inventory countEveryKey(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
+            return count(server, node, slots, listener);
+        }
+
+        @Override
         public Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
             asked.add(node);
             if (failing.contains(node)) {
@@ -65,7 +70,7 @@ class SlotWorkersTest {
 
     @Test
     void as_many_transfers_run_side_by_side_as_is_asked_for() {
-        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(2, KeyLoss.NONE), endpoints(), List.of());
+        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(2, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         assertEquals(2, threads.size());
         work();
         assertEquals(List.of(1, 2, 3), begun);
@@ -73,7 +78,7 @@ class SlotWorkersTest {
 
     @Test
     void there_are_no_more_threads_than_transfers() {
-        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(Integer.MAX_VALUE, KeyLoss.NONE), endpoints(), List.of());
+        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(Integer.MAX_VALUE, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         assertEquals(3, threads.size());
     }
 
@@ -88,7 +93,7 @@ class SlotWorkersTest {
     @Test
     void what_has_arrived_when_a_move_is_broken_off_is_told_too() {
         breaksOff = true;
-        workers.move("ns/pod", TRANSFERS.subList(0, 1), new SlotWorkers.Terms(1, KeyLoss.NONE), endpoints(), List.of());
+        workers.move("ns/pod", TRANSFERS.subList(0, 1), new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         work();
         assertEquals("gone", seen(0).failure().orElseThrow().message());
         assertEquals(TRANSFERS.subList(0, 1), workers.takeFinished("ns/pod").stream().map(SlotWorkers.Finished::transfer).toList());
@@ -109,7 +114,7 @@ class SlotWorkersTest {
 
     @Test
     void a_move_is_not_told_a_count_of_other_slots() {
-        workers.count("ns/pod", Map.of(FROM, SlotRanges.of(1, 2)), endpoints());
+        workers.count("ns/pod", Map.of(FROM, SlotRanges.of(1, 2)), endpoints(), Set.of());
         work();
         move(1);
         assertEquals(TRANSFERS.subList(0, 2), known);
@@ -172,7 +177,8 @@ class SlotWorkersTest {
 
     private void count(IntStream servers) {
         Map<NodeId, SlotRanges> slots = servers.boxed().collect(Collectors.toMap(SlotWorkersTest::id, i -> SlotRanges.of(i, i)));
-        workers.count("ns/pod", slots, slots.keySet().stream().collect(Collectors.toMap(id -> id, id -> new Endpoint("127.0.0.1", 6379, ConnectionSettings.PLAIN))));
+        workers.count("ns/pod", slots, slots.keySet().stream().collect(Collectors.toMap(id -> id, id -> new Endpoint("127.0.0.1", 6379, ConnectionSettings.PLAIN))),
+                Set.of());
     }
 
     private SlotsSeen seen(int millisFromNow) {
@@ -181,8 +187,8 @@ class SlotWorkersTest {
 
     @Test
     void what_nobody_names_any_more_is_stopped_and_forgotten() {
-        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE), endpoints(), List.of());
-        workers.move("other/pod", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE), endpoints(), List.of());
+        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
+        workers.move("other/pod", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         workers.keep("ns", Set.of("ns/another"));
         work();
         assertEquals(List.of(1, 2, 3), begun, "those of the other namespace");
@@ -190,7 +196,7 @@ class SlotWorkersTest {
     }
 
     private void move(int atOnce) {
-        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(atOnce, KeyLoss.NONE), endpoints(), List.of());
+        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(atOnce, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         work();
     }
 

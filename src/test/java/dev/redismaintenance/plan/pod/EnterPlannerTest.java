@@ -29,12 +29,11 @@ class EnterPlannerTest {
     private static final Topology SMALL = Topology.of(3, 1, 0);
     /** Each primary on a machine with the replica of another. */
     private static final Topology PAIRED = SMALL.onMachine("a", "cache-0", "cache-4").onMachine("b", "cache-1", "cache-5").onMachine("c", "cache-2", "cache-3");
-    private static final String BACKLOG = String.valueOf(64 << 20);
 
     @Test
     void a_primary_hands_over_and_stays_as_replica_where_no_spare_is() {
         Story.of(SMALL, "cache-0").enters().didExactly("take snapshot", "close", "cache-0 cluster-allow-replica-migration no",
-                "cache-0 hands over to cache-3", "cache-0 cluster-replica-no-failover yes", "cache-3 repl-backlog-size " + BACKLOG);
+                "cache-0 hands over to cache-3");
     }
 
     @Test
@@ -43,7 +42,7 @@ class EnterPlannerTest {
         assertTrue(story.cluster().inSync("cache-6"), "the spare is in sync before the node lets go");
         story.enters();
         assertEquals(List.of("lend cache-6", "cache-6 cluster-allow-replica-migration no", "cache-6 replicates cache-3", "cache-0 lets go"),
-                story.steps().subList(5, 9));
+                story.steps().subList(4, 8));
         assertEquals(Role.PRIMARY, story.cluster().role("cache-0"));
         assertTrue(story.cluster().slots("cache-0").isEmpty());
     }
@@ -60,7 +59,7 @@ class EnterPlannerTest {
     void a_replica_of_a_shard_that_has_two_may_be_lent() {
         Story story = Story.of(Topology.of(List.of(1, 2, 1), 0), "cache-3").enters();
         assertEquals(List.of("lend cache-4", "cache-4 cluster-allow-replica-migration no", "cache-4 replicates cache-0", "cache-3 lets go"),
-                story.steps().subList(4, 8));
+                story.steps().subList(3, 7));
     }
 
     @Test
@@ -93,7 +92,7 @@ class EnterPlannerTest {
     void a_replica_stays_where_it_is_when_asked_to_and_may_still_be_promoted() {
         Story story = Story.of(Topology.of(3, 1, 1), "cache-3");
         story.maintenance().evictHaReplica(false);
-        story.enters().didExactly("take snapshot", "close", "cache-3 cluster-allow-replica-migration no", "cache-0 repl-backlog-size " + BACKLOG);
+        story.enters().didExactly("take snapshot", "close", "cache-3 cluster-allow-replica-migration no");
         assertEquals("no", story.cluster().setting("cache-3", Setting.REPLICA_NO_FAILOVER));
     }
 
@@ -109,23 +108,7 @@ class EnterPlannerTest {
     @Test
     void an_empty_primary_only_is_closed() {
         Story.of(Topology.of(3, 1, 1), "cache-6").enters().didExactly("take snapshot", "close",
-                "cache-6 cluster-allow-replica-migration no", "cache-6 cluster-replica-no-failover yes");
-    }
-
-    @Test
-    void a_backlog_that_is_large_enough_is_left_alone() {
-        Story story = Story.of(SMALL, "cache-0");
-        story.cluster().configure("cache-3", Setting.REPL_BACKLOG_SIZE, "100000000");
-        story.enters();
-        assertEquals("100000000", story.cluster().setting("cache-3", Setting.REPL_BACKLOG_SIZE));
-    }
-
-    @Test
-    void a_primary_that_is_short_of_memory_keeps_its_backlog() {
-        Story story = Story.of(SMALL, "cache-0");
-        story.cluster().memory("cache-3", 900 << 20, 1000 << 20);
-        story.enters();
-        assertEquals("10485760", story.cluster().setting("cache-3", Setting.REPL_BACKLOG_SIZE));
+                "cache-6 cluster-allow-replica-migration no");
     }
 
     // ---- since when ----
@@ -379,18 +362,16 @@ class EnterPlannerTest {
     }
 
     @Test
-    void two_resources_that_differ_about_promotion_do_not_undo_each_other() {
+    void two_resources_that_differ_about_replicas_do_not_undo_each_other() {
         Story story = Story.of(SMALL, "cache-3").enters();
         Maintenance second = story.simulation().ask("second", "cache-3").evictHaReplica(false);
         for (int i = 0; i < 6; i++) {
             assertEquals(Reason.InMaintenance, story.simulation().step(second).reason());
             assertEquals(Reason.InMaintenance, story.simulation().step(story.maintenance()).reason());
         }
-        assertEquals("yes", story.cluster().setting("cache-3", Setting.REPLICA_NO_FAILOVER));
         story.maintenance().off();
         assertEquals(Reason.HeldByOthers, story.simulation().run(story.maintenance()).reason());
-        story.simulation().run(second);
-        assertEquals("no", story.cluster().setting("cache-3", Setting.REPLICA_NO_FAILOVER), "the one that is left lets it be promoted");
+        assertEquals(Reason.InMaintenance, story.simulation().run(second).reason());
     }
 
     // ---- while in maintenance ----
@@ -457,8 +438,8 @@ class EnterPlannerTest {
         story.pods().recreate("cache-0");
         story.enters();
         List<String> again = story.steps().subList(done, story.steps().size());
-        assertEquals(List.of("close", "cache-0 cluster-allow-replica-migration no", "cache-0 cluster-replica-no-failover yes"), again.subList(0, 3));
-        assertTrue(again.get(3).endsWith("meets cache-0"), "" + again);
+        assertEquals(List.of("close", "cache-0 cluster-allow-replica-migration no"), again.subList(0, 2));
+        assertTrue(again.get(2).endsWith("meets cache-0"), "" + again);
         assertEquals(story.cluster().ip("cache-0"), story.simulation().view().ofPod("cache-0").orElseThrow().report().orElseThrow().own().address().host());
     }
 

@@ -37,8 +37,8 @@ class LeavePlannerTest {
     @Test
     void a_primary_gets_its_role_back() {
         Story story = Story.of(SMALL, "cache-0").enters();
-        assertEquals(List.of("open", "cache-0 cluster-replica-no-failover no", "cache-3 hands over to cache-0",
-                "cache-0 cluster-allow-replica-migration yes, cache-3 repl-backlog-size 10485760", "remove mark", "delete snapshot"), sortedSettings(leaving(story)));
+        assertEquals(List.of("open", "cache-3 hands over to cache-0", "cache-0 cluster-allow-replica-migration yes", "remove mark",
+                "delete snapshot"), sortedSettings(leaving(story)));
         story.isAsBefore();
     }
 
@@ -268,9 +268,12 @@ class LeavePlannerTest {
     @Test
     void a_value_that_somebody_else_has_set_stays() {
         Story story = Story.of(SMALL, "cache-0").enters();
-        story.cluster().personSets("cache-3", Setting.REPL_BACKLOG_SIZE, "200000000");
+        // the very values that earlier versions gave
+        story.cluster().personSets("cache-3", Setting.REPL_BACKLOG_SIZE, "67108864");
+        story.cluster().personSets("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");
         story.leaves();
-        assertEquals("200000000", story.cluster().setting("cache-3", Setting.REPL_BACKLOG_SIZE));
+        assertEquals("67108864", story.cluster().setting("cache-3", Setting.REPL_BACKLOG_SIZE));
+        assertEquals("yes", story.cluster().setting("cache-0", Setting.REPLICA_NO_FAILOVER));
     }
 
     @Test
@@ -282,26 +285,7 @@ class LeavePlannerTest {
         simulation.run(b);
         simulation.run(a.off());
         assertEquals("no", simulation.cluster().setting("cache-1", Setting.ALLOW_REPLICA_MIGRATION));
-        assertEquals("yes", simulation.cluster().setting("cache-1", Setting.REPLICA_NO_FAILOVER));
         assertTrue(a.decisions().size() < 40, "they do not set and unset in turns");
-    }
-
-    @Test
-    void the_last_of_two_in_one_shard_puts_the_shared_backlog_back() {
-        for (boolean firstLeavesFirst : List.of(true, false)) {
-            Simulation simulation = new Simulation(Topology.of(3, 2, 0));
-            Maintenance a = simulation.ask("a", "cache-3").evictHaReplica(false);
-            Maintenance b = simulation.ask("b", "cache-6").evictHaReplica(false);
-            simulation.run(a);
-            simulation.run(b);
-            Maintenance first = firstLeavesFirst ? a : b;
-            Maintenance last = firstLeavesFirst ? b : a;
-            simulation.run(first.off());
-            first.remove();
-            assertEquals(String.valueOf(64 << 20), simulation.cluster().setting("cache-0", Setting.REPL_BACKLOG_SIZE), "the other one still needs it");
-            simulation.run(last.off());
-            assertEquals("10485760", simulation.cluster().setting("cache-0", Setting.REPL_BACKLOG_SIZE));
-        }
     }
 
     @Test

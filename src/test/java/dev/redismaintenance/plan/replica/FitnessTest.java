@@ -33,9 +33,8 @@ class FitnessTest {
 
     // ---- a full disk ----
 
-    /** Being told {@code cluster-replica-no-failover} ends a server that cannot write its nodes.conf. */
     @Test
-    void a_primary_whose_disk_is_full_hands_over_before_it_is_told_what_would_end_it() {
+    void a_primary_whose_disk_is_full_hands_over_and_is_told_nothing_that_would_end_it() {
         Story story = Story.of(SMALL, "cache-0");
         story.cluster().fillDisk("cache-0", true);
         story.enters();
