@@ -15,12 +15,30 @@ spec:
     - name: acted
       expression: >-
         oldObject != null && (!has(oldObject.spec.mode) || !(oldObject.spec.mode in ['Off', 'Leave'])) && (!has(oldObject.spec.dryRun) || !oldObject.spec.dryRun)
+    # one that is given up starts again with any change of its spec; until it has begun, the refusal may be on its way
+    - name: retries
+      expression: >-
+        oldObject != null && has(oldObject.spec.giveUpWhenRefused) && oldObject.spec.giveUpWhenRefused
+        && !(has(oldObject.status) && has(oldObject.status.since)) && object.spec != oldObject.spec
+    - name: automatic
+      expression: >-
+        has(object.metadata.labels) && 'redis-maintenance.dev/automatic' in object.metadata.labels
+        && object.metadata.labels['redis-maintenance.dev/automatic'] == 'true'
+    - name: wasAutomatic
+      expression: >-
+        oldObject != null && has(oldObject.metadata.labels) && 'redis-maintenance.dev/automatic' in oldObject.metadata.labels
+        && oldObject.metadata.labels['redis-maintenance.dev/automatic'] == 'true'
   validations:
+    # the operator creates an automatic one with its own rights and never cordons for it; without the label it would
+    - expression: "!has(object.spec.nodeName) || oldObject == null || variables.automatic == variables.wasAutomatic"
+      reason: Forbidden
+      message: "the label redis-maintenance.dev/automatic records who created this NodeMaintenance and cannot be changed: create another one"
     # on UPDATE: whoever takes the machine out again, or changes something else, does not close it
     - expression: >-
-        !has(object.spec.nodeName) || (oldObject != null && (!variables.acts || variables.acted)) || authorizer.group('').resource('nodes').name(object.spec.nodeName).check('patch').allowed()
+        !has(object.spec.nodeName) || (oldObject != null && (!variables.acts || (variables.acted && !variables.retries)))
+        || authorizer.group('').resource('nodes').name(object.spec.nodeName).check('patch').allowed()
       reason: Forbidden
-      message: "spec.nodeName cordons the Kubernetes Node: whoever sets it, or switches it on, needs the verb patch on that Node; or name single pods with podName"
+      message: "spec.nodeName cordons the Kubernetes Node: whoever sets it, switches it on, or changes it before it has begun with giveUpWhenRefused, needs the verb patch on that Node; or name single pods with podName"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

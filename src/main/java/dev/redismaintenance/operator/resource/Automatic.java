@@ -6,7 +6,10 @@ import java.util.Optional;
 
 /** What tells a NodeMaintenance that this operator has made because a Kubernetes Node is about to go? */
 public final class Automatic {
-    /** {@code "true"} on one that was made so, and on those of its pods. */
+    /**
+     * {@code "true"} on one that was made so, and on those of its pods. The policy {@code redis-maintenance-node} lets nobody add or
+     * remove it where there is a {@code nodeName}. A field of the spec would keep earlier versions from reading the resource.
+     */
     public static final String LABEL = "redis-maintenance.dev/automatic";
     /** Why this operator deletes it; without that, a person does. */
     public static final String ENDED = "redis-maintenance.dev/ended";

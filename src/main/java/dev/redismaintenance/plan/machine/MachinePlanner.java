@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * <ol>
  * <li>What the request says now is handed on to those that have begun.</li>
  * <li>Before anything is changed: all are rehearsed one after the other. When one would be refused, all are.</li>
- * <li>The Kubernetes Node is cordoned, unless somebody else has done so. When somebody uncordons it later, that is theirs to decide.</li>
+ * <li>The Kubernetes Node is cordoned, unless somebody else has done so. When somebody uncordons it later, that is theirs to decide.
+ * An automatic maintenance never cordons, nor shares a cordon: nobody who may patch the Kubernetes Node has asked for it.</li>
  * <li>One after another, in the order of the rehearsal; the next when the one before is in maintenance. Where a shard has no copy
  * elsewhere, one of its pods moves to another machine first ({@link Evictions}).</li>
  * </ol>
@@ -127,11 +128,13 @@ public final class MachinePlanner {
     /** Asked in again on the way out: it was opened by ourselves. */
     private Optional<Decision> closeAgain() {
         Cordon cordon = s.cordon().orElseThrow();
-        return s.wasLeaving() && s.begun() && !s.ours() && !cordon.foreign() ? Optional.of(cordonNode()) : Optional.empty();
+        return s.wasLeaving() && s.begun() && !s.ours() && !cordon.foreign() ? cordonNode() : Optional.empty();
     }
 
-    private Decision cordonNode() {
-        return Decisions.act(new Step.CordonNode(), Reason.Cordoning, "cordoning Kubernetes Node " + s.kubernetesNode());
+    /** The only source of this step, so that an automatic maintenance has no way to it. */
+    private Optional<Decision> cordonNode() {
+        return s.automatic() ? Optional.empty()
+                : Optional.of(Decisions.act(new Step.CordonNode(), Reason.Cordoning, "cordoning Kubernetes Node " + s.kubernetesNode()));
     }
 
     private Optional<Decision> tell(Reason phase, Predicate<Part> whom) {
@@ -256,7 +259,7 @@ public final class MachinePlanner {
         }
         boolean shared = !cordon.holders().isEmpty() && cordon.unschedulable();
         boolean open = !cordon.unschedulable() && !s.begun() && !s.uncordoned();
-        return !s.ours() && (shared || open) ? Optional.of(cordonNode()) : Optional.empty();
+        return !s.ours() && (shared || open) ? cordonNode() : Optional.empty();
     }
 
     private Optional<Decision> next() {
@@ -277,8 +280,9 @@ public final class MachinePlanner {
     private Decision in() {
         Cordon cordon = s.cordon().orElseThrow();
         String cordoned = s.ours() ? "it is cordoned" : "someone else cordoned it, so it stays cordoned when this maintenance ends";
-        String open = cordon.unschedulable() ? cordoned
+        String schedulable = s.automatic() ? "an automatic maintenance does not cordon it"
                 : "someone has uncordoned it or registered it again, so new pods can start there. To prevent that, cordon it by hand";
+        String open = cordon.unschedulable() ? cordoned : schedulable;
         String nodes = s.parts().isEmpty() ? "no cluster node of this namespace runs on Kubernetes Node " + s.kubernetesNode()
                 : "Kubernetes Node " + s.kubernetesNode() + " may be serviced: " + pods(s.parts().stream().map(Part::pod).toList()) + " in maintenance";
         return new Decision.Done(Reason.InMaintenance, nodes + "; " + open + unowned() + ignored()

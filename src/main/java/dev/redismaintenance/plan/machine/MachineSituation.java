@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param marked         pods on it that another maintenance keeps closed
  * @param standsStill    nothing was begun or ended for a while
  * @param evicting       what may be done to the pods, and what was
- * @param automatic      only pods that ask for automatic maintenance are looked at
+ * @param automatic      the operator has made it: it never cordons, and only pods that ask for automatic maintenance are looked at
  */
 public record MachineSituation(String kubernetesNode, String self, Optional<Cordon> cordon, List<Part> parts, List<String> ignored,
                                Map<String, Trouble> troubles, Optional<MachineRehearsal> ahead, boolean closed, boolean undone,
