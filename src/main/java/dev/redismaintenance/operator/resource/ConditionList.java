@@ -8,10 +8,14 @@ import dev.redismaintenance.plan.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The conditions of one status, each with the time at which its status last changed. */
 public final class ConditionList {
+    /** The API server reads an applied status as YAML, which refuses these or takes them for line breaks; a user's reason may have them. */
+    private static final Pattern NOT_YAML = Pattern.compile("[\\x7f-\\x9f\\p{Zl}\\p{Zp}\\x{fffe}\\x{ffff}]");
+
     private final List<Condition> previous;
     private final Long generation;
     private final String now;
@@ -43,7 +47,7 @@ public final class ConditionList {
 
     public void add(ConditionType type, ConditionStatus status, Enum<?> reason, String message) {
         String since = before(type).filter(c -> c.getStatus() == status).map(Condition::getLastTransitionTime).orElse(now);
-        conditions.add(new Condition(type, status, generation, since, reason.name(), message));
+        conditions.add(new Condition(type, status, generation, since, reason.name(), NOT_YAML.matcher(message).replaceAll("\ufffd")));
     }
 
     /** As it was: for what cannot be looked at any more. */

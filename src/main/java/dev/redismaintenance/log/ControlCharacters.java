@@ -1,0 +1,33 @@
+package dev.redismaintenance.log;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Characters that end a line, command a terminal or reorder text, written as the escapes of JSON. */
+final class ControlCharacters {
+    /** C0, DEL and C1; the separators of lines and paragraphs; the marks, embeddings, overrides and isolates of bidirectional text. */
+    private static final Pattern ANY =
+            Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{61c}\\x{200e}\\x{200f}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]");
+
+    private ControlCharacters() {
+    }
+
+    /** @param text null where a record or an exception has none */
+    static boolean in(String text) {
+        return text != null && ANY.matcher(text).find();
+    }
+
+    /** @param text null stays null */
+    static String escaped(String text) {
+        return in(text) ? ANY.matcher(text).replaceAll(found -> Matcher.quoteReplacement(escape(found.group().charAt(0)))) : text;
+    }
+
+    private static String escape(char c) {
+        return switch (c) {
+            case '\n' -> "\\n";
+            case '\r' -> "\\r";
+            case '\t' -> "\\t";
+            default -> "\\u%04x".formatted((int) c);
+        };
+    }
+}
