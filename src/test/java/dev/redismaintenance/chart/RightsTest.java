@@ -9,11 +9,15 @@ import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.Subject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -63,6 +67,30 @@ class RightsTest {
         Set<String> less = plus(NAMESPACE);
         less.remove("get statefulsets");
         assertEquals(Map.of("a", less), operator("a", "{watchNamespaces: [a], nodes: { list: false }, statefulSets: { get: false }}"));
+    }
+
+    @Test
+    void the_page_on_security_lists_what_each_value_grants_and_no_more() throws IOException {
+        Set<String> byDefault = documented("By default");
+        Set<String> wholeNodes = documented("With `nodeName.allowed` or `automatic.enabled`");
+        Set<String> automatic = with(wholeNodes, documented("With `automatic.enabled` only"));
+        assertEquals(byDefault, operator("a", "").get("everywhere"));
+        String least = "{nodes: { list: false }, statefulSets: { get: false }, %s}";
+        Set<String> always = operator("a", least.formatted("")).get("everywhere");
+        assertEquals(with(always, wholeNodes), operator("a", least.formatted("nodeName: { allowed: true }")).get("everywhere"));
+        assertEquals(with(always, automatic), operator("a", least.formatted("automatic: { enabled: true }")).get("everywhere"));
+        assertEquals(with(byDefault, automatic), operator("a", "automatic: { enabled: true }").get("everywhere"));
+    }
+
+    /** From the first column of the table under a heading: {@code `resource`: verb, verb}, with semicolons between several. */
+    private static Set<String> documented(String heading) throws IOException {
+        Pattern permission = Pattern.compile("`([\\w/]+)`(?: named `([\\w-]+)`)?: ([\\w, ]+)");
+        return Files.readAllLines(Path.of("docs/security.md")).stream().dropWhile(line -> !line.equals("### " + heading)).skip(1)
+                .takeWhile(line -> !line.startsWith("#")).filter(line -> line.startsWith("| `"))
+                .flatMap(row -> permission.matcher(row.split("\\|")[1].strip()).results())
+                .flatMap(found -> Stream.of(found.group(3).split(", "))
+                        .map(verb -> verb + " " + found.group(1) + (found.group(2) == null ? "" : " " + found.group(2))))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     @Test
