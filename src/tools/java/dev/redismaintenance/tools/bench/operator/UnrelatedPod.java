@@ -21,7 +21,7 @@ public final class UnrelatedPod {
     private static final String STARTED = "2026-01-01T00:00:00Z";
     private static final int VARIABLES = 28;
     /** A pod that never runs has no status to speak of, so more variables bring it to the same size. */
-    private static final int VARIABLES_WITHOUT_STATUS = 48;
+    private static final int VARIABLES_WITHOUT_STATUS = 40;
 
     private UnrelatedPod() {
     }
