@@ -104,7 +104,7 @@ rbac:
 
 # CPU and memory of the operator.
 resources:
-  requests: { cpu: 50m, memory: 224Mi }
+  requests: { cpu: 200m, memory: 224Mi }
   limits: { memory: 256Mi }
 
 # Security context of the pods. On OpenShift set `runAsUser` and `runAsGroup` to null.

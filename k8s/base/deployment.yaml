@@ -41,23 +41,23 @@ spec:
             - { name: REDIS_MAINTENANCE_AUTOMATIC_CORDON_SECONDS, value: "5" }
           ports:
             - { name: http, containerPort: 8080 }
-          # a JVM on a busy machine may take its time to start, but not for ever
+          # 15 minutes to start and 3 to answer: on a saturated worker, a restart only begins the same work again
           startupProbe:
             httpGet: { path: /q/health/started, port: http }
             periodSeconds: 2
             timeoutSeconds: 5
-            failureThreshold: 60
+            failureThreshold: 450
           livenessProbe:
             httpGet: { path: /q/health/live, port: http }
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
+            failureThreshold: 18
           readinessProbe:
             httpGet: { path: /q/health/ready, port: http }
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            requests: { cpu: 50m, memory: 224Mi }
+            requests: { cpu: 200m, memory: 224Mi }
             limits: { memory: 256Mi }
           volumeMounts:
             - { name: tmp, mountPath: /tmp }

@@ -108,17 +108,17 @@ spec:
             - name: rest
               containerPort: 9443
             {{- end }}
-          # a JVM on a busy machine may take its time to start, but not for ever
+          # 15 minutes to start and 3 to answer: on a saturated worker, a restart only begins the same work again
           startupProbe:
             httpGet: { path: /q/health/started, port: http }
             periodSeconds: 2
             timeoutSeconds: 5
-            failureThreshold: 60
+            failureThreshold: 450
           livenessProbe:
             httpGet: { path: /q/health/live, port: http }
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
+            failureThreshold: 18
           readinessProbe:
             httpGet: { path: /q/health/ready, port: http }
             periodSeconds: 5

@@ -36,7 +36,7 @@ class ArchitectureTest {
     /** The house: of its own packages each may use these, and no other. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
             entry("api"), entry("cluster"), entry("threads"), entry("log"), entry("metrics", "api"), entry("snapshot", "cluster"),
-            entry("kubernetes", "api", "cluster", "snapshot"),
+            entry("kubernetes", "api", "cluster", "snapshot", "threads"),
             entry("gate", "cluster"),
             entry("plan", "cluster", "gate"),
             entry("plan.settings", "cluster", "gate", "plan"),

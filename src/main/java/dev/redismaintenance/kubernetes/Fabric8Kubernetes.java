@@ -13,6 +13,7 @@ import dev.redismaintenance.snapshot.LoansText;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import dev.redismaintenance.snapshot.TransfersText;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -36,7 +37,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** {@link Kubernetes} with the fabric8 client. */
@@ -53,30 +53,47 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     private final KubernetesClient client;
     private final SharedNodes sharedNodes;
-    private final Lists lists;
+    private final RecentReads reads;
+    private final PodSource podSource;
+    private final boolean selectsPods;
 
-    /** Everything is read anew each time. */
+    /** Everything is read anew each time, with all pods of the namespace. */
     public Fabric8Kubernetes(KubernetesClient client) {
-        this(client, Optional.empty());
+        this(client, Optional.empty(), new RecentReads(Optional.empty()));
     }
 
-    /** @param watches what is listed is good until they tell of a change */
-    public Fabric8Kubernetes(KubernetesClient client, Watches watches) {
-        this(client, Optional.of(watches));
+    /** @param informers what is read is good until they tell of a change */
+    public Fabric8Kubernetes(KubernetesClient client, Informers informers) {
+        this(client, Optional.of(informers), new RecentReads(Optional.of(informers)));
     }
 
-    private Fabric8Kubernetes(KubernetesClient client, Optional<Watches> watches) {
-        super(client);
+    private Fabric8Kubernetes(KubernetesClient client, Optional<Informers> informers, RecentReads reads) {
+        super(client, informers);
         this.client = client;
-        this.lists = new Lists(watches);
-        this.sharedNodes = new SharedNodes(new ListedNodes(new NodeReader(client), lists), System::nanoTime);
+        this.reads = reads;
+        this.podSource = new PodSource(client, informers, reads);
+        this.selectsPods = informers.isPresent();
+        this.sharedNodes = new SharedNodes(new ListedNodes(new NodeReader(client), informers, reads), System::nanoTime);
+    }
+
+    /** Returns one that needs no {@link #refresh}: it keeps no read, and takes from the informers only what a query does not ask for. */
+    public static Fabric8Kubernetes alwaysFresh(KubernetesClient client, Informers informers) {
+        return new Fabric8Kubernetes(client, Optional.of(informers), new RecentReads(Optional.empty()));
+    }
+
+    @Override
+    public boolean selectsPods() {
+        return selectsPods;
     }
 
     @Override
     public List<PodFacts> pods(String namespace) throws KubernetesException {
-        List<PodFacts> pods = lists.of(Watches.Kind.PODS, "pods", namespace, () -> ApiCalls.call("list", "pods", () -> client.pods()
-                .inNamespace(namespace).list().getItems()).stream().filter(p -> p.getSpec() != null).map(p -> PodReader.read(p, Map.of()))
-                .toList());
+        return pods(namespace, PodQuery.NONE);
+    }
+
+    @Override
+    public List<PodFacts> pods(String namespace, PodQuery query) throws KubernetesException {
+        List<PodFacts> pods = podSource.read(namespace, query);
         Map<String, SharedNodes.Facts> nodes = sharedNodes.of(pods.stream().map(PodFacts::kubernetesNode).flatMap(Optional::stream)
                 .toList());
         return pods.stream().map(p -> p.kubernetesNode().map(nodes::get).map(n -> p.onNode(n.zone(), n.cordoned())).orElse(p)).toList();
@@ -84,12 +101,12 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public Optional<Object> version(String namespace) {
-        return lists.version(namespace);
+        return reads.version(namespace);
     }
 
     @Override
     public boolean refresh(String namespace) {
-        return lists.forget(namespace);
+        return reads.forget(namespace);
     }
 
     @Override
@@ -141,8 +158,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public List<NodeMaintenance> maintenances(String namespace) throws KubernetesException {
-        return lists.of(Watches.Kind.MAINTENANCES, "nodemaintenances", namespace, () -> ApiCalls.call("list", "nodemaintenances",
-                () -> client.resources(NodeMaintenance.class).inNamespace(namespace).list().getItems()));
+        return reads.of(Informers.Kind.MAINTENANCES, "nodemaintenances", namespace,
+                () -> Pages.list("nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace), Optional::of));
     }
 
     @Override
@@ -175,18 +192,16 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public List<Snapshot> snapshots(String namespace) throws KubernetesException {
-        return lists.of(Watches.Kind.SNAPSHOTS, "snapshots", namespace, () -> ApiCalls.call("list", "configmaps", () -> client.configMaps()
-                .inNamespace(namespace).withLabel(SnapshotMap.LABEL).withLabelNotIn(SnapshotMap.LABEL, SnapshotMap.REQUESTED).list()
-                .getItems())
-                .stream().map(SnapshotMap::read).toList());
+        return reads.of(Informers.Kind.SNAPSHOTS, "snapshots", namespace, () -> Pages.list("configmaps",
+                client.configMaps().inNamespace(namespace).withLabel(SnapshotMap.LABEL)
+                        .withLabelNotIn(SnapshotMap.LABEL, SnapshotMap.REQUESTED), map -> Optional.of(SnapshotMap.read(map))));
     }
 
     @Override
     public List<Snapshot> requestedSnapshots(String namespace) throws KubernetesException {
-        return lists.of(Watches.Kind.SNAPSHOTS, "requested snapshots", namespace, () -> ApiCalls.call("list", "configmaps",
-                () -> client.configMaps()
-                .inNamespace(namespace).withLabel(SnapshotMap.LABEL, SnapshotMap.REQUESTED).list().getItems())
-                .stream().map(SnapshotMap::read).toList());
+        return reads.of(Informers.Kind.SNAPSHOTS, "requested snapshots", namespace, () -> Pages.list("configmaps",
+                client.configMaps().inNamespace(namespace).withLabel(SnapshotMap.LABEL, SnapshotMap.REQUESTED),
+                map -> Optional.of(SnapshotMap.read(map))));
     }
 
     @Override

@@ -7,11 +7,8 @@ import dev.redismaintenance.cluster.Eviction;
 import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Reach;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeList;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
@@ -30,12 +27,12 @@ import java.util.stream.Collectors;
 class Fabric8Machines implements Machines {
 
     private final KubernetesClient client;
-    private final WholeObjects wholes;
+    private final Optional<Informers> informers;
     private final PodRemoval removal;
 
-    Fabric8Machines(KubernetesClient client) {
+    Fabric8Machines(KubernetesClient client, Optional<Informers> informers) {
         this.client = client;
-        this.wholes = new WholeObjects(client);
+        this.informers = informers;
         this.removal = new PodRemoval(client);
     }
 
@@ -167,22 +164,29 @@ class Fabric8Machines implements Machines {
 
     @Override
     public Elsewhere elsewhere(String namespace, String pod) throws KubernetesException {
-        String path = "/api/v1/namespaces/" + namespace;
-        Pod found = wholes.read("get", "pods", path + "/pods/" + pod, Pod.class)
+        Pod found = wholePod(namespace, pod)
                 .orElseThrow(() -> new KubernetesException("there is no pod " + pod + " any more", false, null));
         Map<String, PersistentVolume> volumes = new HashMap<>();
         for (String claim : PodReader.claims(found)) {
-            String ofClaim = path + "/persistentvolumeclaims/" + claim;
-            Optional<String> volume = wholes.read("get", "persistentvolumeclaims", ofClaim, PersistentVolumeClaim.class)
-                    .map(c -> c.getSpec().getVolumeName()).filter(v -> !v.isEmpty());
-            if (volume.isPresent()) {
-                wholes.read("get", "persistentvolumes", "/api/v1/persistentvolumes/" + volume.get(), PersistentVolume.class)
-                        .ifPresent(v -> volumes.put(claim, v));
-            }
+            volume(namespace, claim).ifPresent(volume -> volumes.put(claim, volume));
         }
-        List<Node> nodes = wholes.read("list", "nodes", "/api/v1/nodes", NodeList.class).map(NodeList::getItems).orElse(List.of());
-        List<Pod> pods = wholes.read("list", "pods", path + "/pods", PodList.class).map(PodList::getItems).orElse(List.of());
-        return new Relocation(found, nodes, pods, volumes).answer();
+        Optional<List<Node>> watched = informers.flatMap(Informers::nodes);
+        List<Node> nodes = watched.isPresent() ? watched.get() : new NodeReader(client).all();
+        return new Relocation(found, nodes, new Neighbours(client, informers).of(found), volumes).answer();
+    }
+
+    private Optional<Pod> wholePod(String namespace, String name) throws KubernetesException {
+        return Optional.ofNullable(ApiCalls.call("get", "pods", () -> client.pods().inNamespace(namespace).withName(name).get()));
+    }
+
+    private Optional<PersistentVolume> volume(String namespace, String claim) throws KubernetesException {
+        Optional<String> name = Optional.ofNullable(ApiCalls.call("get", "persistentvolumeclaims",
+                        () -> client.persistentVolumeClaims().inNamespace(namespace).withName(claim).get()))
+                .map(found -> found.getSpec().getVolumeName()).filter(volume -> !volume.isEmpty());
+        if (name.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(ApiCalls.call("get", "persistentvolumes", () -> client.persistentVolumes().withName(name.get()).get()));
     }
 
     @Override
@@ -197,6 +201,6 @@ class Fabric8Machines implements Machines {
 
     @Override
     public Optional<String> standstill(String namespace, String pod) throws KubernetesException {
-        return wholes.read("get", "pods", "/api/v1/namespaces/" + namespace + "/pods/" + pod, Pod.class).flatMap(Standstill::of);
+        return wholePod(namespace, pod).flatMap(Standstill::of);
     }
 }

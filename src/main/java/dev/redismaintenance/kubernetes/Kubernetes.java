@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What maintenance reads from and writes to Kubernetes. What is listed may be what was listed before, while watches tell of no change.
+ * What maintenance reads from and writes to Kubernetes. What is listed may be what was listed before, while informers tell of no change.
  * Before something is done, all is read anew ({@link #refresh}): decisions that move shards must not rest on an old copy. Each call may
  * be repeated.
  */
@@ -31,8 +31,19 @@ public interface Kubernetes extends Machines {
         return false;
     }
 
-    /** All pods of the namespace that a server could run in, by name. */
+    /**
+     * Returns the pods of the namespace that can matter, by name: those that look like servers, and those that a {@link PodQuery} has
+     * asked for. They may come from a cache.
+     */
     List<PodFacts> pods(String namespace) throws KubernetesException;
+
+    /** Returns those of {@link #pods(String)} and those of the query. The latter are never older than the last {@link #refresh}. */
+    List<PodFacts> pods(String namespace, PodQuery query) throws KubernetesException;
+
+    /** Returns whether a query makes a difference. If not, every answer has all pods of the namespace, fresh from the API server. */
+    default boolean selectsPods() {
+        return false;
+    }
 
     /** Whose operator most likely looks after the pod: the custom resource behind it, or the program that its labels name. */
     default Optional<Keeper> keeper(String namespace, String pod) throws KubernetesException {

@@ -2,34 +2,37 @@ package dev.redismaintenance.kubernetes;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
-import io.fabric8.kubernetes.client.informers.cache.BasicItemStore;
-import io.fabric8.kubernetes.client.informers.cache.Cache;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Taint;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Of each Kubernetes Node what {@link Machine} tells, and no more: a Node is ten or twenty kilobytes. */
-final class LeanNodes extends BasicItemStore<Node> {
+/** Reduces a Kubernetes Node to what {@link Machine} and {@link NodeFilter} read. A whole one is 10 to 20 KB. */
+final class LeanNodes {
     private static final Set<String> NOTES = Set.of(Machines.CORDONED_FOR, Machines.DECLINED);
 
-    LeanNodes() {
-        super(Cache::metaNamespaceKeyFunc);
+    private LeanNodes() {
     }
 
-    @Override
-    public Node put(String key, Node node) {
-        return super.put(key, lean(node));
-    }
-
-    private static Node lean(Node node) {
-        Map<String, String> notes = new HashMap<>(Optional.ofNullable(node.getMetadata().getAnnotations()).orElse(Map.of()));
+    static Node of(Node node) {
+        ObjectMeta meta = node.getMetadata();
+        Map<String, String> notes = new HashMap<>(Optional.ofNullable(meta.getAnnotations()).orElse(Map.of()));
         notes.keySet().retainAll(NOTES);
-        return new NodeBuilder().withNewMetadata().withName(node.getMetadata().getName()).withUid(node.getMetadata().getUid())
-                .withResourceVersion(node.getMetadata().getResourceVersion()).withDeletionTimestamp(node.getMetadata()
-                .getDeletionTimestamp())
-                .withAnnotations(notes).endMetadata().withSpec(new NodeBuilder().withNewSpec().withUnschedulable(node.getSpec()
-                .getUnschedulable())
-                .withTaints(node.getSpec().getTaints()).endSpec().build().getSpec()).build();
+        // most labels are the same on all Nodes of a pool
+        Map<String, String> labels = Selectors.labels(node).entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(label -> label.getKey().intern(), label -> label.getValue().intern()));
+        List<Taint> taints = node.getSpec() == null ? List.of() : node.getSpec().getTaints();
+        Node lean = new NodeBuilder()
+                .withNewMetadata().withName(meta.getName()).withDeletionTimestamp(meta.getDeletionTimestamp()).endMetadata()
+                .withNewSpec().withUnschedulable(NodeReader.cordoned(node)).withTaints(taints).endSpec()
+                .withNewStatus().addNewCondition().withType("Ready").withStatus(NodeFilter.ready(node) ? "True" : "False").endCondition()
+                .endStatus().build();
+        lean.getMetadata().setLabels(labels);
+        lean.getMetadata().setAnnotations(Map.copyOf(notes));
+        return lean;
     }
 }

@@ -1,26 +1,32 @@
 package dev.redismaintenance.kubernetes;
 
+import io.fabric8.kubernetes.api.model.Node;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Kubernetes Nodes as they were listed, while no watch tells of a change. */
+/** Kubernetes Nodes from their informer, and from the API server while they are not watched. */
 final class ListedNodes implements SharedNodes.Reader {
-    private final SharedNodes.Reader reader;
-    private final Lists lists;
+    private final NodeReader reader;
+    private final Optional<Informers> informers;
+    private final RecentReads reads;
 
-    ListedNodes(SharedNodes.Reader reader, Lists lists) {
+    ListedNodes(NodeReader reader, Optional<Informers> informers, RecentReads reads) {
         this.reader = reader;
-        this.lists = lists;
+        this.informers = informers;
+        this.reads = reads;
     }
 
+    /** Cordons are not taken from the informer: a Node that was cordoned just before a maintenance must be seen as cordoned. */
     @Override
     public Set<String> cordoned() throws KubernetesException {
-        return lists.of(Watches.Kind.NODES, "cordoned", "", reader::cordoned);
+        return reads.of(Informers.Kind.NODES, "cordoned", "", reader::cordoned);
     }
 
     @Override
     public Map<String, Optional<String>> zones() throws KubernetesException {
-        return lists.of(Watches.Kind.NODES, "zones", "", reader::zones);
+        Optional<List<Node>> watched = informers.flatMap(Informers::nodes);
+        return watched.isPresent() ? NodeReader.zones(watched.get()) : reader.zones();
     }
 }

@@ -28,6 +28,8 @@ final class NodeFilter {
     private final List<Node> nodes;
     private final List<Neighbour> neighbours;
     private final Collection<PersistentVolume> volumes;
+    /** The counts are the same for each of thousands of Nodes. */
+    private final Map<TopologySpreadConstraint, Map<String, Long>> domains = new HashMap<>();
 
     /** Another pod, which runs or is going to. */
     private record Neighbour(Pod pod, Node node) {
@@ -69,7 +71,7 @@ final class NodeFilter {
         };
     }
 
-    private static boolean ready(Node node) {
+    static boolean ready(Node node) {
         return node.getStatus() != null && node.getStatus().getConditions().stream().filter(c -> "Ready".equals(c.getType()))
                 .map(NodeCondition::getStatus).anyMatch("True"::equals);
     }
@@ -93,9 +95,18 @@ final class NodeFilter {
                 .anyMatch(key -> labels(node).containsKey(key) && labels(node).get(key).equals(labels(other.node()).get(key)));
     }
 
+    /** Returns the terms of the pod's required anti-affinity. */
+    static Stream<PodAffinityTerm> antiAffinity(Pod pod) {
+        return Optional.ofNullable(pod.getSpec().getAffinity()).map(a -> a.getPodAntiAffinity()).stream()
+                .flatMap(a -> a.getRequiredDuringSchedulingIgnoredDuringExecution().stream());
+    }
+
+    static boolean required(TopologySpreadConstraint constraint) {
+        return "DoNotSchedule".equals(constraint.getWhenUnsatisfiable());
+    }
+
     private static Stream<PodAffinityTerm> excluding(Pod one, Pod other) {
-        return Optional.ofNullable(one.getSpec().getAffinity()).map(a -> a.getPodAntiAffinity()).stream()
-                .flatMap(a -> a.getRequiredDuringSchedulingIgnoredDuringExecution().stream())
+        return antiAffinity(one)
                 .filter(term -> ofOwnNamespace(term, one) && Selectors.matches(term.getLabelSelector(), labels(other)));
     }
 
@@ -109,17 +120,23 @@ final class NodeFilter {
 
     /** With the pod there, its domain may have at most maxSkew pods more than the domain that has the fewest. */
     private boolean spread(TopologySpreadConstraint constraint, Node node) {
-        if (!"DoNotSchedule".equals(constraint.getWhenUnsatisfiable())) {
+        if (!required(constraint)) {
             return true;
         }
-        Map<String, Long> counts = new HashMap<>();
-        nodes.stream().filter(n -> counts(constraint, n)).forEach(n -> counts.merge(labels(n).get(constraint.getTopologyKey()),
-                neighbours.stream().filter(other -> other.node().equals(n) && alike(constraint, other.pod())).count(), Long::sum));
+        Map<String, Long> counts = domains.computeIfAbsent(constraint, this::podsByDomain);
         boolean tooFewDomains = constraint.getMinDomains() != null && counts.size() < constraint.getMinDomains();
         long fewest = tooFewDomains ? 0 : counts.values().stream().mapToLong(Long::longValue).min().orElse(0);
         long most = fewest + constraint.getMaxSkew() - (alike(constraint, pod) ? 1 : 0);
         Optional<String> domain = Optional.ofNullable(labels(node).get(constraint.getTopologyKey()));
         return domain.filter(d -> counts.getOrDefault(d, 0L) <= most).isPresent();
+    }
+
+    private Map<String, Long> podsByDomain(TopologySpreadConstraint constraint) {
+        Map<String, Long> counts = new HashMap<>();
+        nodes.stream().filter(n -> counts(constraint, n)).forEach(n -> counts.put(labels(n).get(constraint.getTopologyKey()), 0L));
+        neighbours.stream().filter(other -> counts(constraint, other.node()) && alike(constraint, other.pod()))
+                .forEach(other -> counts.merge(labels(other.node()).get(constraint.getTopologyKey()), 1L, Long::sum));
+        return counts;
     }
 
     /** A cordoned Node does, unless the constraint says otherwise: its few pods then keep others from being placed elsewhere. */

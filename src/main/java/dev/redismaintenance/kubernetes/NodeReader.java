@@ -2,7 +2,7 @@ package dev.redismaintenance.kubernetes;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,17 +21,23 @@ final class NodeReader implements SharedNodes.Reader {
 
     @Override
     public Set<String> cordoned() throws KubernetesException {
-        return ApiCalls.call("list", "nodes", () -> client.nodes().withField(CORDONED, "true").list().getItems()).stream()
-                // a server that does not know the selector answers with all
-                .filter(NodeReader::cordoned).map(node -> node.getMetadata().getName()).collect(Collectors.toSet());
+        // a server that does not know the selector answers with all
+        return Set.copyOf(Pages.list("nodes", client.nodes().withField(CORDONED, "true"),
+                node -> Optional.of(node).filter(NodeReader::cordoned).map(cordoned -> cordoned.getMetadata().getName())));
     }
 
     @Override
     public Map<String, Optional<String>> zones() throws KubernetesException {
-        Map<String, Optional<String>> zones = new HashMap<>();
-        ApiCalls.call("list", "nodes", () -> client.nodes().list().getItems()).forEach(node -> zones.put(node.getMetadata().getName(),
-                zone(node)));
-        return zones;
+        return zones(all());
+    }
+
+    /** Returns all Kubernetes Nodes, reduced by {@link LeanNodes}. */
+    List<Node> all() throws KubernetesException {
+        return Pages.list("nodes", client.nodes(), node -> Optional.of(LeanNodes.of(node)));
+    }
+
+    static Map<String, Optional<String>> zones(List<Node> nodes) {
+        return nodes.stream().collect(Collectors.toMap(node -> node.getMetadata().getName(), NodeReader::zone));
     }
 
     static boolean cordoned(Node node) {

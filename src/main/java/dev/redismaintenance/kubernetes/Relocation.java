@@ -24,10 +24,8 @@ final class Relocation {
     private final NodeFilter filter;
 
     /**
-     * The objects are wanted with all their fields.
-     *
      * @param nodes   all there are
-     * @param pods    of the pod's namespace
+     * @param pods    the pod's {@link Neighbours}
      * @param volumes those that the pod's claims are bound to, by the name of the claim
      */
     Relocation(Pod pod, List<Node> nodes, List<Pod> pods, Map<String, PersistentVolume> volumes) {

@@ -4,16 +4,17 @@ import static io.quarkiverse.operatorsdk.runtime.Constants.QOSDK_USE_BUILDTIME_N
 
 import dev.redismaintenance.kubernetes.DrainSource;
 import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.Informers;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.kubernetes.Watches;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.drains.DrainWatch;
-import dev.redismaintenance.operator.drains.Drains;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
+import dev.redismaintenance.operator.sdk.InformerHealth;
+import dev.redismaintenance.operator.sdk.InformerSource;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
 import dev.redismaintenance.operator.sdk.SdkMetrics;
@@ -45,6 +46,9 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.eclipse.microprofile.health.HealthCheck;
+import org.eclipse.microprofile.health.Liveness;
+import org.eclipse.microprofile.health.Readiness;
 
 /** Puts the operator together for Quarkus. */
 final class OperatorBeans {
@@ -53,12 +57,32 @@ final class OperatorBeans {
     /** Below what Kubernetes gives a pod to end by itself, 30 s where nothing else is said. */
     static final Duration LAST_WORDS = Duration.ofSeconds(20);
 
-    /** One for all that read through the same watches. */
     @Produces
     @Singleton
-    Kubernetes kubernetes(KubernetesClient client,
-    @ConfigProperty(name = "quarkus.operator-sdk.namespaces") Optional<List<String>> namespaces) {
-        return new Fabric8Kubernetes(client, new Watches(client, served(client, namespaces.orElse(List.of()))));
+    Informers informers(KubernetesClient client,
+            @ConfigProperty(name = "redis-maintenance.automatic", defaultValue = "false") boolean automatic,
+            @ConfigProperty(name = "quarkus.operator-sdk.namespaces") Optional<List<String>> namespaces) {
+        return new Informers(client, served(client, namespaces.orElse(List.of())), automatic);
+    }
+
+    @Produces
+    @Singleton
+    Kubernetes kubernetes(KubernetesClient client, Informers informers) {
+        return new Fabric8Kubernetes(client, informers);
+    }
+
+    @Produces
+    @Singleton
+    @Readiness
+    HealthCheck readiness(Informers informers) {
+        return () -> InformerHealth.readiness(informers.states());
+    }
+
+    @Produces
+    @Singleton
+    @Liveness
+    HealthCheck liveness(Informers informers) {
+        return () -> InformerHealth.liveness(informers.states());
     }
 
     @Produces
@@ -74,18 +98,16 @@ final class OperatorBeans {
                 new NamespaceLease(kubernetes, Optional.ofNullable(System.getenv("HOSTNAME")).orElse("operator"), leaseDuration, System::nanoTime));
     }
 
-    /** Nothing is watched for it where it is switched off. */
     @Produces
     @Singleton
-    Drains drains(KubernetesClient client, Kubernetes kubernetes, OperatorMetrics metrics,
+    InformerSource informerSource(KubernetesClient client, Informers informers, Kubernetes kubernetes, OperatorMetrics metrics,
             @ConfigProperty(name = "redis-maintenance.automatic", defaultValue = "false") boolean automatic,
             @ConfigProperty(name = "redis-maintenance.automatic-triggers",
             defaultValue = "Cordon,Removal") Set<DrainSettings.Trigger> triggers,
-            @ConfigProperty(name = "redis-maintenance.automatic-cordon-seconds", defaultValue = "5") int cordonSeconds,
-            @ConfigProperty(name = "quarkus.operator-sdk.namespaces") Optional<List<String>> namespaces) {
-        DrainSettings settings = new DrainSettings(triggers, Duration.ofSeconds(cordonSeconds));
-        return pods -> automatic ? Optional.of(new DrainWatch(pods, new DrainSource(client, served(client, namespaces.orElse(List.of()))),
-                new DrainLoop(kubernetes, settings, Clock.systemUTC()), metrics::drainsWait)) : Optional.empty();
+            @ConfigProperty(name = "redis-maintenance.automatic-cordon-seconds", defaultValue = "5") int cordonSeconds) {
+        DrainLoop drains = new DrainLoop(kubernetes, new DrainSettings(triggers, Duration.ofSeconds(cordonSeconds)), Clock.systemUTC());
+        return new InformerSource(informers, new InServiceKeeper(Fabric8Kubernetes.alwaysFresh(client, informers)), automatic
+                ? Optional.of(new DrainWatch(kubernetes, new DrainSource(informers), drains, metrics::drainsWait)) : Optional.empty());
     }
 
     /**
@@ -95,12 +117,6 @@ final class OperatorBeans {
     static List<String> served(KubernetesClient client, List<String> namespaces) {
         return namespaces.contains(Constants.WATCH_ALL_NAMESPACES) || namespaces.contains(QOSDK_USE_BUILDTIME_NAMESPACES) ? List.of()
                 : namespaces.stream().map(ns -> ns.equals(Constants.WATCH_CURRENT_NAMESPACE) ? client.getNamespace() : ns).toList();
-    }
-
-    @Produces
-    @Singleton
-    InServiceKeeper keeper(KubernetesClient client) {
-        return new InServiceKeeper(new Fabric8Kubernetes(client));
     }
 
     void end(@Disposes MaintenanceLoop loop) {

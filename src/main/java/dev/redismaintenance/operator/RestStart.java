@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator;
 
 import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.Informers;
 import dev.redismaintenance.operator.observe.Overview;
 import dev.redismaintenance.rest.RestServer;
 import dev.redismaintenance.server.client.JedisServers;
@@ -23,13 +24,14 @@ final class RestStart {
 
     private Optional<AutoCloseable> server = Optional.empty();
 
-    void begin(@Observes StartupEvent started, Vertx vertx, KubernetesClient client) {
+    void begin(@Observes StartupEvent started, Vertx vertx, KubernetesClient client, Informers informers) {
         Config config = ConfigProvider.getConfig();
-        server = config.getOptionalValue(SETTINGS + "clusters", String.class).map(clusters -> serve(clusters, config, vertx, client));
+        server = config.getOptionalValue(SETTINGS + "clusters", String.class)
+                .map(clusters -> serve(clusters, config, vertx, client, informers));
     }
 
-    private static AutoCloseable serve(String clusters, Config config, Vertx vertx, KubernetesClient client) {
-        Overview overview = new Overview(new Fabric8Kubernetes(client), new JedisServers(), OperatorBeans.questions());
+    private static AutoCloseable serve(String clusters, Config config, Vertx vertx, KubernetesClient client, Informers informers) {
+        Overview overview = new Overview(Fabric8Kubernetes.alwaysFresh(client, informers), new JedisServers(), OperatorBeans.questions());
         return new RestServer(vertx, client.getConfiguration(), overview, new RestServer.Settings(clusters,
                 Path.of(config.getOptionalValue(SETTINGS + "certificate", String.class).orElse("/etc/redis-maintenance/rest")),
                 config.getOptionalValue(SETTINGS + "host", String.class).orElse("0.0.0.0"), config.getOptionalValue(SETTINGS + "port",

@@ -26,14 +26,14 @@ class NodeReaderTest {
 
     @Test
     void only_the_cordoned_ones_are_asked_for_and_of_others_in_the_answer_none_is_taken() throws KubernetesException {
-        server.expect().get().withPath("/api/v1/nodes?fieldSelector=spec.unschedulable%3Dtrue")
+        server.expect().get().withPath("/api/v1/nodes?fieldSelector=spec.unschedulable%3Dtrue&limit=100")
                 .andReturn(200, new NodeListBuilder().withItems(node("worker-1", true), node("worker-2", false)).build()).once();
         assertEquals(Set.of("worker-1"), new NodeReader(client).cordoned());
     }
 
     @Test
     void zones_are_those_of_all() throws KubernetesException {
-        server.expect().get().withPath("/api/v1/nodes")
+        server.expect().get().withPath("/api/v1/nodes?limit=100")
                 .andReturn(200, new NodeListBuilder().withItems(node("worker-1", true), new NodeBuilder().withNewMetadata().withName("worker-2").endMetadata().build()).build()).once();
         assertEquals(Map.of("worker-1", Optional.of("zone-of-worker-1"), "worker-2", Optional.empty()), new NodeReader(client).zones());
     }

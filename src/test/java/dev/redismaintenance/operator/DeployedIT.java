@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DeployedIT {
 
     @ParameterizedTest
-    @CsvSource({"valkey:9.1, '{}', everywhere", "redis:7.0, 'watchNamespaces: [%s, %s-b]', nowhere else"})
+    @CsvSource({"valkey:9.1, '{}', everywhere", "redis:7.0, 'watchNamespaces: [%s, %s-b, %s-gone]', nowhere else"})
     void it_serves_the_namespaces_that_the_chart_names_with_the_rights_that_the_chart_gives(String image, String values, String reach) throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
         try (Ground ground = new Ground();
@@ -61,7 +61,9 @@ class DeployedIT {
                 ground.client.resource(new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build()).create();
             }
             List<HasMetadata> objects = Chart.objects(home, values.replace("%s", ground.namespace));
-            List<HasMetadata> rights = objects.stream().filter(o -> o instanceof ServiceAccount || o.getApiVersion().startsWith("rbac.")).toList();
+            // a namespace that was deleted has taken its Role with it
+            List<HasMetadata> rights = objects.stream().filter(o -> o instanceof ServiceAccount || o.getApiVersion().startsWith("rbac."))
+                    .filter(o -> !(ground.namespace + "-gone").equals(o.getMetadata().getNamespace())).toList();
             rights.forEach(o -> ground.client.resource(o).serverSideApply());
             try {
                 String kubeconfig = ground.kubeconfig(home);

@@ -15,10 +15,12 @@ import dev.redismaintenance.cluster.Transfer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.ArrayList;
@@ -177,6 +179,11 @@ public final class InMemoryKubernetes implements Kubernetes {
     @Override
     public synchronized List<PodFacts> pods(String namespace) {
         return pods.all();
+    }
+
+    @Override
+    public List<PodFacts> pods(String namespace, PodQuery query) {
+        return pods(namespace);
     }
 
     @Override

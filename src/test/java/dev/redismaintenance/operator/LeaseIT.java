@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two operator processes on one namespace, as when two replicas run without leader election: does one act at a time? */
 class LeaseIT {
-    private static final Set<String> LOOKS = Set.of("report", "denied", "keysInSlot", "pods", "pod", "maintenances", "snapshots", "snapshot", "secret", "lease",
+    private static final Set<String> LOOKS = Set.of("selectsPods",
+            "report", "denied", "keysInSlot", "pods", "pod", "maintenances", "snapshots", "snapshot", "secret", "lease",
             "writeLease", "refresh", "version", "glance", "keeper", "hints");
     private static final String POD = "cache-1";
 

@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.ground.EmbeddedApiServer;
+import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.Informers;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.Pace;
+import dev.redismaintenance.operator.sdk.InServiceKeeper;
+import dev.redismaintenance.operator.sdk.InformerSource;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
 import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -18,6 +22,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The reconciler under the SDK against fabric8's mock of the API: finalizer, status, mark and snapshot, with servers in memory. */
@@ -63,7 +68,9 @@ class ReconcilerTest {
             maintenances.delete("patch");
             maintenances.awaitGone("patch");
             // as the loop sees it there is none at all
-            NodeMaintenanceReconciler reconciler = new NodeMaintenanceReconciler(new World(Topology.of(3, 1, 0)).operator());
+            NodeMaintenanceReconciler reconciler = new NodeMaintenanceReconciler(new World(Topology.of(3, 1, 0)).operator(),
+                    new InformerSource(new Informers(client, List.of(), false), new InServiceKeeper(new Fabric8Kubernetes(client)),
+                            Optional.empty()));
             reconciler.cleanup(old, context(client));
             maintenances.on("patch", "cache-1");
             client.resource(maintenances.get("patch").orElseThrow()).edit(m -> {

@@ -2,13 +2,13 @@ package dev.redismaintenance.operator;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.Informers;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.kubernetes.Watches;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
-import dev.redismaintenance.operator.sdk.InServiceReconciler;
+import dev.redismaintenance.operator.sdk.InformerSource;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
@@ -24,6 +24,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
@@ -60,16 +61,16 @@ public final class RunningOperator implements AutoCloseable {
             boolean heals, Duration lease) {
         // who wants it to look more often than usual wants full looks, which watches would spare it
         boolean usual = pace.settled().equals(Pace.DEFAULT.settled());
-        Kubernetes port = kubernetes.apply(usual ? new Fabric8Kubernetes(client, new Watches(client, List.of(namespace)))
-                : new Fabric8Kubernetes(client));
+        Informers informers = new Informers(client, List.of(namespace), false);
+        Kubernetes port = kubernetes.apply(usual ? new Fabric8Kubernetes(client, informers) : Fabric8Kubernetes.alwaysFresh(client, informers));
         loop = new MaintenanceLoop(port, servers.apply(new JedisServers()),
                 new JedisSlotWork(), questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals, SNAPSHOTS_KEPT),
                 new NamespaceLease(port, "test", lease, System::nanoTime));
         operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false)
                 .withMetrics(new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()), new MissingPermissions(port), loop::gone))
                 .withReconciliationTerminationTimeout(Duration.ofSeconds(2)));
-        operator.register(new NodeMaintenanceReconciler(loop), c -> c.settingNamespace(namespace));
-        operator.register(new InServiceReconciler(new InServiceKeeper(port)), c -> c.settingNamespace(namespace));
+        InformerSource source = new InformerSource(informers, new InServiceKeeper(port), Optional.empty());
+        operator.register(new NodeMaintenanceReconciler(loop, source), c -> c.settingNamespace(namespace));
         operator.start();
     }
 

@@ -1,80 +1,68 @@
 package dev.redismaintenance.operator.drains;
 
-import dev.redismaintenance.kubernetes.Asks;
+import dev.redismaintenance.cluster.Reach;
 import dev.redismaintenance.kubernetes.DrainSource;
+import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.threads.Daemons;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.javaoperatorsdk.operator.processing.event.source.AbstractEventSource;
-import io.javaoperatorsdk.operator.processing.event.source.Cache;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Once a second, whether a Kubernetes Node is about to go on which pods run that ask for automatic maintenance. All is answered by watches:
- * pods by the SDK's own. It calls no reconciler; it is an event source since those begin and end with the operator.
- */
-public final class DrainWatch extends AbstractEventSource<Void, Pod> {
+/** Checks once a second whether a Kubernetes Node is about to go on which pods run that ask for automatic maintenance. */
+public final class DrainWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DrainWatch.class);
 
-    private final Cache<Pod> pods;
+    private final Kubernetes kubernetes;
     private final DrainSource source;
     private final DrainLoop loop;
     private final Consumer<Map<DrainLoop.Place, Duration>> waiting;
-    private final Set<String> known = new TreeSet<>();
+    /** The asking StatefulSets whose pods have been read, by each namespace in which anybody has ever asked. */
+    private final Map<String, Set<String>> known = new TreeMap<>();
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(Daemons.named("drains"));
 
-    /**
-     * @param pods    those that are watched, each with its annotation
-     * @param waiting is told after each look how long drains have waited
-     */
-    public DrainWatch(Cache<Pod> pods, DrainSource source, DrainLoop loop, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
-        super(Void.class, "drains");
-        this.pods = pods;
+    /** @param waiting is told after each look how long drains have waited */
+    public DrainWatch(Kubernetes kubernetes, DrainSource source, DrainLoop loop, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
+        this.kubernetes = kubernetes;
         this.source = source;
         this.loop = loop;
         this.waiting = waiting;
     }
 
-    @Override
     public void start() {
-        super.start();
         clock.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
     }
 
-    @Override
     public void stop() {
         clock.shutdownNow();
-        source.close();
-        super.stop();
     }
 
-    private void look() {
+    /** Takes one look; {@link #start} repeats it. */
+    public void look() {
         try {
-            Map<String, Set<String>> asking = pods.list().filter(p -> Asks.of(p.getMetadata().getAnnotations()))
-                    .collect(Collectors.groupingBy(p -> p.getMetadata().getNamespace(),
-                            Collectors.mapping(p -> p.getMetadata().getName(), Collectors.toSet())));
-            Map<String, Set<String>> sets = new HashMap<>(source.askingSets());
+            // taken before who asks, so that a list which ends in between is not mistaken for a complete one
+            List<String> namespaces = Stream.of(known, source.askingPods(), source.askingSets()).flatMap(by -> by.keySet().stream())
+                    .distinct().filter(source::knows).toList();
+            Map<String, Set<String>> pods = source.askingPods();
+            Map<String, Set<String>> sets = source.askingSets();
             // whoever does not ask any more may have one that is still to end
-            known.addAll(asking.keySet());
-            known.addAll(sets.keySet());
+            namespaces.forEach(namespace -> known.putIfAbsent(namespace, Set.of()));
             Optional<List<Machine>> machines = known.isEmpty() ? Optional.empty() : source.machines();
             if (machines.isPresent()) {
                 loop.see(machines.get());
-                known.forEach(ns -> turn(ns, new DrainLoop.Asking(asking.getOrDefault(ns, Set.of()), sets.getOrDefault(ns, Set.of())),
+                namespaces.forEach(ns -> turn(ns, new DrainLoop.Asking(pods.getOrDefault(ns, Set.of()), sets.getOrDefault(ns, Set.of())),
                         machines.get()));
                 waiting.accept(loop.waiting());
             }
@@ -86,14 +74,15 @@ public final class DrainWatch extends AbstractEventSource<Void, Pod> {
 
     private void turn(String namespace, DrainLoop.Asking asking, List<Machine> machines) {
         try {
+            if (!known.get(namespace).equals(asking.statefulSets())) {
+                // their pods are followed from this read on, also those that do not look like servers
+                kubernetes.pods(namespace, PodQuery.ownedBy(asking.statefulSets().stream()
+                        .map(name -> new Reach.Controller("StatefulSet", name, true)).toList()));
+                known.put(namespace, asking.statefulSets());
+            }
             loop.turn(namespace, asking, machines);
         } catch (KubernetesException e) {
             LOG.warn("automatic maintenance in namespace {} is tried again: {}", namespace, e.getMessage());
         }
-    }
-
-    @Override
-    public Set<Void> getSecondaryResources(Pod primary) {
-        return Set.of();
     }
 }

@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.TimeText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.observe.Ahead;
 import dev.redismaintenance.operator.observe.Census;
 import dev.redismaintenance.operator.observe.Copies;
@@ -265,8 +266,8 @@ final class MachineLoop {
         boolean wasLeaving = ConditionList.find(resource, ConditionType.Restored).isPresent();
         boolean uncordoned = cordon.filter(c -> !c.unschedulable()).isPresent() && ConditionList.find(resource, ConditionType.Closed)
                 .map(Condition::getReason).filter(Finding.Uncordoned.name()::equals).isPresent();
-        List<String> marked = entering || over || !children.isEmpty() ? List.of() : kubernetes.pods(namespace).stream()
-                .filter(p -> p.closed() && p.kubernetesNode().filter(machine::equals).isPresent()).map(PodFacts::name).toList();
+        List<String> marked = entering || over || !children.isEmpty() ? List.of() : kubernetes.pods(namespace, PodQuery.on(machine))
+                .stream().filter(p -> p.closed() && p.kubernetesNode().filter(machine::equals).isPresent()).map(PodFacts::name).toList();
         MachineSituation situation = new MachineSituation(machine, namespace + "/" + resource.getMetadata().getName(), cordon,
                 Stream.concat(parts.stream(), coming.pods().stream().map(Part::ahead)).toList(), coming.ignored(), coming.troubles(), coming.rehearsal(),
                 closed, closed || over, wasLeaving, uncordoned, marked, waited(children, now)

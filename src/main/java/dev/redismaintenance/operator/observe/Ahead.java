@@ -7,6 +7,7 @@ import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Reported;
@@ -70,7 +71,8 @@ public final class Ahead {
             throws KubernetesException {
         Set<String> known = begun.stream().map(Part::pod).collect(Collectors.toSet());
         List<NodeMaintenance> children = Children.of(resource, all);
-        List<PodFacts> pods = kubernetes.pods(resource.getMetadata().getNamespace()).stream().filter(p -> !known.contains(p.name())
+        List<PodFacts> pods = kubernetes.pods(resource.getMetadata().getNamespace(), PodQuery.on(resource.getSpec().getNodeName()))
+                .stream().filter(p -> !known.contains(p.name())
                 && children.stream().noneMatch(c -> Children.isMarkedBy(c.getMetadata().getName(), p))).toList();
         Census.Found found = census.on(resource, Automatic.is(resource) ? asking(resource, pods) : pods);
         Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());

@@ -10,6 +10,7 @@ import dev.redismaintenance.cluster.Reach;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.Connections;
 import dev.redismaintenance.operator.connect.InvalidConnection;
@@ -19,7 +20,6 @@ import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
-import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.Servers;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -143,8 +143,9 @@ public final class Census {
     /** Those that do not answer: what do the others say of them? */
     private void judge(List<Answer> silent, List<Answer> answers, NodeMaintenance resource, List<PodFacts> others, Found found)
             throws KubernetesException {
-        List<Answer> elsewhere = ask(resource, others);
-        List<Answer> all = Stream.concat(answers.stream(), elsewhere.stream()).toList();
+        List<Answer> all = new ArrayList<>(answers);
+        all.addAll(ask(resource, others));
+        all.addAll(ask(resource, unrecognised(resource, silent, all)));
         Set<String> named = named(all);
         Set<String> failed = rows(all).filter(NodeRow::failed).map(row -> row.address().host()).collect(Collectors.toSet());
         boolean blind = all.stream().noneMatch(Answer::member);
@@ -168,6 +169,23 @@ public final class Census {
                 found.ignored().add(pod);
             }
         }
+    }
+
+    /**
+     * Returns more pods on other machines that may name a silent one. Servers that do not look like it are not among the pods that were
+     * asked: all pods are candidates if no server has answered, and otherwise those of a StatefulSet whose pod here is not ready.
+     */
+    private List<PodFacts> unrecognised(NodeMaintenance resource, List<Answer> silent, List<Answer> answers) throws KubernetesException {
+        PodQuery query = answers.stream().noneMatch(a -> a.member() || a.trouble().isPresent()) ? PodQuery.ALL
+                : PodQuery.ownedBy(silent.stream().filter(a -> !a.pod().ready()).flatMap(a -> a.pod().reach().controller().stream())
+                        .filter(Reach.Controller::statefulSet).toList());
+        if (!kubernetes.selectsPods() || query.equals(PodQuery.NONE)) {
+            return List.of();
+        }
+        Set<String> asked = answers.stream().map(a -> a.pod().name()).collect(Collectors.toSet());
+        List<PodFacts> more = kubernetes.pods(resource.getMetadata().getNamespace(), query);
+        return more.stream().filter(p -> p.running() && p.ip().isPresent() && !asked.contains(p.name()))
+                .filter(p -> p.kubernetesNode().filter(resource.getSpec().getNodeName()::equals).isEmpty()).toList();
     }
 
     /** Who belongs to a cluster of which some answer has answered too. */

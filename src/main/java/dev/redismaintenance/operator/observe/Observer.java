@@ -10,6 +10,7 @@ import dev.redismaintenance.cluster.NodeReport;
 import dev.redismaintenance.cluster.Placement;
 import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Position;
+import dev.redismaintenance.cluster.Reach;
 import dev.redismaintenance.cluster.Rollout;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.Transfer;
@@ -20,6 +21,7 @@ import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodHints;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.Connections;
 import dev.redismaintenance.operator.connect.Diagnosis;
@@ -68,7 +70,7 @@ import org.slf4j.LoggerFactory;
  * Takes one look at the cluster behind a pod.
  *
  * <ol>
- * <li>Pods, the other maintenances, the snapshots.</li>
+ * <li>The other maintenances, the snapshots, and the pods ({@link PodSearch}).</li>
  * <li>The cluster is found from any one pod: the target, or, when that is down or knows nobody, a pod that the snapshot
  *     recorded; from there a {@link Survey} finds the others.</li>
  * <li>Pods that a snapshot recorded and no address names are asked as well. Whoever was found counts when the others know it by its id.</li>
@@ -140,23 +142,14 @@ public final class Observer {
         Observation take() throws KubernetesException {
             // a move that ends while the servers are asked is half done in what they say
             Optional<SlotsSeen> moving = Optional.of(workers.seen(namespace + "/" + podName, SlotRanges.NONE, now)).filter(SlotsSeen::moving);
-            pods = kubernetes.pods(namespace).stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
             snapshots = kubernetes.snapshots(namespace);
+            PodSearch search = new PodSearch(kubernetes, namespace, recordedPods());
+            Optional<Trouble> blocked = survey(search.pods());
+            while (search.widen(survey.leads().and(PodQuery.named(List.of(called()))))) {
+                blocked = survey(search.pods());
+            }
             if (others.since(namespace, pods.values())) {
                 foreign.forget(namespace);
-            }
-            pod = find(name -> Optional.empty());
-            Optional<Trouble> blocked = Optional.empty();
-            try {
-                chosen = ConnectionChoice.of(kubernetes, namespace, Optional.ofNullable(self.getSpec().getConnection()),
-                        Stream.concat(pod.stream(), podsOfSnapshots()).toList());
-                survey = new Survey(servers, executor, pods.values(), chosen.port(), connections.read(namespace, chosen));
-            } catch (InvalidConnection e) {
-                survey = new Survey(servers, executor, List.of(), 0, ConnectionSettings.PLAIN);
-                blocked = Optional.of(new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage()));
-            }
-            if (blocked.isEmpty()) {
-                ask();
             }
             Optional<NodeId> answered = survey.report(called()).map(NodeReport::id);
             SnapshotChoice choice = choice(answered).inPod(podName, called());
@@ -179,6 +172,31 @@ public final class Observer {
             Situation situation = new Situation(view, subject, beside, rights, slots, choice.recorded());
             return new Observation(situation, endpoints, ofOtherPods(), going(), guests(view), requested.look(self, all), survey.copies(),
                     blocked.or(choice::trouble).or(() -> MissedSnapshot.trouble(self, pod, choice)));
+        }
+
+        /** Returns the pods that are known to be of the cluster before any server is asked. */
+        private PodQuery recordedPods() {
+            Stream<String> members = ofThisPod().flatMap(p -> p.positions().values().stream()).map(Position::podName);
+            // a snapshot names only a controller that may recreate the pod under another name, as "kind name"
+            List<Reach.Controller> controllers = ofThisPod().flatMap(p -> p.controller().stream()).map(text -> text.split(" ", 2))
+                    .filter(words -> words.length == 2).map(words -> new Reach.Controller(words[0], words[1], false)).toList();
+            return PodQuery.named(Stream.concat(Stream.of(podName), members).toList()).and(PodQuery.ownedBy(controllers));
+        }
+
+        /** Asks the servers among these pods, and returns why they cannot be asked, if so. */
+        private Optional<Trouble> survey(List<PodFacts> candidates) throws KubernetesException {
+            pods = candidates.stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
+            pod = find(name -> Optional.empty());
+            try {
+                chosen = ConnectionChoice.of(kubernetes, namespace, Optional.ofNullable(self.getSpec().getConnection()),
+                        Stream.concat(pod.stream(), podsOfSnapshots()).toList());
+                survey = new Survey(servers, executor, pods.values(), chosen.port(), connections.read(namespace, chosen));
+            } catch (InvalidConnection e) {
+                survey = new Survey(servers, executor, List.of(), 0, ConnectionSettings.PLAIN);
+                return Optional.of(new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage()));
+            }
+            ask();
+            return Optional.empty();
         }
 
         private void ask() {

@@ -5,9 +5,11 @@ import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.ViewBuilder;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.Connections;
 import dev.redismaintenance.operator.connect.InvalidConnection;
+import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Servers;
 import java.util.List;
 import java.util.Map;
@@ -41,13 +43,21 @@ public final class Overview {
 
     /** @param nodes pods of the cluster; others are found from there */
     public Seen look(String namespace, Predicate<PodFacts> nodes) throws KubernetesException {
-        List<PodFacts> all = kubernetes.pods(namespace);
-        List<PodFacts> some = all.stream().filter(nodes).toList();
+        List<PodFacts> cached = kubernetes.pods(namespace);
+        // pods that do not look like servers are in no cache before they were asked for
+        boolean unknown = kubernetes.selectsPods() && cached.stream().noneMatch(nodes);
+        List<PodFacts> some = (unknown ? kubernetes.pods(namespace, PodQuery.ALL) : cached).stream().filter(nodes).toList();
         try {
             ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, Optional.empty(), some);
-            Survey survey = new Survey(servers, executor, all, chosen.port(), connections.read(namespace, chosen));
-            survey.ask(some);
-            survey.follow();
+            ConnectionSettings settings = connections.read(namespace, chosen);
+            PodSearch search = new PodSearch(kubernetes, namespace, PodQuery.named(some.stream().map(PodFacts::name).toList()));
+            Survey survey;
+            do {
+                some = search.pods().stream().filter(nodes).toList();
+                survey = new Survey(servers, executor, search.pods(), chosen.port(), settings);
+                survey.ask(some);
+                survey.follow();
+            } while (search.widen(survey.leads()));
             return new Seen(some, ViewBuilder.build(survey.probes(), Map.of()), Optional.empty());
         } catch (InvalidConnection e) {
             return new Seen(some, new ClusterView(Map.of(), List.of(), List.of()), Optional.of(e.getMessage()));

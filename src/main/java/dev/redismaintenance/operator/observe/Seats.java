@@ -6,6 +6,7 @@ import dev.redismaintenance.cluster.Placement;
 import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
@@ -35,7 +36,7 @@ public final class Seats {
             return Map.of();
         }
         String namespace = children.get(0).getMetadata().getNamespace();
-        List<PodFacts> pods = kubernetes.pods(namespace);
+        List<PodFacts> pods = podsOf(namespace, children);
         Map<String, Seat> seats = new HashMap<>();
         for (NodeMaintenance child : children) {
             Optional<PodFacts> found = podOf(child, pods);
@@ -48,6 +49,17 @@ public final class Seats {
         return seats;
     }
 
+    /** A pod that was recreated under another name is known only by its mark, so it is read in a second step. */
+    private List<PodFacts> podsOf(String namespace, List<NodeMaintenance> children) throws KubernetesException {
+        PodSearch search = new PodSearch(kubernetes, namespace, named(children));
+        search.widen(PodQuery.named(children.stream().flatMap(c -> podOf(c, search.pods()).stream()).map(PodFacts::name).toList()));
+        return search.pods();
+    }
+
+    private static PodQuery named(List<NodeMaintenance> children) {
+        return PodQuery.named(children.stream().map(child -> child.getSpec().getPodName()).toList());
+    }
+
     private static Optional<PodFacts> podOf(NodeMaintenance child, List<PodFacts> pods) {
         return Children.podOf(child.getMetadata().getName(), child.getSpec().getPodName(), pods);
     }
@@ -56,14 +68,15 @@ public final class Seats {
             throws KubernetesException {
         EvictPods asked = resource.getSpec().getEvictPods() == null ? EvictPods.WhenNeeded : resource.getSpec().getEvictPods();
         boolean leaving = !Intent.wants(resource) && !resource.getSpec().isSkipShardsRestore() && asked != EvictPods.Never;
-        Set<String> unowned = asked == EvictPods.Always || leaving ? unowned(resource.getMetadata().getNamespace()) : Set.of();
+        Set<String> unowned = asked == EvictPods.Always || leaving ? unowned(resource.getMetadata().getNamespace(),
+                leaving ? named(children) : PodQuery.on(resource.getSpec().getNodeName())) : Set.of();
         Map<String, String> homeward = leaving ? homeward(resource.getSpec().getNodeName(), children, seats) : new HashMap<>();
         homeward.keySet().removeAll(unowned);
         return new Evicting(asked != EvictPods.Never, asked == EvictPods.Always, unowned, EvictionNotes.read(resource, now), homeward);
     }
 
-    private Set<String> unowned(String namespace) throws KubernetesException {
-        return kubernetes.pods(namespace).stream().filter(p -> p.reach().controller().isEmpty()).map(PodFacts::name)
+    private Set<String> unowned(String namespace, PodQuery query) throws KubernetesException {
+        return kubernetes.pods(namespace, query).stream().filter(p -> p.reach().controller().isEmpty()).map(PodFacts::name)
                 .collect(Collectors.toSet());
     }
 
@@ -79,7 +92,7 @@ public final class Seats {
         }
         String namespace = children.get(0).getMetadata().getNamespace();
         Map<String, String> machines = new HashMap<>();
-        List<PodFacts> pods = kubernetes.pods(namespace);
+        List<PodFacts> pods = podsOf(namespace, children);
         pods.forEach(pod -> pod.kubernetesNode().ifPresent(m -> machines.put(pod.name(), m)));
         for (NodeMaintenance child : children) {
             String name = child.getSpec().getPodName();

@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Probe;
 import dev.redismaintenance.cluster.Reach;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -316,6 +317,19 @@ final class Survey {
             }
         }
         return new Asked(Probe.silent(q.pod(), error.map(ServerException::getMessage).orElse("another node answers in its place")), first, error);
+    }
+
+    /**
+     * Returns the pods that this survey rests on or lacks: those that were asked, the others of the members' controllers, and those at
+     * which a node that has not answered may be. A failed node without slots is not looked for, since such entries can stay for ever.
+     */
+    PodQuery leads() {
+        List<NodeRow> sought = silent().values().stream().filter(r -> !r.handshake() && !(r.failed() && r.slots().isEmpty())).toList();
+        List<String> addresses = sought.stream().filter(r -> !r.addressUnknown())
+                .filter(r -> at(r.address().host(), r.address().port()).filter(PodFacts::running).isEmpty())
+                .map(r -> r.address().host()).toList();
+        return PodQuery.named(asked.keySet()).and(PodQuery.ownedBy(controllers())).and(PodQuery.at(addresses))
+                .and(PodQuery.named(sought.stream().flatMap(r -> r.podByHostname().stream()).toList()));
     }
 
     Optional<NodeReport> report(String pod) {

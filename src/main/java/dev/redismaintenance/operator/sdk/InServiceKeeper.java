@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.Placement;
 import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.pod.InService;
@@ -63,7 +64,8 @@ public final class InServiceKeeper {
         if (possible.isEmpty()) {
             return false;
         }
-        List<PodFacts> pods = kubernetes.pods(namespace);
+        List<PodFacts> pods = kubernetes.pods(namespace, PodQuery.ownedBy(pod.reach().controller().stream().toList())
+                .and(PodQuery.named(List.of(pod.name()))));
         return possible.stream().flatMap(s -> Whereabouts.of(s, pods, name -> Optional.empty()).stream())
                 .anyMatch(p -> p.name().equals(pod.name()));
     }

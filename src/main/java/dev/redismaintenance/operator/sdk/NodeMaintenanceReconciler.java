@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.javaoperatorsdk.operator.api.config.informer.Informer;
 import io.javaoperatorsdk.operator.api.reconciler.Cleaner;
 import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
@@ -30,7 +31,7 @@ import java.util.Map;
  * events are written by the loop, which also says when to come again: always, until nothing of the resource is left to undo.
  */
 @ControllerConfiguration(name = NodeMaintenanceReconciler.NAME, finalizerName = NodeMaintenanceReconciler.FINALIZER,
-        fieldManager = Fabric8Kubernetes.FIELD_MANAGER,
+        fieldManager = Fabric8Kubernetes.FIELD_MANAGER, informer = @Informer(informerListLimit = 100),
         maxReconciliationInterval = @MaxReconciliationInterval(interval = Constants.NO_MAX_RECONCILIATION_INTERVAL))
 @GradualRetry(maxAttempts = -1, initialInterval = 500, intervalMultiplier = 2, maxInterval = 30_000)
 public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenance>, Cleaner<NodeMaintenance> {
@@ -39,14 +40,16 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     public static final String FINALIZER = "redis-maintenance.dev/restore";
 
     private final MaintenanceLoop loop;
+    private final InformerSource informers;
 
-    public NodeMaintenanceReconciler(MaintenanceLoop loop) {
+    public NodeMaintenanceReconciler(MaintenanceLoop loop, InformerSource informers) {
         this.loop = loop;
+        this.informers = informers;
     }
 
     @Override
     public List<EventSource<?, NodeMaintenance>> prepareEventSources(EventSourceContext<NodeMaintenance> context) {
-        return List.of(new Sweep<>(context), new Watchman(loop::disturbed));
+        return List.of(new Sweep<>(context), new Watchman(loop::disturbed), informers.of(context));
     }
 
     @Override

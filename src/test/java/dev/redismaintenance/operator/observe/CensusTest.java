@@ -134,7 +134,8 @@ class CensusTest {
     }
 
     private static Kubernetes kubernetes() {
-        return (Kubernetes) Proxy.newProxyInstance(Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> Optional.empty());
+        return (Kubernetes) Proxy.newProxyInstance(Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class},
+                (proxy, method, args) -> method.getName().equals("selectsPods") ? false : Optional.empty());
     }
 
     private Servers servers() {

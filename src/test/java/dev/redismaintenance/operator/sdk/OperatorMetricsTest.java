@@ -146,7 +146,7 @@ class OperatorMetricsTest {
     void a_maintenance_is_gone_with_its_resource_and_not_with_a_pod_of_the_same_name() {
         SdkMetrics sdk = new SdkMetrics(metrics, new MissingPermissions(new World(Topology.of(3, 0, 0)).kubernetes), (namespace, name) -> { });
         metrics.seen(resource("cache-2"), status(Reason.InMaintenance));
-        sdk.cleanupDone(new ResourceID("cache-2", "cache"), Map.of(Constants.CONTROLLER_NAME, InServiceReconciler.NAME));
+        sdk.cleanupDone(new ResourceID("cache-2", "cache"), Map.of(Constants.CONTROLLER_NAME, "another"));
         assertEquals(5, shown().size());
         sdk.cleanupDone(new ResourceID("cache-2", "cache"), OURS);
         assertEquals(Map.of(), shown());

@@ -1,0 +1,59 @@
+package dev.redismaintenance.kubernetes;
+
+import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.Reach;
+import java.util.Collection;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The pods of a namespace that a decision rests on, and that are therefore read from the API server instead of a cache.
+ *
+ * @param controllers their pods are wanted
+ * @param addresses   the pods with these IPs are wanted
+ * @param machines    the pods on these Kubernetes Nodes are wanted
+ * @param all         every pod is wanted, which costs as much as the namespace is big
+ */
+public record PodQuery(Set<String> names, Set<Reach.Controller> controllers, Set<String> addresses, Set<String> machines, boolean all) {
+    public static final PodQuery NONE = new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), false);
+    public static final PodQuery ALL = new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), true);
+
+    public PodQuery {
+        names = Set.copyOf(names);
+        controllers = Set.copyOf(controllers);
+        addresses = Set.copyOf(addresses);
+        machines = Set.copyOf(machines);
+    }
+
+    public static PodQuery named(Collection<String> names) {
+        return new PodQuery(Set.copyOf(names), Set.of(), Set.of(), Set.of(), false);
+    }
+
+    public static PodQuery ownedBy(Collection<Reach.Controller> controllers) {
+        return new PodQuery(Set.of(), Set.copyOf(controllers), Set.of(), Set.of(), false);
+    }
+
+    public static PodQuery at(Collection<String> addresses) {
+        return new PodQuery(Set.of(), Set.of(), Set.copyOf(addresses), Set.of(), false);
+    }
+
+    public static PodQuery on(String machine) {
+        return new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(machine), false);
+    }
+
+    /** Returns the query for the pods of both. */
+    public PodQuery and(PodQuery other) {
+        return new PodQuery(union(names, other.names), union(controllers, other.controllers), union(addresses, other.addresses),
+                union(machines, other.machines), all || other.all);
+    }
+
+    boolean matches(PodFacts pod) {
+        return all || names.contains(pod.name()) || pod.reach().controller().filter(controllers::contains).isPresent()
+                || addresses.stream().anyMatch(pod::at) || pod.kubernetesNode().filter(machines::contains).isPresent();
+    }
+
+    private static <T> Set<T> union(Set<T> some, Set<T> others) {
+        return Stream.concat(some.stream(), others.stream()).collect(Collectors.toSet());
+    }
+}

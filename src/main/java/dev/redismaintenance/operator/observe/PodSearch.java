@@ -1,0 +1,46 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
+import java.util.List;
+
+/**
+ * Finds the pods that a look rests on. Which pods belong to a cluster is known only after its servers have answered, so the search starts
+ * with what is known, and is widened by what they say. Every pod that was asked for is read from the API server.
+ */
+final class PodSearch {
+    /** One answer of a server names all members, so more rounds are needed only while pods keep changing. */
+    private static final int ROUNDS = 3;
+
+    private final Kubernetes kubernetes;
+    private final String namespace;
+    private PodQuery query;
+    private List<PodFacts> pods;
+    private int rounds;
+
+    PodSearch(Kubernetes kubernetes, String namespace, PodQuery first) throws KubernetesException {
+        this.kubernetes = kubernetes;
+        this.namespace = namespace;
+        this.query = first;
+        this.pods = kubernetes.pods(namespace, first);
+    }
+
+    List<PodFacts> pods() {
+        return pods;
+    }
+
+    /** Also reads these pods, and returns whether the result differs from the last one, so that the servers must be asked again. */
+    boolean widen(PodQuery more) throws KubernetesException {
+        PodQuery wider = query.and(more);
+        if (!kubernetes.selectsPods() || wider.equals(query) || rounds == ROUNDS) {
+            return false;
+        }
+        rounds++;
+        query = wider;
+        List<PodFacts> before = pods;
+        pods = kubernetes.pods(namespace, wider);
+        return !pods.equals(before);
+    }
+}

@@ -1,0 +1,44 @@
+package dev.redismaintenance.operator.sdk;
+
+import dev.redismaintenance.kubernetes.InformerState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.eclipse.microprofile.health.HealthCheckResponse;
+
+/** The health checks of the operator. Their answers name every informer with its state. */
+public final class InformerHealth {
+    private static final String NAME = "informers";
+
+    private InformerHealth() {
+    }
+
+    /**
+     * The operator is ready when every informer is watching, or is refused and not needed. A deleted namespace takes its Role with it, so
+     * a namespace whose pods are forbidden is left out: it must not keep the operator from serving the others.
+     */
+    public static HealthCheckResponse readiness(List<InformerState> states) {
+        Set<String> lost = states.stream().filter(state -> state.resource().equals("pods") && forbidden(state))
+                .flatMap(state -> state.namespace().stream()).collect(Collectors.toSet());
+        return response(states, states.stream().allMatch(state -> state.phase() == InformerState.Phase.WATCHING
+                || (forbidden(state) && state.optional()) || state.namespace().filter(lost::contains).isPresent()));
+    }
+
+    /** The operator is alive unless an informer has stopped for good. A restart would not help one that is still trying. */
+    public static HealthCheckResponse liveness(List<InformerState> states) {
+        return response(states, states.stream().noneMatch(state -> state.phase() == InformerState.Phase.STOPPED));
+    }
+
+    private static boolean forbidden(InformerState state) {
+        return state.phase() == InformerState.Phase.FORBIDDEN;
+    }
+
+    private static HealthCheckResponse response(List<InformerState> states, boolean up) {
+        Map<String, Object> data = new TreeMap<>();
+        states.forEach(state -> data.put(state.name(), state.phase().name()));
+        return new HealthCheckResponse(NAME, up ? HealthCheckResponse.Status.UP : HealthCheckResponse.Status.DOWN, Optional.of(data));
+    }
+}

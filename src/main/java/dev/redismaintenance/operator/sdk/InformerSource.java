@@ -1,0 +1,107 @@
+package dev.redismaintenance.operator.sdk;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.kubernetes.InformerState;
+import dev.redismaintenance.kubernetes.Informers;
+import dev.redismaintenance.operator.drains.DrainWatch;
+import io.javaoperatorsdk.operator.api.reconciler.Constants;
+import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
+import io.javaoperatorsdk.operator.health.InformerHealthIndicator;
+import io.javaoperatorsdk.operator.health.InformerWrappingEventSourceHealthIndicator;
+import io.javaoperatorsdk.operator.processing.event.source.AbstractEventSource;
+import io.javaoperatorsdk.operator.processing.event.source.ResourceEventAware;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Starts and stops the {@link Informers} with the operator, together with what they drive: the readiness gates and automatic maintenance.
+ * It passes on what the SDK's informer reports of NodeMaintenances, so that they need no second one. It triggers no reconciliation.
+ */
+public final class InformerSource extends AbstractEventSource<Void, NodeMaintenance> implements ResourceEventAware<NodeMaintenance> {
+    /** The start waits this long for the first lists. Until they are complete, reconciliations list for themselves. */
+    private static final Duration FIRST_LISTS = Duration.ofSeconds(5);
+    private static final Duration ALL_GATES_AGAIN = Duration.ofMinutes(10);
+
+    private final Informers informers;
+    private final InServiceQueue gates;
+    private final Optional<DrainWatch> drains;
+    private volatile Optional<InformerWrappingEventSourceHealthIndicator<?>> maintenances = Optional.empty();
+
+    /** @param drains empty if automatic maintenance is off */
+    public InformerSource(Informers informers, InServiceKeeper keeper, Optional<DrainWatch> drains) {
+        super(Void.class, "informers");
+        this.informers = informers;
+        this.gates = new InServiceQueue(keeper::keep);
+        this.drains = drains;
+    }
+
+    /** Returns this source, which from now on knows the state of the controller's own informers. */
+    InformerSource of(EventSourceContext<NodeMaintenance> context) {
+        maintenances = Optional.of((InformerWrappingEventSourceHealthIndicator<?>) context.getPrimaryCache());
+        return this;
+    }
+
+    @Override
+    public void start() {
+        super.start();
+        try {
+            informers.start(this::maintenanceInformers, gates::add, FIRST_LISTS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        gates.repeat(informers::gatedPods, ALL_GATES_AGAIN);
+        drains.ifPresent(DrainWatch::start);
+    }
+
+    @Override
+    public void stop() {
+        drains.ifPresent(DrainWatch::stop);
+        informers.stop();
+        gates.stop();
+        super.stop();
+    }
+
+    private List<InformerState> maintenanceInformers() {
+        return maintenances.stream().flatMap(source -> source.informerHealthIndicators().values().stream())
+                .map(informer -> new InformerState("nodemaintenances",
+                        Optional.of(informer.getTargetNamespace()).filter(name -> !name.equals(Constants.WATCH_ALL_NAMESPACES)), false,
+                        phase(informer))).toList();
+    }
+
+    private static InformerState.Phase phase(InformerHealthIndicator informer) {
+        if (!informer.isRunning()) {
+            return InformerState.Phase.STOPPED;
+        }
+        return informer.hasSynced() && informer.isWatching() ? InformerState.Phase.WATCHING : InformerState.Phase.CONNECTING;
+    }
+
+    @Override
+    public void onResourceCreated(NodeMaintenance resource) {
+        changed(resource);
+    }
+
+    @Override
+    public void onResourceUpdated(NodeMaintenance resource, NodeMaintenance before) {
+        changed(resource);
+    }
+
+    @Override
+    public void onResourceDeleted(NodeMaintenance resource) {
+        changed(resource);
+    }
+
+    private void changed(NodeMaintenance resource) {
+        String namespace = resource.getMetadata().getNamespace();
+        informers.maintenanceChanged(namespace);
+        Optional.ofNullable(resource.getSpec()).map(NodeMaintenanceSpec::getPodName).filter(pod -> informers.isGated(namespace, pod))
+                .ifPresent(pod -> gates.add(namespace, pod));
+    }
+
+    @Override
+    public Set<Void> getSecondaryResources(NodeMaintenance primary) {
+        return Set.of();
+    }
+}
