@@ -15,10 +15,10 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- An aligned set: JOSDK 5.3.2 was built with fabric8 7.6.1. Move the three together. Quarkus 3.33 is the line with long support. -->
+    <!-- Quarkus 3.33 is the line with long support. Its BOM decides the version of the fabric8 client that is shipped: 7.5.2. -->
     <quarkus.platform.version>3.33.2</quarkus.platform.version>
     <quarkus-operator-sdk.version>7.7.3</quarkus-operator-sdk.version>
-    <fabric8.version>7.6.1</fabric8.version>
+    <crd-generator.version>7.6.1</crd-generator.version>
     <jedis.version>8.0.2</jedis.version>
     <archunit.version>1.4.1</archunit.version>
     <helm-java.version>0.0.21</helm-java.version>
@@ -92,7 +92,7 @@
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>crd-generator-api-v2</artifactId>
-      <version>${fabric8.version}</version>
+      <version>${crd-generator.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

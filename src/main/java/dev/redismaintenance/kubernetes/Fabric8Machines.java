@@ -171,7 +171,8 @@ class Fabric8Machines implements Machines {
             volume(namespace, claim).ifPresent(volume -> volumes.put(claim, volume));
         }
         Optional<List<Node>> watched = informers.flatMap(Informers::nodes);
-        List<Node> nodes = watched.isPresent() ? watched.get() : new NodeReader(client).all();
+        List<Node> nodes = watched.isPresent() ? watched.get()
+                : Pages.list("nodes", client.nodes(), node -> Optional.of(LeanNodes.of(node)));
         return new Relocation(found, nodes, new Neighbours(client, informers).of(found), volumes).answer();
     }
 

@@ -28,12 +28,9 @@ final class NodeReader implements SharedNodes.Reader {
 
     @Override
     public Map<String, Optional<String>> zones() throws KubernetesException {
-        return zones(all());
-    }
-
-    /** Returns all Kubernetes Nodes, reduced by {@link LeanNodes}. */
-    List<Node> all() throws KubernetesException {
-        return Pages.list("nodes", client.nodes(), node -> Optional.of(LeanNodes.of(node)));
+        List<Map.Entry<String, Optional<String>>> zones = Pages.list("nodes", client.nodes(),
+                node -> Optional.of(Map.entry(node.getMetadata().getName(), zone(node))));
+        return zones.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     static Map<String, Optional<String>> zones(List<Node> nodes) {

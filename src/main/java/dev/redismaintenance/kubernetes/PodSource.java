@@ -22,13 +22,16 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers a {@link PodQuery}. The pods that it asks for come from the API server; the other pods that can matter come from the
  * {@link PodCache}. They are read by name, because a label selector could miss a member and makes the API server scan the namespace.
- * While pods are not watched, the namespace is listed instead.
+ * While pods are not watched, or may not be read by name, the namespace is listed instead.
  */
 final class PodSource {
+    private static final Logger LOG = LoggerFactory.getLogger(PodSource.class);
     /** Names and addresses also come from what servers announce, and become part of a URL. */
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
     private static final Pattern IP = Pattern.compile("[0-9.]{7,15}|[0-9a-fA-F]*:[0-9a-fA-F:.]+");
@@ -66,9 +69,18 @@ final class PodSource {
         if (query.all()) {
             return reads.of(Informers.Kind.PODS, "all pods", namespace, LIST_KEPT, () -> list(namespace, PodSource::facts));
         }
-        if (!informers.get().watching(Informers.Kind.PODS, namespace)) {
-            return list(namespace, pod -> facts(pod).filter(facts -> query.matches(facts) || cache.matters(pod)));
+        try {
+            if (informers.get().watching(Informers.Kind.PODS, namespace)) {
+                return readWatched(namespace, query, cache);
+            }
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            LOG.debug("the namespace is listed instead: {}", e.getMessage());
         }
+        return list(namespace, pod -> facts(pod).filter(facts -> query.matches(facts) || cache.matters(pod)));
+    }
+
+    private List<PodFacts> readWatched(String namespace, PodQuery query, PodCache cache) throws KubernetesException {
         introduce(namespace, query.controllers(), cache);
         Map<String, PodFacts> selected = new HashMap<>();
         for (String machine : query.machines()) {

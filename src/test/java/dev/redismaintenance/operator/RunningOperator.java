@@ -62,7 +62,7 @@ public final class RunningOperator implements AutoCloseable {
         // who wants it to look more often than usual wants full looks, which watches would spare it
         boolean usual = pace.settled().equals(Pace.DEFAULT.settled());
         Informers informers = new Informers(client, List.of(namespace), false);
-        Kubernetes port = kubernetes.apply(usual ? new Fabric8Kubernetes(client, informers) : Fabric8Kubernetes.alwaysFresh(client, informers));
+        Kubernetes port = kubernetes.apply(usual ? new Fabric8Kubernetes(client, informers) : new Fabric8Kubernetes(client));
         loop = new MaintenanceLoop(port, servers.apply(new JedisServers()),
                 new JedisSlotWork(), questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals, SNAPSHOTS_KEPT),
                 new NamespaceLease(port, "test", lease, System::nanoTime));
