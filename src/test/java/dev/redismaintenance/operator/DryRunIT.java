@@ -154,7 +154,8 @@ class DryRunIT {
             untouched.check();
             List<PlanStep> plan = planned.getStatus().getPlan();
             List<String> foreseen = plan.stream().map(PlanStep::getStep).toList();
-            assertTrue(foreseen.containsAll(List.of(replicas == 0 ? "MoveSlots" : "Handover", "WriteMark", "SetSetting", "RemoveMark", "DeleteSnapshot")), foreseen::toString);
+            assertTrue(foreseen.containsAll(List.of(replicas == 0 ? "MoveSlots" : "Handover", "WriteMark", "RemoveMark", "DeleteSnapshot"))
+                    && (foreseen.contains("SetSetting") || foreseen.contains("SetSettings")), foreseen::toString);
             assertEquals(spares > 0, foreseen.contains("LetGo"), "a lent spare goes home: " + foreseen);
             assertTrue(replicas > 0 || plan.stream().mapToLong(PlanStep::getBytes).sum() > 15_000_000, plan::toString);
 

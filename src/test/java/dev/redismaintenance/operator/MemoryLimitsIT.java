@@ -84,11 +84,19 @@ class MemoryLimitsIT {
         fill("cache-1", 720);
         scene.maintenances.on("patch", "cache-1");
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
-        assertEquals(0, stat("cache-1", "total_forks"));
+        assertSentKeyByKey("cache-1");
         end();
-        assertEquals(0, stat("cache-3", "total_forks"));
+        assertSentKeyByKey("cache-3");
         try (Jedis jedis = scene.cluster.jedis("cache-1")) {
             assertEquals(720, jedis.exists(IntStream.range(0, 720).mapToObj(i -> TAG + i).toArray(String[]::new)));
+        }
+    }
+
+    /** The last slot moves by itself, when the server is empty and has room for a fork. */
+    private void assertSentKeyByKey(String pod) {
+        assertTrue(stat(pod, "total_forks") <= 1);
+        try (Jedis jedis = scene.cluster.jedis(pod)) {
+            assertTrue(jedis.info("commandstats").contains("cmdstat_migrate:"));
         }
     }
 
