@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.Cordon;
@@ -61,6 +62,8 @@ class AutomaticCordonTest {
         create(world);
         world.untilReady(operator, NODE, Reason.InMaintenance);
         assertTrue(world.message(NODE).contains("an automatic maintenance does not cordon it"), world.message(NODE));
+        assertEquals(Optional.of("True MarkedClosed"), world.condition(NODE, ConditionType.Closed));
+        assertTrue(world.kubernetes.events().stream().noneMatch(e -> e.warning()), world.kubernetes.events()::toString);
         ends();
     }
 

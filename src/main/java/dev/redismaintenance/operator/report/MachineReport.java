@@ -152,7 +152,9 @@ public final class MachineReport {
         boolean marked = !all.isEmpty() && lacking.isEmpty() && !toCome;
         // a pod that was made anew elsewhere may have no mark yet
         boolean released = decision instanceof Decision.Done;
-        if (type == ConditionType.Closed && entering && s.cordon().isPresent() && (disowned || marked || released)) {
+        // an automatic maintenance never cordons, so a Kubernetes Node that only has a taint was not uncordoned
+        boolean ofCordon = s.cordon().filter(c -> c.unschedulable() || !s.automatic()).isPresent();
+        if (type == ConditionType.Closed && entering && ofCordon && (disowned || marked || released)) {
             closed(s.cordon().get(), marked);
         } else if (lacking.isPresent() && ConditionList.find(lacking.get(), type).isPresent()) {
             Condition c = ConditionList.find(lacking.get(), type).get();
