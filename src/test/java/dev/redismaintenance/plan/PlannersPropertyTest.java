@@ -149,12 +149,16 @@ public class PlannersPropertyTest {
             Decision decision = simulation.step(m);
             boolean open = !simulation.pods().marks().containsKey(m.pod()) && !simulation.snapshots().containsKey(m.pod());
             // of a pod, or a lent spare whose disk is lost, that does not come back, or a cluster that is lost, the loop says Stalled after
-            // a while
-            boolean waits = decision instanceof Decision.Wait
-                    && Set.of(Reason.WaitingForPod, Reason.WaitingForMember).contains(decision.reason());
+            // a while; who is behind that maintenance names it
+            boolean waits = waitsForPerson(decision) || (decision.reason() == Reason.WaitingForTurn
+                    && all.stream().anyMatch(other -> other.last().filter(PlannersPropertyTest::waitsForPerson).isPresent()));
             assertTrue(decision instanceof Decision.Refuse || waits || decision instanceof Decision.Done && open,
                     m.name() + " ends open or says why not: " + decision + " " + simulation.pods().marks() + simulation.snapshots().keySet());
         }
+    }
+
+    private static boolean waitsForPerson(Decision decision) {
+        return decision instanceof Decision.Wait && Set.of(Reason.WaitingForPod, Reason.WaitingForMember).contains(decision.reason());
     }
 
     /** One step of one maintenance; when it has reached what it asks for, it may be asked to leave. */

@@ -335,7 +335,15 @@ public final class LeavePlanner {
 
     private Optional<Decision> returnSpares() {
         return request.skipShardsRestore() ? Optional.empty() : s.loans().stream().flatMap(l -> returnSpare(l).stream()).findFirst()
-                .or(this::awaitSpare);
+                .or(this::emptyAgain).or(this::awaitSpare);
+    }
+
+    /** A node that had only slots of another maintenance has handed them to a spare, and follows whoever has taken them back since. */
+    private Optional<Decision> emptyAgain() {
+        boolean wasEmpty = placement().own().role() == Role.PRIMARY && placement().own().slots().isEmpty();
+        return s.target().filter(node -> wasEmpty && node.role() == Role.REPLICA && !s.loans().isEmpty() && !s.lent().contains(node.id()))
+                .map(node -> Decisions.letGo(s, node, Set.of(node.id()), Reason.RestoringShards,
+                        node.name() + " stops replicating and is a primary without slots again"));
     }
 
     /** After all others, which it must not hold up. One that is no member any more is awaited by nobody: that is told as a difference. */
