@@ -86,7 +86,7 @@ public final class Informers {
             SlimCache<T, ?> cache) {
         Optional<String> namespace = Optional.of(scope.namespace()).filter(name -> !name.isEmpty());
         InformerState initial = new InformerState(scope.kind().resource, namespace, optional, InformerState.Phase.CONNECTING);
-        informers.put(scope, new RetryingInformer<>(initial, source, cache.store(namespace), executor));
+        informers.put(scope, new RetryingInformer<>(initial, source, cache, executor));
     }
 
     /**

@@ -67,6 +67,12 @@ final class PodCache {
         followedControllers.computeIfAbsent(namespace, none -> ConcurrentHashMap.newKeySet()).add(controller);
     }
 
+    /** Adds a followed pod that was read directly. A deletion ends the following, so a pod that is gone does not come back. */
+    void offer(Pod pod) {
+        PodName name = new PodName(pod.getMetadata().getNamespace(), pod.getMetadata().getName());
+        cache.offer(pod, () -> followedNames.contains(name));
+    }
+
     /** Returns whether the pod would be kept as a server. */
     boolean matters(Pod pod) {
         return ServerPods.recognised(pod) || followed(pod);

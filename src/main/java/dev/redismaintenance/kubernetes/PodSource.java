@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -42,7 +44,7 @@ final class PodSource {
     private final KubernetesClient client;
     private final Optional<Informers> informers;
     private final RecentReads reads;
-    private final Executor getters = Executors.newFixedThreadPool(PARALLEL_GETS, Daemons.named("pod-reader"));
+    private final Executor getters = getters();
     /** One namespace is listed at a time, since each list holds a page in memory. */
     private final Object listing = new Object();
     private final Set<Owner> introduced = ConcurrentHashMap.newKeySet();
@@ -51,13 +53,21 @@ final class PodSource {
     }
 
     /** Pods as they were read by name; empty for a name that no pod has. */
-    private record Gotten(Map<String, Optional<PodFacts>> byName) {
+    private record PodsByName(Map<String, Optional<PodFacts>> pods) {
     }
 
     PodSource(KubernetesClient client, Optional<Informers> informers, RecentReads reads) {
         this.client = client;
         this.informers = informers;
         this.reads = reads;
+    }
+
+    /** Idle threads end, so nothing has to be closed. */
+    private static Executor getters() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(PARALLEL_GETS, PARALLEL_GETS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(),
+                Daemons.named("pod-reader"));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** Returns the pods in the order of their names. */
@@ -137,7 +147,7 @@ final class PodSource {
 
     private Map<String, Optional<PodFacts>> get(String namespace, Set<String> names, PodCache cache) throws KubernetesException {
         Map<String, Optional<PodFacts>> known = reads.of(Informers.Kind.PODS, "pods by name", namespace,
-                () -> new Gotten(new ConcurrentHashMap<>())).byName();
+                () -> new PodsByName(new ConcurrentHashMap<>())).pods();
         List<String> valid = names.stream().filter(NAME.asMatchPredicate()).toList();
         List<String> unread = valid.stream().filter(name -> !known.containsKey(name)).toList();
         // followed before it is read, so that no change in between is missed
@@ -162,7 +172,7 @@ final class PodSource {
 
     private Optional<PodFacts> getOne(String namespace, String name, PodCache cache) {
         Optional<Pod> pod = Optional.ofNullable(client.pods().inNamespace(namespace).withName(name).get());
-        pod.ifPresent(cache.cache()::offer);
+        pod.ifPresent(cache::offer);
         return pod.flatMap(PodSource::facts);
     }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +33,7 @@ final class RetryingInformer<T extends HasMetadata> {
 
     private final InformerState initial;
     private final FilterWatchListDeletable<T, ?, ?> source;
-    private final ItemStore<T> store;
+    private final SlimCache<T, ?> cache;
     private final ScheduledExecutorService executor;
     private final CountDownLatch attempted = new CountDownLatch(1);
     private Optional<SharedIndexInformer<T>> informer = Optional.empty();
@@ -40,13 +41,17 @@ final class RetryingInformer<T extends HasMetadata> {
     private Optional<Long> disconnectedAt = Optional.empty();
     private Duration pause = FIRST_PAUSE;
     private boolean stopped;
+    /** The number of discarded informers, by which the present one is told from them. */
+    private final AtomicInteger generation = new AtomicInteger();
+    /** When the present informer last delivered an object. It does so without a watch while it lists again after a gap. */
+    private volatile long deliveredAt = System.nanoTime();
 
     /** @param executor runs the lists, so its size bounds how many pages are in memory */
-    RetryingInformer(InformerState initial, FilterWatchListDeletable<T, ?, ?> source, ItemStore<T> store,
+    RetryingInformer(InformerState initial, FilterWatchListDeletable<T, ?, ?> source, SlimCache<T, ?> cache,
             ScheduledExecutorService executor) {
         this.initial = initial;
         this.source = source;
-        this.store = store;
+        this.cache = cache;
         this.executor = executor;
     }
 
@@ -74,6 +79,8 @@ final class RetryingInformer<T extends HasMetadata> {
         try {
             // the client logs an informer's failure as an error with a stack trace, which an optional permission does not deserve
             source.list(new ListOptionsBuilder().withLimit(1L).build());
+            int own = generation.get();
+            ItemStore<T> store = cache.store(initial.namespace(), () -> accepts(own));
             // with a limit the informer does not send resourceVersion=0, for which the API server would ignore the limit
             SharedIndexInformer<T> created = source.withLimit(Pages.SIZE).runnableInformer(0).itemStore(store)
                     .removeNamespaceIndex().exceptionHandler((started, failure) -> false);
@@ -87,6 +94,14 @@ final class RetryingInformer<T extends HasMetadata> {
         } finally {
             attempted.countDown();
         }
+    }
+
+    private boolean accepts(int from) {
+        boolean present = from == generation.get();
+        if (present) {
+            deliveredAt = System.nanoTime();
+        }
+        return present;
     }
 
     private synchronized boolean adopt(SharedIndexInformer<T> created) {
@@ -106,7 +121,8 @@ final class RetryingInformer<T extends HasMetadata> {
     }
 
     private synchronized void check() {
-        if (informer.filter(SharedIndexInformer::isRunning).isEmpty() || disconnectedFor(GIVE_UP)) {
+        boolean stuck = disconnectedFor(GIVE_UP) && System.nanoTime() - deliveredAt > GIVE_UP.toNanos();
+        if (stuck || informer.filter(SharedIndexInformer::isRunning).isEmpty()) {
             failed(false, "the watch has ended");
         } else {
             later(this::check, CHECK_EVERY);
@@ -136,6 +152,7 @@ final class RetryingInformer<T extends HasMetadata> {
     }
 
     private void discard(InformerState.Phase next) {
+        generation.incrementAndGet();
         informer.ifPresent(SharedIndexInformer::stop);
         informer = Optional.empty();
         phase = next;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -52,12 +53,14 @@ final class SlimCache<T extends HasMetadata, V> {
         return Set.copyOf(values.keySet());
     }
 
-    /** Adds an object that was read directly, unless an informer has reported it. */
-    synchronized void offer(T object) {
-        String namespace = namespace(object);
-        String name = object.getMetadata().getName();
-        if (get(namespace, name).isEmpty()) {
-            set(namespace, name, keep.apply(object));
+    /**
+     * Adds an object that was read directly, unless an informer has reported it.
+     *
+     * @param wanted is asked while the cache is locked, so that no deletion comes in between
+     */
+    synchronized void offer(T object, BooleanSupplier wanted) {
+        if (get(namespace(object), object.getMetadata().getName()).isEmpty() && wanted.getAsBoolean()) {
+            update(object);
         }
     }
 
@@ -96,16 +99,19 @@ final class SlimCache<T extends HasMetadata, V> {
      * shows only the informer's own namespace.
      *
      * @param namespace empty for an informer of all namespaces
+     * @param current   is asked before each write: an informer that was stopped still finishes its list, which must change nothing
      */
-    ItemStore<T> store(Optional<String> namespace) {
-        return new Store(namespace);
+    ItemStore<T> store(Optional<String> namespace, BooleanSupplier current) {
+        return new Store(namespace, current);
     }
 
     private final class Store implements ItemStore<T> {
         private final Optional<String> scope;
+        private final BooleanSupplier current;
 
-        Store(Optional<String> scope) {
+        Store(Optional<String> scope, BooleanSupplier current) {
             this.scope = scope;
+            this.current = current;
         }
 
         @Override
@@ -116,14 +122,18 @@ final class SlimCache<T extends HasMetadata, V> {
         /** Returning the object as its own predecessor keeps the informer from queueing a notification, which would hold it whole. */
         @Override
         public T put(String key, T object) {
-            update(object);
+            if (current.getAsBoolean()) {
+                update(object);
+            }
             return object;
         }
 
         @Override
         public T remove(String key) {
             ObjectMeta meta = named(key).getMetadata();
-            delete(meta.getNamespace(), meta.getName());
+            if (current.getAsBoolean()) {
+                delete(meta.getNamespace(), meta.getName());
+            }
             return null;
         }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class PodCacheTest {
     private final List<String> changes = new ArrayList<>();
     private final PodCache cache = new PodCache((namespace, pod) -> changes.add(pod.map(PodFacts::name).orElse("gone")));
-    private final ItemStore<Pod> store = cache.cache().store(Optional.empty());
+    private final ItemStore<Pod> store = cache.cache().store(Optional.empty(), () -> true);
 
     private static PodBuilder pod(String name, String image, String... args) {
         return new PodBuilder().withNewMetadata().withNamespace("cache").withName(name).endMetadata()
@@ -71,7 +71,33 @@ class PodCacheTest {
     @Test
     void the_informer_of_one_namespace_does_not_see_the_pods_of_another() {
         put(pod("cache-0", "valkey:9"));
-        assertEquals(List.of(), cache.cache().store(Optional.of("other")).values().toList());
-        assertEquals(List.of("cache/cache-0"), cache.cache().store(Optional.of("cache")).values().map(store::getKey).toList());
+        assertEquals(List.of(), cache.cache().store(Optional.of("other"), () -> true).values().toList());
+        assertEquals(List.of("cache/cache-0"), cache.cache().store(Optional.of("cache"), () -> true).values().map(store::getKey).toList());
+    }
+
+    @Test
+    void an_informer_that_was_replaced_changes_nothing() {
+        put(pod("cache-0", "valkey:9"));
+        ItemStore<Pod> replaced = cache.cache().store(Optional.empty(), () -> false);
+        replaced.remove("cache/cache-0");
+        replaced.put("cache/cache-1", pod("cache-1", "valkey:9").build());
+        assertEquals(List.of("cache-0"), changes);
+    }
+
+    @Test
+    void a_pod_that_was_read_before_the_informer_reports_it_counts_as_a_change_once() {
+        cache.follow("cache", "cache-0");
+        cache.offer(pod("cache-0", "valkey:9").build());
+        put(pod("cache-0", "valkey:9"));
+        assertEquals(List.of("cache-0"), changes);
+    }
+
+    @Test
+    void a_read_that_ends_after_the_deletion_does_not_bring_the_pod_back() {
+        cache.follow("cache", "cache-0");
+        put(pod("cache-0", "valkey:9"));
+        store.remove("cache/cache-0");
+        cache.offer(pod("cache-0", "valkey:9").build());
+        assertEquals(List.of(), cache.in("cache"));
     }
 }
