@@ -1,0 +1,144 @@
+package dev.redismaintenance.tools.bench.operator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.ground.ControlPlane;
+import dev.redismaintenance.tools.bench.operator.Requests.Request;
+import dev.redismaintenance.tools.bench.operator.UnrelatedPods.Change;
+import dev.redismaintenance.tools.image.OperatorRun;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+
+/** The small version of {@link ScaleBench}: it counts the packaged operator's requests and bytes beside unrelated pods. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class UnrelatedPodsIT {
+    private static final int NODES = 600;
+    private static final int ELSEWHERE = 900;
+    private static final int WITH_THE_SERVERS = 900;
+    private static final int BATCHES = 8;
+    private static final Duration START = Duration.ofMinutes(3);
+    private static final Pattern READS = Pattern.compile("cmdstat_(?:cluster|config)\\|\\w+:calls=(\\d+)");
+
+    private final List<AutoCloseable> open = new ArrayList<>();
+    private KubernetesCluster cluster;
+    private UnrelatedNodes nodes;
+    private UnrelatedPods pods;
+    private OperatorRun run;
+    private long bytesAlone;
+
+    /** What the operator did while unrelated pods changed. */
+    private record Work(Map<String, Long> lists, long reconciliations, long serverRequests) {
+        static final Work NONE = new Work(Map.of(), 0, 0);
+    }
+
+    @BeforeAll
+    void maintainAloneAndThenStartBesideUnrelatedPods(@TempDir Path directory) throws Exception {
+        Assumptions.assumeTrue(ControlPlane.available() || Boolean.parseBoolean(System.getenv("REQUIRE_API_SERVER")), "make kube-binaries");
+        cluster = KubernetesCluster.start(Optional.empty(), directory);
+        open.add(cluster);
+        try (OperatorRun alone = cluster.operator().start()) {
+            alone.awaitReady(START);
+            bytesAlone = bytesOfAMaintenance();
+            alone.end();
+        }
+        nodes = UnrelatedNodes.create(cluster.client(), cluster.etcd(), NODES);
+        pods = new UnrelatedPods(cluster.client(), cluster.etcd(), nodes.withWorkers());
+        pods.growTo(ELSEWHERE);
+        pods.add(KubernetesCluster.NAMESPACE, WITH_THE_SERVERS);
+        run = cluster.operator().start();
+        open.add(0, run);
+        run.awaitReady(START);
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        for (AutoCloseable one : open) {
+            one.close();
+        }
+    }
+
+    @Test
+    void pods_and_nodes_are_listed_in_pages() throws Exception {
+        List<Request> lists = cluster.operator().requests(run.begun(), Instant.now()).lists().all();
+        for (String resource : List.of("pods", "nodes")) {
+            List<Request> whole = lists.stream().filter(list -> list.resource().equals(resource))
+                    .filter(list -> !list.hasParameter("labelSelector") && !list.hasParameter("fieldSelector")).toList();
+            assertEquals(List.of(), whole.stream().filter(list -> !list.hasParameter("limit")).toList());
+            // The API server may ignore a limit, so only a request for a further page proves that there were pages.
+            assertTrue(whole.isEmpty() || whole.stream().anyMatch(list -> list.hasParameter("continue")), whole::toString);
+        }
+        run.requireLive();
+    }
+
+    /** One list of the servers' namespace alone would be 9 MB. The number of turns varies, so the bound is not exact. */
+    @Test
+    void the_bytes_read_for_a_maintenance_do_not_grow_with_unrelated_pods() throws Exception {
+        long beside = bytesOfAMaintenance();
+        assertTrue(beside < 2 * bytesAlone, beside + " bytes beside unrelated pods, " + bytesAlone + " alone");
+    }
+
+    /** The operator also looks on a timer. That can spoil some batches of changes, but a reaction to the changes spoils them all. */
+    @Test
+    void changes_of_unrelated_pods_cause_no_list_no_reconciliation_and_no_request_to_a_server() throws Exception {
+        cluster.enter();
+        try {
+            List<Work> batches = new ArrayList<>();
+            while (batches.size() < BATCHES && !batches.contains(Work.NONE)) {
+                batches.add(workDuringChanges(batches.size()));
+            }
+            assertTrue(batches.contains(Work.NONE), batches::toString);
+        } finally {
+            cluster.leave();
+        }
+    }
+
+    private long bytesOfAMaintenance() throws Exception {
+        long watched = cluster.watchedBytes();
+        return cluster.maintain().bytes() + cluster.watchedBytes() - watched;
+    }
+
+    /** Each kind of change happens in another namespace and in that of the servers, there also on the worker in maintenance. */
+    private Work workDuringChanges(int turn) throws Exception {
+        Instant begin = Instant.now();
+        long reconciliations = reconciliations();
+        long serverRequests = serverRequests();
+        int onTheWorker = 2 * nodes.withWorkers();
+        for (Change change : Change.values()) {
+            List.of(0, ELSEWHERE, onTheWorker).forEach(pod -> pods.change(pod, change, turn));
+        }
+        // The operator checks once a second whether something has changed, so a reaction needs this long to show.
+        TimeUnit.SECONDS.sleep(2);
+        return new Work(cluster.operator().requests(begin, Instant.now()).lists().counted(), reconciliations() - reconciliations,
+                serverRequests() - serverRequests);
+    }
+
+    private long reconciliations() throws Exception {
+        return new Samples(run.get("/q/metrics").body()).sum("redis_maintenance_reconciliations_total");
+    }
+
+    /** Shards with a pod on the worker are polled in any case. The third shard is asked only when the operator reads the cluster. */
+    private long serverRequests() {
+        long calls = 0;
+        for (String pod : List.of("cache-1", "cache-4")) {
+            try (Jedis jedis = cluster.servers().jedis(pod)) {
+                calls += READS.matcher(jedis.info("commandstats")).results().mapToLong(found -> Long.parseLong(found.group(1))).sum();
+            }
+        }
+        return calls;
+    }
+}
