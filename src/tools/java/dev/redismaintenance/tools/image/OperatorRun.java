@@ -88,6 +88,11 @@ public final class OperatorRun implements AutoCloseable {
         return mebibytes("VmHWM:");
     }
 
+    /** The resident memory that the kernel cannot drop and read again from a file, in MiB. */
+    public long anonymous() throws IOException {
+        return mebibytes("RssAnon:");
+    }
+
     private long mebibytes(String field) throws IOException {
         return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream().filter(line -> line.startsWith(field))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024).findFirst().orElseThrow();

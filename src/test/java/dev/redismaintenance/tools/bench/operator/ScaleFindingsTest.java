@@ -29,7 +29,7 @@ class ScaleFindingsTest {
     private static ScaleFindings findings(double ready, double secondsBeside, long peak) {
         return new ScaleFindings(new Setup("an image", "an API server", 10_000, 5_000, Duration.ZERO), start(0, 3, 25),
                 start(3_000, 6, 30.3), start(30_000, ready, 33), start(35_000, ready, 34),
-                List.of(round(secondsBeside), round(60), round(secondsBeside)), peak);
+                List.of(round(secondsBeside), round(60), round(secondsBeside)), peak, peak);
     }
 
     private static Start start(int pods, double ready, double heap) {

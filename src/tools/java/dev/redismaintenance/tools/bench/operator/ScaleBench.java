@@ -60,7 +60,7 @@ final class ScaleBench {
                     inLarge.requireLive();
                     Setup setup = new Setup(large.operator().description(), large.api().description(), podBytes, nodes.bytes(),
                             Duration.between(begin, Instant.now()));
-                    return new ScaleFindings(setup, alone, few, many, most, measured, inLarge.peakResident());
+                    return new ScaleFindings(setup, alone, few, many, most, measured, inLarge.peakResident(), inLarge.anonymous());
                 }
             }
         }

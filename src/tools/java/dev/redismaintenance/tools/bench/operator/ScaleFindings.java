@@ -15,8 +15,10 @@ import java.util.stream.Stream;
  * @param many         a start beside all pods of other namespaces
  * @param most         a start beside those, and more in the servers' namespace
  * @param peakResident MiB of the process of {@code most}, after its maintenances
+ * @param anonymous    MiB of that process at the end that are no pages of files
  */
-record ScaleFindings(Setup setup, Start alone, Start few, Start many, Start most, List<Round> rounds, long peakResident) {
+record ScaleFindings(Setup setup, Start alone, Start few, Start many, Start most, List<Round> rounds, long peakResident,
+        long anonymous) {
     /** Kubernetes supports no more pods in one cluster. */
     static final int LARGEST = 150_000;
     private static final double READY_SECONDS = 90;

@@ -27,9 +27,9 @@ final class ScalePage {
             of each namespace is created through the API, and the others are copies of it in etcd. Each second, up to %d Nodes report
             their status, and up to %d pods get a new label or annotation, restart or are replaced.
 
-            Java is told the chart's limit of 256 MiB, which gives it 128 MiB of heap. No cgroup enforces the limit, so the peak of
-            resident memory is held against it. The run fails if the process ends, runs out of heap, or fails its liveness probe after a
-            start or after the maintenances.
+            Java is told the chart's limit of 256 MiB and sizes its heap by it. No cgroup enforces the limit, so the peak of resident
+            memory is held against it. The run fails if the process ends, runs out of heap, or fails its liveness probe after a start or
+            after the maintenances.
 
             ```
             %s
@@ -66,7 +66,8 @@ final class ScalePage {
             | requests to the API server, median | %.0f | %.0f |
             | listed, KB, median | %.0f | %.0f |
 
-            The peak of resident memory after these rounds was %d MiB.
+            The peak of resident memory after these rounds was %d MiB. That includes pages of files, which the kernel can drop;
+            %d MiB were anonymous.
             """;
 
     private ScalePage() {
@@ -101,7 +102,7 @@ final class ScalePage {
                 f.median(r -> r.alone().seconds()), f.median(r -> r.beside().seconds()),
                 each(f, r -> r.alone().seconds()), each(f, r -> r.beside().seconds()),
                 f.median(r -> r.alone().requests()), f.median(r -> r.beside().requests()),
-                f.median(r -> r.alone().bytes() / 1e3), f.median(r -> r.beside().bytes() / 1e3), f.peakResident());
+                f.median(r -> r.alone().bytes() / 1e3), f.median(r -> r.beside().bytes() / 1e3), f.peakResident(), f.anonymous());
     }
 
     private static String each(ScaleFindings f, ToDoubleFunction<Round> what) {
