@@ -14,6 +14,7 @@ import dev.redismaintenance.cluster.Reach;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -68,6 +69,11 @@ public final class DrainLoop {
      * @param statefulSets those that say so for their pods
      */
     public record Asking(Set<String> pods, Set<String> statefulSets) {
+        PodQuery query() {
+            return PodQuery.named(pods).and(PodQuery.ownedBy(statefulSets.stream()
+                    .map(name -> new Reach.Controller("StatefulSet", name, true)).toList()));
+        }
+
         boolean asks(PodFacts pod) {
             return pods.contains(pod.name()) || pod.reach().controller().filter(Reach.Controller::statefulSet).map(Reach.Controller::name)
                     .filter(statefulSets::contains).isPresent();
@@ -119,7 +125,7 @@ public final class DrainLoop {
         if (automatic.isEmpty() && why.isEmpty() && declined.isEmpty()) {
             return Optional.empty();
         }
-        List<PodFacts> pods = kubernetes.pods(namespace);
+        List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
         List<PodFacts> its = pods.stream().filter(asking::asks).toList();
         // one that is over, was given up or is a dry run drains nothing
         Set<String> taken = all.stream().filter(m -> !Automatic.is(m) && Reported.holds(m)).map(m -> m.getSpec().getNodeName())

@@ -1,11 +1,9 @@
 package dev.redismaintenance.operator.drains;
 
-import dev.redismaintenance.cluster.Reach;
 import dev.redismaintenance.kubernetes.DrainSource;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
-import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.threads.Daemons;
 import java.time.Duration;
 import java.util.List;
@@ -76,8 +74,7 @@ public final class DrainWatch {
         try {
             if (!known.get(namespace).equals(asking.statefulSets())) {
                 // their pods are followed from this read on, also those that do not look like servers
-                kubernetes.pods(namespace, PodQuery.ownedBy(asking.statefulSets().stream()
-                        .map(name -> new Reach.Controller("StatefulSet", name, true)).toList()));
+                kubernetes.pods(namespace, asking.query());
                 known.put(namespace, asking.statefulSets());
             }
             loop.turn(namespace, asking, machines);
