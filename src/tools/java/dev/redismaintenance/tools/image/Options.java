@@ -8,9 +8,9 @@ public final class Options {
     /**
      * In the image's environment, where whoever runs it can put others. The operator is small and mostly waits: it needs neither a
      * collector with threads of its own nor the second compiler. The heap may take half of the container's limit; the rest is for classes,
-     * threads and the C library.
+     * threads and the C library. These need about 125 MiB, so under a small limit such as the chart's the heap gets only 40 %.
      */
-    public static final String JAVA = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=50";
+    public static final String JAVA = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=50 -XX:MinRAMPercentage=40";
     static final Map<String, String> ENVIRONMENT = Map.of("JDK_JAVA_OPTIONS", JAVA);
 
     /** Where no container's limit holds: Java is told the one that the chart sets. */
