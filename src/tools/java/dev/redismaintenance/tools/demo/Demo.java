@@ -153,6 +153,8 @@ public final class Demo {
         if (SHOW_MARK) {
             pods.forEach(pod -> showAnnotation(client, screen, namespace, pod, "maintenance"));
         }
+        // a drain takes a moment to begin; the demo's client needs that, since it learns the new primary slot by slot
+        Thread.sleep(1500);
         for (String pod : pods) {
             screen.say("# the machine may be serviced: pod %s (%s) is restarted", pod, cluster.ip(pod));
             cluster.deletePod(pod);
