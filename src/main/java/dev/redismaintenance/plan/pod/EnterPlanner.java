@@ -203,7 +203,7 @@ public final class EnterPlanner {
                 && !diskSeemsFull(m));
         // a primary without slots has no data that a copy would be of
         Optional<Member> primary = replica.flatMap(Member::primary).flatMap(s.view()::member).filter(Member::voter);
-        if (primary.isEmpty() || request.relief() == Relief.WHEN_LAST && hasOther(primary.get(), replica.get())) {
+        if (primary.isEmpty() || (request.relief() == Relief.WHEN_LAST && hasOther(primary.get(), replica.get()))) {
             return Optional.empty();
         }
         Member target = replica.get();
