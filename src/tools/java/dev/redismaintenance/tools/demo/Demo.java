@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
@@ -154,7 +155,7 @@ public final class Demo {
             pods.forEach(pod -> showAnnotation(client, screen, namespace, pod, "maintenance"));
         }
         // a drain takes a moment to begin; the demo's client needs that, since it learns the new primary slot by slot
-        Thread.sleep(1500);
+        LockSupport.parkNanos(Duration.ofMillis(1500).toNanos());
         for (String pod : pods) {
             screen.say("# the machine may be serviced: pod %s (%s) is restarted", pod, cluster.ip(pod));
             cluster.deletePod(pod);
