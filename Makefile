@@ -18,6 +18,8 @@ promtool: ## Prometheus and its promtool, of a Debian package, and what its oper
 rest-tools: ## a client of Redis Enterprise's API and a sender of random requests, of PyPI, into a cache: to try the REST API with
 	@hack/rest-tools.sh
 
+test-tools: servers kube-binaries promtool rest-tools ## all four, and a summary of what is missing
+
 test: servers kube-binaries promtool rest-tools ## all tests, on real servers and a real API server
 	$(MVN) verify
 
