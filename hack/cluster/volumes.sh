@@ -43,6 +43,6 @@ watched persistentvolumeclaims --all-namespaces | while read -r claim; do
     *) continue ;;
   esac
   # One claim is seen several times; kubelet may have changed the mode of its directory meanwhile.
-  [ -d "$path" ] || mkdir -p -m 755 "$path"
+  [ -d "$path" ] || install -d -m 755 "$path"
   volume "$name" "$path" "${where[@]}" <<<"$claim" | kubectl create -f - 2>&1 | grep -v AlreadyExists || true
 done
