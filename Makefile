@@ -5,20 +5,21 @@ MVN ?= mvn -B
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-servers: ## the Redis and Valkey servers that the tests run, into a cache
-	@hack/get-servers.sh
+servers: ## the Redis and Valkey servers that the tests run: from the PATH, Debian or conda-forge, into a cache
+	@hack/tools.sh get-servers
 
-kube-binaries: ## kube-apiserver, etcd and kubectl: from conda-forge where micromamba is there, else downloaded, else built (5 to 10 minutes)
-	@hack/kube-binaries.sh >/dev/null
+kube-binaries: ## kube-apiserver, etcd and kubectl: from the PATH or conda-forge, else downloaded
+	@hack/tools.sh kube-binaries
 
-promtool: ## Prometheus and its promtool, of a Debian package, and what its operator defines, to try alerts, dashboard and chart with
-	@hack/promtool.sh
-	@hack/prometheus-operator.sh
+promtool: ## Prometheus and its promtool, from the PATH or Debian, to try alerts and dashboard with
+	@hack/tools.sh promtool
 
 rest-tools: ## a client of Redis Enterprise's API and a sender of random requests, of PyPI, into a cache: to try the REST API with
-	@hack/rest-tools.sh
+	@hack/tools.sh rest-tools
 
-test-tools: servers kube-binaries promtool rest-tools ## all four, and a summary of what is missing
+.PHONY: test-tools
+test-tools: ## all four, and one summary of what is missing; that is an error with REQUIRE_SERVERS=true and REQUIRE_API_SERVER=true
+	@hack/tools.sh get-servers kube-binaries promtool rest-tools
 
 test: servers kube-binaries promtool rest-tools ## all tests, on real servers and a real API server
 	$(MVN) verify
@@ -31,12 +32,13 @@ gitops: servers kube-binaries ## tries the recipes with Flux's own kustomize-con
 test-fast: ## the tests that need neither servers nor a real API server
 	$(MVN) test
 
-lint: ## Error Prone on files that are newer than the first release; after make test or test-fast
+lint: ## shellcheck and Error Prone on files that are newer than the first release; after make test or test-fast
 	@MVN="$(MVN)" hack/lint.sh
 
-demo: servers ## a maintenance to watch: cluster, live traffic, operator; ROLL=true for all machines in turn, IMAGE=redis:7.0, SAMPLE=FILE, REPLICAS=0, SPARES=1, LEAVE=FILE for another one; all settings: Demo.java
+demo: ## a maintenance to watch: cluster, live traffic, operator; ROLL=true for all machines in turn, IMAGE=redis:7.0, SAMPLE=FILE, REPLICAS=0, SPARES=1, LEAVE=FILE for another one; all settings: Demo.java
+	@mkdir -p target && hack/get-servers.sh --one "$$IMAGE" >target/demo.image
 	@$(MVN) -q -DskipTests package dependency:build-classpath -Dmdep.outputFile=target/demo.classpath -Dmdep.includeScope=test
-	@exec java -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
+	@IMAGE=$$(cat target/demo.image) exec java -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
 	  -cp target/test-classes:target/classes:$$(cat target/demo.classpath) dev.redismaintenance.tools.demo.Demo
 
 bench: servers ## measures moves and handovers on every server into docs/benchmarks; BENCH_MB, BENCH_SERVERS, BENCH_ROUNDS, BENCH_PARTS, BENCH_CHECK=true
@@ -57,8 +59,17 @@ dashboard: servers kube-binaries promtool ## the dashboard's panels as docs/dash
 e2e: ## the operator in a real Kubernetes cluster that it starts (root, Linux), or that of KUBECONFIG=FILE: Nodes drained for real under traffic; docs/development.md
 	@MVN="$(MVN)" hack/e2e.sh
 
-image: servers kube-binaries ## the container image as target/image.tar, without a daemon or a registry; IMAGE_NAME, IMAGE_TAR, IMAGE_BASE, IMAGE_JDK
+image: ## the container image as target/image.tar, without a daemon or a registry; IMAGE_NAME, IMAGE_TAR, IMAGE_BASE, IMAGE_JDK
 	@MVN="$(MVN)" hack/image.sh
+
+.PHONY: image-check
+image-check: kube-binaries ## starts the image that make image has written, against a real API server (root); IMAGE_TAR
+	@test -f "$${IMAGE_TAR:-target/image.tar}" || { echo "there is no $${IMAGE_TAR:-target/image.tar}: make image" >&2; exit 2; }
+	@$(MVN) -q test-compile dependency:build-classpath -Dmdep.outputFile=target/image.classpath -Dmdep.includeScope=test
+	@rm -rf target/image/check
+	@exec java -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
+	  -cp target/test-classes:target/classes:$$(cat target/image.classpath) dev.redismaintenance.tools.image.ImageCheck \
+	  "$${IMAGE_TAR:-target/image.tar}" target/image/check
 
 image-index: ## several images, each made on a machine of its architecture, in one: TARS="amd64.tar arm64.tar"; IMAGE_NAME, IMAGE_TAR
 	@test -n "$(TARS)" || { echo 'make image-index TARS="a.tar b.tar": which images?' >&2; exit 2; }

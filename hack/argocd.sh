@@ -4,7 +4,7 @@
 # Needs Go and no registry; 2 to 10 minutes on two cores, once.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-. "$here/debian-packages.sh"
+. "$here/common.sh"
 version=v3.1.0
 out=${REDIS_MAINTENANCE_CACHE:-$HOME/.cache/redis-maintenance}/argocd
 built="$version $(cksum <"$here/argocd/main.go")"

@@ -2,14 +2,14 @@
 # Puts every program that a Kubernetes cluster with kubelets and containers takes into one directory, without a registry of images:
 #   cluster-binaries.sh DIR
 # etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kube-proxy and kubectl (kube-binaries.sh);
-# coredns and helm from conda-forge by micromamba, else coredns built from its Go module, and no helm;
+# coredns and helm from conda-forge, else coredns from the PATH;
 # from Debian packages containerd, containerd-shim-runc-v2, ctr, runc, busybox and cni/.
 # hack/cluster runs them.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+. "$here/common.sh"
 . "$here/debian-packages.sh"
 . "$here/conda-packages.sh"
-coredns=v1.13.1 # where it is built
 out=$(realpath -m "${1:?cluster-binaries.sh DIR}")
 mkdir -p "$out"
 exec 8>"$out/.lock"
@@ -20,18 +20,18 @@ from=$("$here/kube-binaries.sh" "${kubernetes[@]}")
 for program in "${kubernetes[@]}"; do ln -sf "$from/$program" "$out/$program"; done
 
 if [ ! -x "$out/coredns" ]; then
-  rm -rf "$out/env"
   if conda_unpack "$out/env" coredns kubernetes-helm; then
     ln -sf env/bin/coredns env/bin/helm "$out"
   else
-    say "cluster: building coredns $coredns ..."
-    GOBIN=$out CGO_ENABLED=0 GOFLAGS= go install -trimpath "github.com/coredns/coredns@$coredns"
+    coredns=$(type -P coredns) || die "coredns is missing: $(conda_advice), or put it on the PATH"
+    ln -sf "$coredns" "$out/coredns"
   fi
 fi
 
 # containerd and the plugins are linked statically or to an old C library.
 # runc is of this machine's own release, since a newer one needs a newer library.
 if [ ! -x "$out/runc" ]; then
+  debian_usable || die "containerd and runc come from Debian's packages: use a Debian machine, or a cluster of yours with KUBECONFIG=FILE"
   rm -rf "$out/packages"*
   debian_unpack "${CLUSTER_SUITE:-forky}" "$out/packages" containerd containernetworking-plugins busybox-static
   cp "$out"/packages/usr/bin/{containerd,containerd-shim-runc-v2,ctr,busybox} "$out"

@@ -1,102 +1,147 @@
 #!/usr/bin/env bash
-# Puts Redis 7.0 and 8.0 and Valkey 8.1 and 9.1 from signed Debian packages into a cache directory, and Redis 8.8 from conda-forge where
-# micromamba is there: no Debian package has it. Without it its tests are skipped, or fail with REQUIRE_SERVERS=true.
-# Result: DIR/bin/{redis70,redis80,redis88,valkey81,valkey91}-{server,cli}
+# Puts Redis and Valkey servers into a cache: DIR/bin/{redis70,redis80,redis88,valkey81,valkey91}-{server,cli}.
+# Each is already there, else from the PATH, else from signed Debian packages, else from conda-forge. A wrong version counts as missing.
+#   get-servers.sh               all five
+#   get-servers.sh --one IMAGE   only this one, such as redis:7.0; prints IMAGE
+#   get-servers.sh --one         the best one that is there, else the first that can be had; prints its image
 #   REDIS_MAINTENANCE_CACHE    where the cache is (default ~/.cache/redis-maintenance)
-#   REDIS_MAINTENANCE_SERVERS  a directory with bin/ as above that is already there: nothing is downloaded
+#   REDIS_MAINTENANCE_SERVERS  a directory with bin/ as above that is already there: no other source is used
 #   DEBIAN_MIRROR              address of a Debian archive where this machine's apt knows none
 set -euo pipefail
 here=$(dirname "${BASH_SOURCE[0]}")
+. "$here/common.sh"
 . "$here/debian-packages.sh"
 . "$here/conda-packages.sh"
 
-names=(redis70 redis80 valkey81 valkey91)
-missing() { # DIR NAME... : the programs that are not there
-  local dir=$1 name program
-  shift
-  for name in "$@"; do
-    for program in server cli; do
-      [ -x "$dir/bin/$name-$program" ] || printf ' %s-%s' "$name" "$program"
-    done
-  done
+# The order is the demo's preference: the first two move slots atomically.
+tested=(valkey:9.1 redis:8.8 valkey:8.1 redis:8.0 redis:7.0)
+given=${REDIS_MAINTENANCE_SERVERS:-}
+out=${given:-$cache/servers}
+
+# The functions take a server as PRODUCT:MAJOR.MINOR. They are asked whether they worked, and in a question bash goes on after an error.
+name_of() { echo "${1//[:.]/}"; }
+
+suite_of() {
+  case $1 in
+    redis:7.0) echo bookworm ;;
+    valkey:8.1) echo trixie ;;
+    redis:8.0 | valkey:9.1) echo forky ;;
+    *) return 1 ;;
+  esac
 }
-without() { say "servers: no redis88 ($1), so its tests are skipped"; }
 
-if [ -n "${REDIS_MAINTENANCE_SERVERS:-}" ]; then
-  lacks=$(missing "$REDIS_MAINTENANCE_SERVERS" "${names[@]}")
-  [ -z "$lacks" ] || die "REDIS_MAINTENANCE_SERVERS=$REDIS_MAINTENANCE_SERVERS lacks in bin/:$lacks"
-  say "servers: $REDIS_MAINTENANCE_SERVERS (given)"
-  [ -z "$(missing "$REDIS_MAINTENANCE_SERVERS" redis88)" ] || without "not in that directory"
-  exit
-fi
-out=${REDIS_MAINTENANCE_CACHE:-$HOME/.cache/redis-maintenance}/servers
+identify() { # PROGRAM : prints which server it is, or nothing
+  [ -x "$1" ] || return 0
+  "$1" --version | sed -nE 's/^(Redis|Valkey) server v=([0-9]+\.[0-9]+)\..*/\1:\2/p' | tr RV rv
+}
 
-newest() { # Redis 8.8; the directory can be moved, its programs find their libraries beside them
-  local root=$out/conda program
-  [ -n "$(missing "$out" redis88)" ] || return 0
-  command -v micromamba >/dev/null || { without "there is no micromamba to get it with"; return; }
-  if [ ! -x "$root/bin/redis-server" ]; then
-    rm -rf "$root" "$root.part"
-    conda_unpack "$root.part" redis-server=8.8.0 || { without "conda-forge did not give it"; return; }
-    rm -rf "$root.part/include"
-    mv "$root.part" "$root"
+there() {
+  local programs
+  programs=$out/bin/$(name_of "$1")
+  [ -x "$programs-cli" ] && [ "$(identify "$programs-server")" = "$1" ]
+}
+
+link() { # SERVER DIR : the programs of this directory
+  local program
+  for program in server cli; do ln -sf "$2/${1%:*}-$program" "$out/bin/$(name_of "$1")-$program" || return 1; done
+}
+
+from_path() {
+  local program
+  while IFS= read -r program; do
+    [ "$(identify "$program")" = "$1" ] && link "$1" "$(realpath -s "${program%/*}")" && there "$1" && return
+  done < <(type -aP "${1%:*}-server")
+  return 1
+}
+
+# A package of the wrong version stays unpacked, so that the next run does not download it again.
+from_debian() {
+  local suite root program
+  suite=$(suite_of "$1") && debian_usable || return 1
+  root=debian-$(name_of "$1")
+  if [ ! -d "$out/$root" ]; then
+    say "servers: unpacking ${1%:*} of Debian $suite ..."
+    rm -rf "$out/$root.part"*
+    debian_unpack "$suite" "$out/$root.part" "${1%:*}-server" "${1%:*}-tools" || return 1
+    rm -rf "$out/$root.part/usr/share"
+    mv "$out/$root.part" "$out/$root" || return 1
   fi
-  for program in server cli; do
-    printf '#!/bin/sh\nexec "${0%%/*}/../conda/bin/redis-%s" "$@"\n' "$program" >"$out/bin/redis88-$program"
-    chmod +x "$out/bin/redis88-$program"
-  done
-  say "servers: redis88 is $("$out/bin/redis88-server" --version | cut -d' ' -f1-3)"
+  for program in server cli; do debian_wrapper "$out" "$root" "${1%:*}-$program" "$(name_of "$1")-$program" || return 1; done
+  there "$1" || { say "servers: Debian $suite has $(identify "$out/bin/$(name_of "$1")-server"), not $1"; return 1; }
 }
 
-mkdir -p "$out/bin"
-exec 9>"$out/.lock"
-flock 9
-if [ -z "$(missing "$out" "${names[@]}")" ]; then
-  say "servers: $out (already there)"
-  newest
-  exit
+from_conda() {
+  local root
+  root=conda-$(name_of "$1")
+  conda_unpack "$out/$root" "${1%:*}-server=${1#*:}" && link "$1" "../$root/bin" && there "$1"
+}
+
+without_download() { there "$1" || { [ -z "$given" ] && from_path "$1"; }; }
+
+get() {
+  without_download "$1" && return
+  [ -z "$given" ] || return 1
+  from_debian "$1" || from_conda "$1" || { rm -f "$out/bin/$(name_of "$1")"-{server,cli}; return 1; }
+}
+
+advice() {
+  local ways
+  if [ -n "$given" ]; then
+    echo "put $(name_of "$1")-server and -cli of that version into $given/bin, or unset REDIS_MAINTENANCE_SERVERS."
+    return
+  fi
+  ways="put ${1%:*}-server and ${1%:*}-cli of that version on the PATH"
+  case $1 in redis:7.0 | redis:8.8 | valkey:9.1) ways="$(conda_advice), or $ways" ;; esac
+  if suite_of "$1" >/dev/null && ! debian_usable; then ways+=", or use the development container"; fi
+  echo "$ways."
+}
+
+# Prints the servers on the PATH that the operator supports, also those of versions that the tests do not run.
+supported_on_path() {
+  local program server
+  while IFS= read -r program; do
+    server=$(identify "$program")
+    if at_least "${server#*:}" 7.0; then echo "$server"; fi
+  done < <(type -aP valkey-server redis-server)
+}
+
+best() {
+  local server
+  for server in "${tested[@]}" $(supported_on_path); do without_download "$server" && { echo "$server"; return; }; done
+  for server in "${tested[@]}"; do get "$server" && { echo "$server"; return; }; done
+  [ -z "$given" ] || die "REDIS_MAINTENANCE_SERVERS=$given has no server: $(advice "${tested[0]}")"
+  die "there is no server: $(conda_advice), or install Redis 7.0 or later or Valkey 8.0 or later, with its cli, on the PATH."
+}
+
+one() { # IMAGE
+  [[ $1 =~ ^(.*/)?((redis|valkey):[0-9]+\.[0-9]+)([.@-].*)?$ ]] || die "IMAGE=$1 names no server; take one of ${tested[*]}"
+  local server=${BASH_REMATCH[2]}
+  get "$server" || die "$server is missing: $(advice "$server")"
+  echo "$1"
+}
+
+all() {
+  local server found=() status=0
+  for server in "${tested[@]}"; do
+    if get "$server"; then
+      found+=("$server")
+    else
+      missing "$server: $(advice "$server")"
+      status=$incomplete
+    fi
+  done
+  say "servers: ${found[*]:-none} in $out"
+  return "$status"
+}
+
+if [ -z "$given" ]; then
+  lock "$out"
+  mkdir -p "$out/bin"
 fi
-command -v apt-get >/dev/null && command -v dpkg >/dev/null || die \
-"this machine has no apt, and the servers come from Debian packages. The way out: put
-  bin/{redis70,redis80,redis88,valkey81,valkey91}-{server,cli} into a directory DIR and set REDIS_MAINTENANCE_SERVERS=DIR"
-
-unpack() { # SUITE PACKAGE... : whole or not at all
-  local suite=$1
-  shift
-  [ -d "$out/$suite" ] && return
-  rm -rf "$out/$suite.part"*
-  debian_unpack "$suite" "$out/$suite.part" "$@"
-  rm -rf "$out/$suite.part/usr/share"
-  mv "$out/$suite.part" "$out/$suite"
-}
-
-# The programs run with their own release's loader and libraries, whatever this machine's are. exec, so that the
-# process that is started is the server itself: signals and process ids mean the server.
-wrap() { # SUITE PREFIX-THERE NAME
-  local root=$out/$1 loader libs program file
-  loader=$(cd "$root" && shopt -s nullglob && set -- usr/lib*/ld-linux*.so.* lib*/ld-linux*.so.* && echo "$1")
-  libs=$(cd "$root" && shopt -s nullglob && printf ':$root/%s' usr/lib/*-linux-gnu* lib/*-linux-gnu*)
-  for program in server cli; do
-    file=$out/bin/$3-$program
-    printf '#!/bin/sh\nroot=${0%%/*}/../%s\nexec "$root/%s" --library-path "%s" "$root/usr/bin/%s-%s" "$@"\n' \
-      "$1" "$loader" "${libs#:}" "$2" "$program" >"$file.part"
-    chmod +x "$file.part"
-    mv "$file.part" "$file"
-  done
-}
-
-began=$SECONDS
-say "servers: unpacking Debian packages into $out ..."
-unpack forky valkey-server valkey-tools redis-server redis-tools
-unpack trixie valkey-server valkey-tools
-unpack bookworm redis-server redis-tools
-wrap forky valkey valkey91
-wrap forky redis redis80
-wrap trixie valkey valkey81
-wrap bookworm redis redis70
-for name in "${names[@]}"; do
-  version=$("$out/bin/$name-server" --version) || die "$name-server does not run"
-  say "servers: $name is ${version%% sha*}"
-done
-newest
-say "servers: done in $((SECONDS - began)) s"
+if [ "${1:-}" != --one ]; then
+  all
+elif [ -n "${2:-}" ]; then
+  one "$2"
+else
+  best
+fi

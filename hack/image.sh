@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Makes the container image as a tar, without a daemon and without a registry, and tries it.
+# Makes the container image as a tar, without a daemon and without a registry. make image-check starts it.
 #   IMAGE_NAME    name and tag (default redis-maintenance-operator:VERSION, without -SNAPSHOT: the tag that chart and kustomization ask for)
 #   IMAGE_TAR     where to (default target/image.tar)
 #   IMAGE_BASE    a base image as a tar (docker save, skopeo copy … docker-archive:) with Java 17 or newer on its PATH;
-#                 without it one is made of this machine's newest JDK and Debian's C library (rootfs.sh has its settings)
+#                 without it one is made of this machine's newest JDK and a C library (rootfs.sh has its settings)
 #   IMAGE_FORMAT  OCI (default) or Docker: what docker load took before version 25
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -13,15 +13,15 @@ version=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml | head -1)
 name=${IMAGE_NAME:-redis-maintenance-operator:${version%-SNAPSHOT}}
 tar=${IMAGE_TAR:-target/image.tar}
 
+# The base comes first: where it cannot be made, no minute is spent on the rest.
+[ -n "${IMAGE_BASE:-}" ] || hack/rootfs.sh "$stage/rootfs"
 $mvn -q -DskipTests package org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeBom \
   -DoutputFormat=json -DincludeTestScope=false -DoutputName=sbom dependency:build-classpath -Dmdep.outputFile=target/image.classpath -Dmdep.includeScope=test
-run() { java -cp "target/test-classes:target/classes:$(cat target/image.classpath)" -Djava.util.logging.manager=org.jboss.logmanager.LogManager "dev.redismaintenance.tools.image.$1" "${@:2}"; }
 
 # The cache of layers tells files apart by name and time, and all have one time here: it would give those of the last image.
-rm -rf "$stage/app" "$stage/check" "$stage/cache"
+rm -rf "$stage/app" "$stage/cache"
 mkdir -p "$stage/app"
 cp -r target/quarkus-app/. "$stage/app/"
 cp target/sbom.json "$stage/app/"
-[ -n "${IMAGE_BASE:-}" ] || hack/rootfs.sh "$stage/rootfs"
-run Image "$stage" "$tar" "$name" "$version" "${IMAGE_BASE:-}" "${IMAGE_FORMAT:-OCI}"
-if [ -z "${IMAGE_BASE:-}" ] && [ "${IMAGE_FORMAT:-OCI}" = OCI ]; then run ImageCheck "$tar" "$stage/check"; fi
+java -cp "target/test-classes:target/classes:$(cat target/image.classpath)" -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
+  dev.redismaintenance.tools.image.Image "$stage" "$tar" "$name" "$version" "${IMAGE_BASE:-}" "${IMAGE_FORMAT:-OCI}"

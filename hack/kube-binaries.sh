@@ -3,19 +3,20 @@
 #   ${KUBE_API_TEST_DIR:-~/.kubeapitest}/k8s/VERSION-OS-ARCH/
 #   kube-binaries.sh                       kube-apiserver, etcd and kubectl, which the tests take
 #   kube-binaries.sh kubelet etcd ...      these, all of one version
-# Already there, else from conda-forge by micromamba (half a minute), else downloaded (only the three), else built from Go modules
-# (hack/kube; 5 to 10 minutes on two cores). etcd is of a Debian package, except where it is downloaded.
+# They are already there, else from the PATH, else from conda-forge (half a minute), else downloaded (only the three).
+# etcd is from the PATH, Debian or conda-forge, except where it is downloaded.
 #   KUBE_CONDA=no KUBE_DOWNLOAD=no         do not try that way
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+. "$here/common.sh"
 . "$here/debian-packages.sh"
 . "$here/conda-packages.sh"
 
 packaged=1.34.3 # the newest of this minor version on conda-forge
 released=1.34.1 # the newest envtest archive of the same
-built=$(awk '$1 == "k8s.io/kubernetes" { print substr($2, 2) }' "$here/kube/go.mod")
+oldest=1.30 # as the chart says
+oldest_etcd=3.4.16 # the newest on conda-forge
 envtest=https://github.com/kubernetes-sigs/controller-tools/releases/download
-cache=${REDIS_MAINTENANCE_CACHE:-$HOME/.cache/redis-maintenance}
 os=$(uname -s | tr '[:upper:]' '[:lower:]')
 case $(uname -m) in x86_64 | amd64) arch=amd64 ;; aarch64 | arm64) arch=arm64 ;; *) arch=$(uname -m) ;; esac
 top=${KUBE_API_TEST_DIR:-$HOME/.kubeapitest}/k8s
@@ -41,20 +42,38 @@ complete() {
 
 # The functions below are asked whether they worked, and in a question bash goes on after an error: each step says what its failure means.
 
-etcd() { # DIR
-  [ -x "$1/etcd" ] && return
-  local root=$cache/etcd
-  if [ ! -x "$root/usr/bin/etcd" ]; then
-    rm -rf "$root.part"*
-    (set -e; mkdir -p "$cache"; debian_unpack trixie "$root.part" etcd-server) || return 1
-    rm -rf "$root" "$root.part/usr/share"
-    mv "$root.part" "$root" || return 1
-  fi
-  cp "$root/usr/bin/etcd" "$1/etcd.part" && "$1/etcd.part" --version >/dev/null && mv "$1/etcd.part" "$1/etcd"
+take_etcd() { # PROGRAM DIR : copies it if it runs here and is new enough
+  [ -x "$1" ] && at_least "$("$1" --version | sed -n 's/^etcd Version: //p')" "$oldest_etcd" &&
+    cp "$1" "$2/etcd.part" && mv "$2/etcd.part" "$2/etcd"
 }
 
-conda() {
-  [ "${KUBE_CONDA:-yes}" = yes ] && command -v micromamba >/dev/null || return 1
+etcd() { # DIR
+  [[ " ${programs[*]} " == *" etcd "* && ! -x $1/etcd ]] || return 0
+  take_etcd "$(type -P etcd)" "$1" && return
+  local part status=0
+  part=$(mktemp -d "$top/etcd.XXXXXX") || return 1
+  { debian_unpack trixie "$part/debian" etcd-server && take_etcd "$part/debian/usr/bin/etcd" "$1"; } ||
+    { [ "${KUBE_CONDA:-yes}" = yes ] && conda_unpack "$part/conda" "etcd>=$oldest_etcd" && take_etcd "$part/conda/bin/etcd" "$1"; } ||
+    status=1
+  rm -rf "$part"
+  return $status
+}
+
+from_path() {
+  local version dir program
+  for program in kube-apiserver "${programs[@]}"; do [ "$program" = etcd ] || type -P "$program" >/dev/null || return 1; done
+  version=$(kube-apiserver --version | sed -n 's/^Kubernetes v\([0-9.]*\).*/\1/p')
+  at_least "$version" "$oldest" || { say "kube: the kube-apiserver on the PATH is not $oldest or later"; return 1; }
+  dir=$top/$version-$os-$arch
+  mkdir -p "$dir"
+  for program in "${programs[@]}"; do
+    [ "$program" = etcd ] || [ -x "$dir/$program" ] || ln -sf "$(realpath -s "$(type -P "$program")")" "$dir/$program" || return 1
+  done
+  etcd "$dir"
+}
+
+from_conda() {
+  [ "${KUBE_CONDA:-yes}" = yes ] && conda_client >/dev/null || return 1
   local dir=$top/$packaged-$os-$arch part program packages=() found=()
   for program in "${programs[@]}"; do
     [ -x "$dir/$program" ] && continue
@@ -74,8 +93,7 @@ conda() {
     fi
     rm -rf "$part"
   fi
-  for program in "${programs[@]}"; do [ "$program" != etcd ] || etcd "$dir" || return 1; done
-  has_all "$dir"
+  etcd "$dir" && has_all "$dir"
 }
 
 download() {
@@ -98,54 +116,23 @@ download() {
   return 1
 }
 
-build() { # DIR PROGRAM
-  [ -x "$1/$2" ] && return
-  command -v go >/dev/null || die "neither micromamba nor a download gave $2, and there is no Go to build it with"
-  local began=$SECONDS stamp=k8s.io/component-base/version module
-  say "kube: building $2 $built from Go modules ..."
-  # go.mod is made complete in a copy: a build must not change the repository.
-  module=$(mktemp -d)
-  cp "$here/kube/go.mod" "$here/kube/go.sum" "$module"
-  (cd "$module" && CGO_ENABLED=0 GOFLAGS= GOTOOLCHAIN=local go build -mod=mod -trimpath -buildvcs=false -o "$1/$2.part" \
-    -ldflags "-s -w -X $stamp.gitVersion=v$built -X $stamp.gitMajor=${built%%.*} -X $stamp.gitMinor=$(cut -d. -f2 <<<"$built")" \
-    "k8s.io/kubernetes/cmd/$2")
-  rm -rf "$module"
-  mv "$1/$2.part" "$1/$2"
-  say "kube: built $2 in $(took)"
-}
-
-build_all() {
-  local dir=$top/$built-$os-$arch program
-  mkdir -p "$dir"
-  for program in "${programs[@]}"; do
-    if [ "$program" = etcd ]; then
-      etcd "$dir" || die "no Debian package of etcd runs on this machine: put an etcd 3.5 or later at $dir/etcd"
-    else
-      build "$dir" "$program"
-    fi
-  done
-}
-
 if there=$(complete); then
   say "kube: $there (already there)"
   echo "$there"
   exit
 fi
-mkdir -p "$top"
-if command -v flock >/dev/null; then
-  exec 9>"$top/.lock"
-  flock 9
-fi
+lock "$top"
 if there=$(complete); then
   how="made by another run"
-elif conda; then
+elif from_path; then
+  how="from the PATH"
+elif from_conda; then
   how="from conda-forge in $(took)"
 elif download; then
   how="downloaded in $(took)"
 else
-  say "kube: nothing to download from, building"
-  build_all
-  how="complete in $(took)"
+  missing "Kubernetes $oldest or later (${programs[*]}): $(conda_advice), or put these programs on the PATH."
+  exit "$incomplete"
 fi
 there=$(complete)
 say "kube: $there ($how)"

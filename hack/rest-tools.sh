@@ -1,20 +1,28 @@
 #!/usr/bin/env bash
 # Puts what the REST API is tried with, of PyPI, into a virtual environment where SchemathesisIT and PublicClientIT look for it:
 #   ${REDIS_MAINTENANCE_CACHE:-~/.cache/redis-maintenance}/rest-tools/bin
-# schemathesis sends random requests; redis-enterprise is a client of Redis Enterprise's API. Where there is no Python with venv, those tests are skipped.
+# schemathesis sends random requests; redis-enterprise is a client of Redis Enterprise's API.
+# Python is that of the PATH, else from conda-forge.
 set -euo pipefail
+here=$(dirname "${BASH_SOURCE[0]}")
+. "$here/common.sh"
+. "$here/conda-packages.sh"
 packages=(schemathesis==4.32.5 redis-enterprise==0.10.0)
-out=${REDIS_MAINTENANCE_CACHE:-$HOME/.cache/redis-maintenance}/rest-tools
+out=$cache/rest-tools
 
-if [ "$(cat "$out/packages" 2>/dev/null)" = "${packages[*]}" ]; then
-  echo "rest-tools: already there" >&2
+own_python() { python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null && python3 -m venv "$out" >/dev/null 2>&1; }
+give_up() {
+  rm -rf "$out"
+  missing "The tools for the REST API (${packages[*]}): $1."
+  exit "$incomplete"
+}
+
+if [ "$(cat "$out/packages" 2>/dev/null)" = "${packages[*]}" ] && [ -x "$out/bin/python" ]; then
+  say "rest-tools: already there"
   exit
 fi
 rm -rf "$out"
-if ! python3 -m venv "$out" >/dev/null 2>&1 || ! "$out/bin/pip" install -q --disable-pip-version-check "${packages[@]}" >&2; then
-  rm -rf "$out"
-  echo "rest-tools: no Python with venv here, or ${packages[*]} could not be installed; their tests are skipped" >&2
-  exit
-fi
-echo "${packages[*]}" > "$out/packages"
-echo "rest-tools: ${packages[*]}" >&2
+own_python || conda_unpack "$out" python=3.12 pip || give_up "$(conda_advice), or install Python 3.10 or later with its venv module"
+"$out/bin/python" -m pip install -q --disable-pip-version-check "${packages[@]}" >&2 || give_up "pip failed; its message is above"
+echo "${packages[*]}" >"$out/packages"
+say "rest-tools: ${packages[*]}"

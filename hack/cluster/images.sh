@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
-# Makes images as tars, without a registry, of the servers that hack/get-servers.sh has unpacked, and prints where they are:
+# Makes images as tars, without a registry, of Debian's packages of the servers, and prints where they are:
 #   images.sh NAME...    such as valkey/valkey:9.1, and localhost/pause:1, which every Node takes
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
-servers=$cache/servers
+. "$here/../debian-packages.sh"
 images=$cache/cluster/images
 mkdir -p "$images"
-env -u REDIS_MAINTENANCE_SERVERS "$here/../get-servers.sh"
 
 root_of() { # DIR : what every image has
   mkdir -p "$1"/usr/{bin,sbin,lib,lib64} "$1"/{etc,tmp,data,proc,sys,dev,run,root,var}
@@ -39,7 +38,7 @@ pack() { # DIR TAR NAME COMMAND...
 }
 
 make_image() { # NAME TAR
-  local work suite
+  local work suite version
   work=$(mktemp -d "$images/work.XXXXXX")
   root_of "$work/root"
   case $1 in
@@ -51,7 +50,10 @@ make_image() { # NAME TAR
     *) rm -rf "$work"; die "no image $1 can be made here: valkey/valkey:8.1, valkey/valkey:9.1, redis:7.0, redis:8.0" ;;
   esac
   if [ -n "${suite:-}" ]; then
-    tar -C "$servers/$suite" -c . | tar -C "$work/root" -x --keep-directory-symlink
+    debian_unpack "$suite" "$work/packages" "$3" "${3%-server}-tools" || { rm -rf "$work"; die "the image $1 needs Debian's $3"; }
+    tar -C "$work/packages" --exclude=./usr/share -c . | tar -C "$work/root" -x --keep-directory-symlink
+    version=$(chroot "$work/root" "/usr/bin/$3" --version)
+    [[ $version == *" v=${1##*:}."* ]] || { rm -rf "$work"; die "the image $1 cannot be made: Debian $suite has ${version%% sha*}"; }
   fi
   tools_of "$work/root"
   pack "$work/root" "$2" "$1" "${@:3}"

@@ -97,8 +97,9 @@ class ChartIT {
 
     @Test
     void the_prometheus_operators_own_definitions_take_the_monitor_of_the_pods_and_the_rules_as_they_stand() throws IOException {
+        Path definitions = ToolCache.given("PROMETHEUS_OPERATOR_CRDS", "The Prometheus operator's CRDs");
         for (String kind : List.of("podmonitors", "prometheusrules")) {
-            Path definition = ToolCache.file("prometheus-operator/" + kind + ".yaml", "promtool");
+            Path definition = definitions.resolve("monitoring.coreos.com_" + kind + ".yaml");
             try (InputStream file = Files.newInputStream(definition)) {
                 client.load(file).serverSideApply();
             }

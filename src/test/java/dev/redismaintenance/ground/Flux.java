@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
- * Flux's own kustomize-controller in one namespace ({@code make gitops} builds it), and a GitRepository named {@code fleet}. The repository's
+ * Flux's own kustomize-controller in one namespace, and a GitRepository named {@code fleet}. The repository's
  * files come from here: what its source-controller would have fetched, packed and noted in the status is put there by hand.
  */
 public final class Flux implements AutoCloseable {
@@ -41,15 +41,18 @@ public final class Flux implements AutoCloseable {
     private final String namespace;
     private final Map<String, byte[]> packed = new ConcurrentHashMap<>();
     private final HttpServer http;
-    private final Sandbox sandbox = new Sandbox("flux");
-    private final Path log = sandbox.directory().resolve("log");
+    private final Sandbox sandbox;
+    private final Path log;
 
     public Flux(KubernetesClient client, String namespace, String kubeconfig) {
-        Path program = ToolCache.optional("flux/kustomize-controller", "gitops");
+        Path program = ToolCache.installed("kustomize-controller");
+        Path definitions = ToolCache.given("FLUX_CRDS", "Flux's CRDs");
+        sandbox = new Sandbox("flux");
+        log = sandbox.directory().resolve("log");
         this.client = client;
         this.namespace = namespace;
         try {
-            install(program.resolveSibling("crds"));
+            install(definitions);
             http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             http.createContext("/", exchange -> {
                 byte[] body = packed.get(exchange.getRequestURI().getPath());
@@ -70,7 +73,7 @@ public final class Flux implements AutoCloseable {
 
     private void install(Path definitions) throws IOException {
         try (Stream<Path> files = Files.list(definitions)) {
-            for (Path file : files.toList()) {
+            for (Path file : files.filter(f -> f.toString().endsWith(".yaml")).toList()) {
                 try (InputStream text = new FileInputStream(file.toFile())) {
                     client.load(text).forceConflicts().serverSideApply();
                 }

@@ -16,8 +16,7 @@ import java.util.stream.Stream;
 record KubeBinaries(Path directory) {
 
     static Optional<KubeBinaries> find() {
-        return find(Optional.ofNullable(System.getenv("KUBE_API_TEST_DIR")).map(Path::of)
-                .orElse(Path.of(System.getProperty("user.home"), ".kubeapitest")));
+        return find(ToolCache.setting("KUBE_API_TEST_DIR").orElseGet(() -> ToolCache.home().resolve(".kubeapitest")));
     }
 
     static Optional<KubeBinaries> find(Path top) {

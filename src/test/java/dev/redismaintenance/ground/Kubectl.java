@@ -8,12 +8,14 @@ import org.opentest4j.TestAbortedException;
 
 /** What does kubectl print? It lies beside the API server's programs; where they are missing the calling test is skipped, as {@link ControlPlane} does. */
 public final class Kubectl {
+    private static final String MISSING = "kubectl is missing: make kube-binaries gets it, or says how to";
+
     private Kubectl() {
     }
 
     /** Where it lies. */
     public static String program() {
-        return KubeBinaries.find().orElseThrow(() -> new IllegalStateException("no kubectl on this machine: make kube-binaries")).program("kubectl");
+        return KubeBinaries.find().orElseThrow(() -> new IllegalStateException(MISSING)).program("kubectl");
     }
 
     public static String run(String... arguments) throws IOException, InterruptedException {
@@ -29,7 +31,7 @@ public final class Kubectl {
 
     private static void available() {
         if (!ControlPlane.available() && !Boolean.parseBoolean(System.getenv("REQUIRE_API_SERVER"))) {
-            throw new TestAbortedException("no kubectl on this machine: make kube-binaries");
+            throw new TestAbortedException(MISSING);
         }
     }
 }

@@ -7,15 +7,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
-/** Where do the scripts of {@code hack/} put what they get and build? */
+/** Where are the programs and files of other projects that tests need? The scripts of {@code hack/} put most of them into a cache. */
 public final class ToolCache {
     private ToolCache() {
     }
 
     /** {@code REDIS_MAINTENANCE_CACHE}, else {@code ~/.cache/redis-maintenance}. */
     public static Path directory() {
-        return Optional.ofNullable(System.getenv("REDIS_MAINTENANCE_CACHE")).map(Path::of)
-                .orElse(Path.of(System.getProperty("user.home"), ".cache", "redis-maintenance"));
+        return setting("REDIS_MAINTENANCE_CACHE").orElseGet(() -> home().resolve(".cache").resolve("redis-maintenance"));
     }
 
     /**
@@ -24,29 +23,59 @@ public final class ToolCache {
      * @param name as it is found on the PATH
      */
     public static Path program(String name, String otherwise, String target) {
-        return Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(directory -> Path.of(directory, name)).filter(Files::isExecutable).findFirst()
-                .orElseGet(() -> optional(otherwise, target));
+        return onPath(name).orElseGet(() -> optional(otherwise, target));
     }
 
     /**
-     * A program in it that {@code make test} can do without; the calling test is skipped where it is missing.
+     * A program in the cache. Where it is missing the calling test is skipped, or fails with {@code REQUIRE_SERVERS=true}.
      *
-     * @param target what makes it: {@code make TARGET}
+     * @param target what gets it: {@code make TARGET}
      */
     public static Path optional(String program, String target) {
-        Path path = file(program, target);
+        Path path = directory().resolve(program);
         if (!Files.isExecutable(path)) {
-            throw new TestAbortedException(path + " cannot be executed: make " + target);
+            throw missing(program + " is missing: make " + target + " gets it, or says how to");
         }
         return path;
     }
 
-    /** As {@link #optional}, for what is only read. */
-    public static Path file(String name, String target) {
-        Path path = directory().resolve(name);
-        if (!Files.isReadable(path)) {
-            throw new TestAbortedException("no " + path.getFileName() + " on this machine: make " + target);
+    /** A program that no script gets; the calling test is skipped where it is not on the PATH. */
+    public static Path installed(String name) {
+        return onPath(name).orElseThrow(() -> new TestAbortedException(name + " is missing: put it on the PATH"));
+    }
+
+    /**
+     * A folder that no script fills; the calling test is skipped where the environment does not name it.
+     *
+     * @param contents what it holds, in the plural
+     */
+    public static Path given(String variable, String contents) {
+        Path folder = setting(variable).orElseThrow(
+                () -> new TestAbortedException(contents + " are missing: set " + variable + " to a folder that has them"));
+        if (!Files.isDirectory(folder)) {
+            throw new IllegalStateException(variable + "=" + folder + " is no folder");
         }
-        return path;
+        return folder;
+    }
+
+    /** The exception skips a test, or fails it with {@code REQUIRE_SERVERS=true}. */
+    static RuntimeException missing(String sentence) {
+        boolean required = Boolean.parseBoolean(System.getenv("REQUIRE_SERVERS"));
+        return required ? new IllegalStateException(sentence) : new TestAbortedException(sentence);
+    }
+
+    /** An empty variable counts as unset, as it does for the scripts. */
+    static Optional<Path> setting(String variable) {
+        return Optional.ofNullable(System.getenv(variable)).filter(value -> !value.isEmpty()).map(Path::of);
+    }
+
+    /** The scripts go by {@code HOME}, which in a container may differ from what Java takes for it. */
+    static Path home() {
+        return setting("HOME").orElseGet(() -> Path.of(System.getProperty("user.home")));
+    }
+
+    private static Optional<Path> onPath(String name) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(directory -> Path.of(directory, name))
+                .filter(Files::isExecutable).findFirst();
     }
 }

@@ -19,8 +19,12 @@ public final class ImageCheck {
     public static void main(String[] args) {
         int status = 1;
         try {
-            run(args);
-            status = 0;
+            if (Container.possible()) {
+                run(args);
+                status = 0;
+            } else {
+                System.err.println("The image cannot be started: that needs root and an API server (make kube-binaries).");
+            }
         } catch (Exception e) {
             e.printStackTrace();
         }
@@ -29,10 +33,6 @@ public final class ImageCheck {
     }
 
     private static void run(String[] args) throws Exception {
-        if (!Container.possible()) {
-            System.out.println("not tried: that needs an API server (make kube-binaries) and root");
-            return;
-        }
         Container container = Container.unpack(Path.of(args[0]), Path.of(args[1]));
         try (ControlPlane api = ControlPlane.start(); KubernetesClient client = api.client()) {
             Ground.install(client);

@@ -1,2 +1,2 @@
-/** {@code make image}: the container image, made without a daemon and without a registry, and tried before it is called one. */
+/** {@code make image}: the container image, made without a daemon and without a registry; {@code make image-check} starts it. */
 package dev.redismaintenance.tools.image;

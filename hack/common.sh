@@ -1,0 +1,28 @@
+# shellcheck shell=bash
+# The scripts beside this file source it for their messages and their cache.
+
+# shellcheck disable=SC2034 # The scripts that source this file read it.
+cache=${REDIS_MAINTENANCE_CACHE:-$HOME/.cache/redis-maintenance}
+
+say() { printf '%s\n' "$*" >&2; }
+die() { say "${0##*/}: $*"; exit 1; }
+
+# missing SENTENCE : says what is not there and how to get it. Under tools.sh the sentence goes into the summary.
+# A script that has called it ends with the status $incomplete, which tools.sh tells apart from a failure.
+# shellcheck disable=SC2034
+incomplete=3
+missing() {
+  if [ -n "${MISSING_LIST:-}" ]; then printf '  - %s\n' "$*" >>"$MISSING_LIST"; else say "$*"; fi
+}
+
+# lock DIR : waits until no other run fills this directory.
+lock() {
+  mkdir -p "$1"
+  if command -v flock >/dev/null; then
+    exec 9>"$1/.lock"
+    flock 9
+  fi
+}
+
+# at_least VERSION LOWEST
+at_least() { [ "$(printf '%s\n' "$1" "$2" | sort -V | head -1)" = "$2" ]; }
