@@ -24,9 +24,8 @@ test-tools: ## all four, and one summary of what is missing; that is an error wi
 test: servers kube-binaries promtool rest-tools ## all tests, on real servers and a real API server
 	$(MVN) verify
 
-gitops: servers kube-binaries ## tries the recipes with Flux's own kustomize-controller and Argo CD's own code, built first (5 to 20 minutes, needs Go)
-	@hack/flux.sh
-	@hack/argocd.sh
+gitops: ## tries the recipes with argocd and Flux's kustomize-controller of the PATH; FLUX_CRDS=DIR
+	@hack/tools.sh get-servers kube-binaries gitops-tools
 	REQUIRE_API_SERVER=true $(MVN) test-compile failsafe:integration-test failsafe:verify -Dit.test='FluxIT,ArgoCdIT'
 
 test-fast: ## the tests that need neither servers nor a real API server
