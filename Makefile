@@ -21,15 +21,19 @@ rest-tools: ## a client of Redis Enterprise's API and a sender of random request
 test-tools: ## all four, and one summary of what is missing; that is an error with REQUIRE_SERVERS=true and REQUIRE_API_SERVER=true
 	@hack/tools.sh get-servers kube-binaries promtool rest-tools
 
-test: servers kube-binaries promtool rest-tools ## all tests, on real servers and a real API server
-	$(MVN) verify
+test: test-tools ## test-fast, the CRD and the chart, and the core scenarios on real servers and a real API server
+	@MVN="$(MVN)" hack/test.sh -Pshort verify
+
+test-all: test-tools ## every test, every seed and every server; SEED=NUMBER starts the property tests at another seed
+	@echo "test-all: property tests start at $(if $(SEED),seed $(SEED),their fixed seeds)"
+	@MVN="$(MVN)" hack/test.sh $(if $(SEED),-Dproperties.first=$(SEED)) verify
 
 gitops: ## tries the recipes with argocd and Flux's kustomize-controller of the PATH; FLUX_CRDS=DIR
 	@hack/tools.sh get-servers kube-binaries gitops-tools
 	REQUIRE_API_SERVER=true $(MVN) test-compile failsafe:integration-test failsafe:verify -Dit.test='FluxIT,ArgoCdIT'
 
-test-fast: ## the tests that need neither servers nor a real API server
-	$(MVN) test
+test-fast: ## the tests that need no server, with a twentieth of the seeds
+	@MVN="$(MVN)" hack/test.sh -Pshort test
 
 lint: ## shellcheck and Error Prone on files that are newer than the first release; after make test or test-fast
 	@MVN="$(MVN)" hack/lint.sh
@@ -79,4 +83,4 @@ image-index: ## several images, each made on a machine of its architecture, in o
 clean: ## removes what was built, not the caches
 	$(MVN) clean
 
-.PHONY: help servers kube-binaries promtool rest-tools test test-fast gitops demo bench bench-operator dashboard e2e image image-index clean
+.PHONY: help servers kube-binaries promtool rest-tools test test-fast test-all gitops demo bench bench-operator dashboard e2e image image-index clean

@@ -15,15 +15,21 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Quarkus 3.33 is the line with long support. Its BOM decides the version of the fabric8 client that is shipped: 7.5.2. -->
+    <!-- Quarkus 3.33 is the line with long support. Its BOM decides which fabric8 client is shipped; ShippedVersionsTest compares them. -->
     <quarkus.platform.version>3.33.2</quarkus.platform.version>
     <quarkus-operator-sdk.version>7.7.3</quarkus-operator-sdk.version>
-    <crd-generator.version>7.6.1</crd-generator.version>
+    <fabric8.version>7.5.2</fabric8.version>
     <jedis.version>8.0.2</jedis.version>
     <archunit.version>1.4.1</archunit.version>
     <helm-java.version>0.0.21</helm-java.version>
     <surefire.version>3.5.4</surefire.version>
-    <test.jvm>-Xmx1g -XX:+UseParallelGC</test.jvm>
+    <test.jvm>-Xmx1g -XX:+UseSerialGC</test.jvm>
+    <!-- The optimizing compiler costs more CPU than it saves, unless all seeds run (measured on two cores). -->
+    <quick.jit>-XX:TieredStopAtLevel=1</quick.jit>
+    <unit.jit/>
+    <tests.tier>all</tests.tier>
+    <it.groups/>
+    <it.forks>4</it.forks>
   </properties>
 
   <dependencyManagement>
@@ -80,8 +86,8 @@
     </dependency>
 
     <dependency>
-      <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-junit</artifactId>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -92,7 +98,7 @@
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>crd-generator-api-v2</artifactId>
-      <version>${crd-generator.version}</version>
+      <version>${fabric8.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -140,8 +146,6 @@
           <execution>
             <goals>
               <goal>build</goal>
-              <goal>generate-code</goal>
-              <goal>generate-code-tests</goal>
             </goals>
           </execution>
         </executions>
@@ -179,10 +183,11 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>${test.jvm}</argLine>
+          <argLine>${test.jvm} ${unit.jit}</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
+            <tests.tier>${tests.tier}</tests.tier>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -190,16 +195,16 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>${test.jvm}</argLine>
-          <!-- three classes at a time: most of theirs is waiting, and each process has servers, addresses and an API server of its own -->
-          <forkCount>3</forkCount>
+          <argLine>${test.jvm} ${quick.jit}</argLine>
+          <groups>${it.groups}</groups>
+          <!-- Scenarios wait much of their time. Each process has servers, addresses and an API server of its own. -->
+          <forkCount>${it.forks}</forkCount>
           <!-- the longest are late in the alphabet, and would be run alone at the end -->
           <runOrder>reversealphabetical</runOrder>
-          <!-- real servers gossip in their own time: one that failed is run once more, and both runs are reported -->
-          <rerunFailingTestsCount>1</rerunFailingTestsCount>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
+            <tests.tier>${tests.tier}</tests.tier>
             <operator.jar>${project.build.directory}/quarkus-app/quarkus-run.jar</operator.jar>
           </systemPropertyVariables>
         </configuration>
@@ -217,11 +222,20 @@
 
   <profiles>
     <profile>
+      <!-- make test-fast and make test -->
+      <id>short</id>
+      <properties>
+        <tests.tier>short</tests.tier>
+        <it.groups>core</it.groups>
+        <unit.jit>${quick.jit}</unit.jit>
+      </properties>
+    </profile>
+    <profile>
       <!-- older ones have no warning to silence -->
       <id>native-access</id>
       <activation><jdk>[22,)</jdk></activation>
       <properties>
-        <test.jvm>-Xmx1g -XX:+UseParallelGC --enable-native-access=ALL-UNNAMED</test.jvm>
+        <test.jvm>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
       </properties>
     </profile>
   </profiles>

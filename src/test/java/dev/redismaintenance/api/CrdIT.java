@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.redismaintenance.api.RawApi.Answer;
+import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Does a real API server refuse and default a spec as the checked-in definition promises? */
+@Core
 class CrdIT {
     private static final String NO_NAME = "in body should match '^[a-z0-9]";
     private static final String LONG = "a".repeat(254);

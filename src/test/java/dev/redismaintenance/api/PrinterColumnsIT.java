@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.redismaintenance.api.RawApi.Answer;
+import dev.redismaintenance.tier.Core;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** What does {@code kubectl get} show? A column that reads a field nobody writes stays empty without any error. */
+@Core
 class PrinterColumnsIT {
     private static Installed installed;
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.redismaintenance.api.RawApi.Answer;
+import dev.redismaintenance.tier.Core;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Does a real API server take the manifests we show to users, by hand and from Git? */
+@Core
 class SamplesIT {
     private static final Path CHART = Path.of("helm", "redis-maintenance-operator", "Chart.yaml");
     private static Installed installed;

@@ -9,6 +9,7 @@ import dev.redismaintenance.api.RawApi.Answer;
 import dev.redismaintenance.cluster.TimeText;
 import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.tier.Core;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Can a status be written and read on a real API server as the conventions for Kubernetes status want it? */
+@Core
 class StatusIT {
     private static Installed installed;
     private static RawApi api;

@@ -10,6 +10,7 @@ import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.ground.Definitions;
 import dev.redismaintenance.ground.Kubectl;
 import dev.redismaintenance.ground.ToolCache;
+import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Does a real API server take what Helm makes of the chart, and does it do there what it is for? One of its own: the chart installs what a cluster has once. */
+@Core
 class ChartIT {
     private static final String DEFINITION = "nodemaintenances.redis-maintenance.dev";
     private static final PatchContext TRY = new PatchContext.Builder().withPatchType(PatchType.SERVER_SIDE_APPLY).withFieldManager("try").withForce(true)

@@ -3,6 +3,7 @@ package dev.redismaintenance.chart;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.ground.Kubectl;
+import dev.redismaintenance.tier.Core;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Does {@code kubectl apply -k} install the same objects as the chart? Only what says that Helm did it may differ. */
+@Core
 class KustomizeIT {
 
     @ParameterizedTest

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Which rights does the chart give to whom? Every one is listed here, so that one more fails; that none of them can be left out is
- * {@link dev.redismaintenance.operator.RbacIT}'s question.
+ * {@link dev.redismaintenance.operator.scenario.process.RbacIT}'s question.
  */
 class RightsTest {
     private static final Set<String> NAMESPACE = Set.of("get nodemaintenances", "list nodemaintenances", "watch nodemaintenances", "patch nodemaintenances",

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.redismaintenance.ground.Program;
 import dev.redismaintenance.ground.ToolCache;
+import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Does Prometheus itself raise the alerts when it should, and only then? Skipped where there is no promtool ({@code make promtool}). */
+@Core
 class AlertsIT {
     private static final Path RULES = Path.of("k8s/monitoring/prometheus-rule.yaml");
     private static final Path CASES = Path.of("src/test/resources/alerts.yaml");

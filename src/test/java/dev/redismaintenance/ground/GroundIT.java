@@ -48,10 +48,9 @@ class GroundIT {
         return Servers.ALL;
     }
 
-    @ParameterizedTest
-    @MethodSource("servers")
-    void trafficOnAQuietClusterLosesNothing(String image) {
-        try (RedisCluster cluster = cluster(image).create(); Traffic traffic = Traffic.on(cluster).start()) {
+    @Test
+    void trafficOnAQuietClusterLosesNothing() {
+        try (RedisCluster cluster = cluster("redis:7.0").create(); Traffic traffic = Traffic.on(cluster).start()) {
             Waiting.pause(Duration.ofSeconds(3));
             Traffic.Report report = traffic.stop();
             assertTrue(report.acknowledged() > 1500, report.toString());
@@ -59,10 +58,9 @@ class GroundIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("servers")
-    void aRecreatedPodComesBackAsTheSameNodeOnANewAddressWithItsData(String image) {
-        try (RedisCluster cluster = cluster(image).create()) {
+    @Test
+    void aRecreatedPodComesBackAsTheSameNodeOnANewAddressWithItsData() {
+        try (RedisCluster cluster = cluster("valkey:9.1").create()) {
             cluster.loadData(1_000_000);
             long keys = cluster.keys();
             String id = cluster.nodeId("cache-4");

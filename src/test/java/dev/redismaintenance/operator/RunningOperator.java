@@ -59,17 +59,16 @@ public final class RunningOperator implements AutoCloseable {
 
     public RunningOperator(KubernetesClient client, String namespace, UnaryOperator<Kubernetes> kubernetes, UnaryOperator<Servers> servers, Pace pace,
             boolean heals, Duration lease) {
-        // who wants it to look more often than usual wants full looks, which watches would spare it
-        boolean usual = pace.settled().equals(Pace.DEFAULT.settled());
         Informers informers = new Informers(client, List.of(namespace), false);
-        Kubernetes port = kubernetes.apply(usual ? new Fabric8Kubernetes(client, informers) : new Fabric8Kubernetes(client));
+        Kubernetes port = kubernetes.apply(new Fabric8Kubernetes(client, informers));
         loop = new MaintenanceLoop(port, servers.apply(new JedisServers()),
                 new JedisSlotWork(), questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals, SNAPSHOTS_KEPT),
                 new NamespaceLease(port, "test", lease, System::nanoTime));
         operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false)
-                .withMetrics(new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()), new MissingPermissions(port), loop::gone))
+                .withMetrics(new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()), new MissingPermissions(kubernetes.apply(new Fabric8Kubernetes(client))), loop::gone))
                 .withReconciliationTerminationTimeout(Duration.ofSeconds(2)));
-        InformerSource source = new InformerSource(informers, new InServiceKeeper(port), Optional.empty());
+        InServiceKeeper keeper = new InServiceKeeper(kubernetes.apply(Fabric8Kubernetes.alwaysFresh(client, informers)));
+        InformerSource source = new InformerSource(informers, keeper, Optional.empty());
         operator.register(new NodeMaintenanceReconciler(loop, source), c -> c.settingNamespace(namespace));
         operator.start();
     }

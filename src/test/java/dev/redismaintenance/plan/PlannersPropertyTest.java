@@ -2,16 +2,15 @@ package dev.redismaintenance.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Simulation;
+import dev.redismaintenance.tier.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -177,25 +176,7 @@ public class PlannersPropertyTest {
     }
 
     public static void forAll(int cases, Consumer<RandomWorld> property) {
-        String single = System.getProperty("properties.seed", "");
-        if (!single.isEmpty()) {
-            run(Long.parseLong(single), property);
-            return;
-        }
-        int count = Integer.getInteger("properties.cases", cases);
-        List<String> failures = java.util.Collections.synchronizedList(new ArrayList<>());
-        LongStream.range(FIRST_SEED, FIRST_SEED + count).parallel().forEach(seed -> {
-            if (failures.size() < 3) {
-                try {
-                    run(seed, property);
-                } catch (AssertionError e) {
-                    failures.add(e.getMessage());
-                }
-            }
-        });
-        if (!failures.isEmpty()) {
-            fail(failures.size() + " of " + count + " cases fail, the first:\n" + failures.get(0));
-        }
+        Seeds.from(FIRST_SEED, cases, 20251616L, 20252135L).forAll(seed -> run(seed, property));
     }
 
     private static void run(long seed, Consumer<RandomWorld> property) {
@@ -206,7 +187,7 @@ public class PlannersPropertyTest {
             StringBuilder steps = new StringBuilder();
             world.simulation().history().forEach(d -> steps.append("  ").append(d instanceof Decision.Act act ? act.step() : d.getClass().getSimpleName())
                     .append(" ").append(d.reason()).append(": ").append(d.message()).append('\n'));
-            throw new AssertionError("-Dproperties.seed=" + seed + "\n" + e + "\n" + world.story() + steps, e);
+            throw new AssertionError("\n" + e + "\n" + world.story() + steps, e);
         }
     }
 }

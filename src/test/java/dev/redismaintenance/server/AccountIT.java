@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.NodeReport;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.reply.NeededCommand;
+import dev.redismaintenance.tier.Core;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Who may do what, on real servers. */
+@Core
 class AccountIT {
     private static final String PASSWORD = "s3cret-word";
     private static final ConnectionSettings OPERATOR = as(Operator.NAME, PASSWORD);

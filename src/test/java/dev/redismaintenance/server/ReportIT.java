@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.reply.Reply;
+import dev.redismaintenance.tier.Core;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is read from one real server, and what one that cannot tell is blamed for. */
+@Core
 class ReportIT {
     private final JedisServers servers = new JedisServers();
 

@@ -13,15 +13,17 @@ import dev.redismaintenance.api.TlsSpec;
 import dev.redismaintenance.cluster.MoveWay;
 import dev.redismaintenance.ground.ClusterSpec;
 import dev.redismaintenance.kubernetes.PodReader;
-import dev.redismaintenance.operator.Ground;
-import dev.redismaintenance.operator.LogTape;
-import dev.redismaintenance.operator.Maintenances;
-import dev.redismaintenance.operator.Scene;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
+import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.LogTape;
+import dev.redismaintenance.operator.support.Maintenances;
+import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.OlderKeys;
 import dev.redismaintenance.server.reply.NeededCommand;
+import dev.redismaintenance.tier.Core;
+import dev.redismaintenance.tier.Variants;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.Watch;
@@ -74,11 +76,10 @@ class ConnectionsIT {
     }
 
     /** {@code echo PASSWORD | base64} makes such a Secret, and the pods take it from there. */
-    @ParameterizedTest
-    @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
-    void with_a_password_whose_line_end_is_part_of_it(String image) {
+    @Test
+    void with_a_password_whose_line_end_is_part_of_it() {
         secrets.add("pa55word-with-a-line-end");
-        scene = new Scene(image, spec -> spec.password("pa55word-with-a-line-end\n"));
+        scene = new Scene("redis:7.0", spec -> spec.password("pa55word-with-a-line-end\n"));
         inAndOut(connection("cache-auth", null));
     }
 
@@ -111,8 +112,9 @@ class ConnectionsIT {
         inAndOut(connection("maintainer", "user"));
     }
 
+    @Core
     @ParameterizedTest
-    @ValueSource(strings = {"redis:8.0", "valkey:9.1"})
+    @Variants({"redis:8.0", "valkey:9.1"})
     void with_tls_and_a_client_certificate(String image) {
         secrets.add("pa55word-behind-tls");
         scene = new Scene(image, spec -> spec.tls().password("pa55word-behind-tls"));

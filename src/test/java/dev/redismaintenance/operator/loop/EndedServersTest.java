@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.World;
+import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -9,9 +9,9 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.Setting;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.World;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
+import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import org.junit.jupiter.api.Test;
 

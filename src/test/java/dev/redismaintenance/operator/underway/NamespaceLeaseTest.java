@@ -10,7 +10,7 @@ import dev.redismaintenance.kubernetes.LeaseState;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.InMemoryKubernetes;
+import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Optional;

@@ -9,6 +9,7 @@ import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.plan.machine.MachineRehearsal.Candidate;
+import dev.redismaintenance.tier.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -17,17 +18,13 @@ import org.junit.jupiter.api.Test;
 
 /** Is the order in which the cluster nodes of a Kubernetes Node go the safest there is? */
 class MachineRehearsalTest {
-    private static final int CASES = Integer.getInteger("properties.cases", 300);
-
     @Test
     void no_other_order_brings_more_of_them_into_maintenance_or_survives_more() {
-        int several = 0;
-        for (long seed = 1; seed <= CASES; seed++) {
+        Seeds.from(1, 300).forAllReaching(0.5, seed -> {
             List<Candidate> candidates = candidates(new Random(seed));
             if (candidates.size() < 2) {
-                continue;
+                return false;
             }
-            several++;
             MachineRehearsal chosen = MachineRehearsal.of(candidates);
             for (List<Candidate> order : permutations(candidates)) {
                 MachineRehearsal other = MachineRehearsal.inOrder(order);
@@ -35,8 +32,8 @@ class MachineRehearsalTest {
                 assertTrue(chosen.arriving() >= other.arriving(), which);
                 assertTrue(chosen.arriving() > other.arriving() || chosen.leastSurvived() >= other.leastSurvived(), which);
             }
-        }
-        assertTrue(CASES < 300 || several > CASES / 2, "only " + several);
+            return true;
+        });
     }
 
     private static List<String> pods(MachineRehearsal r) {

@@ -32,6 +32,7 @@ import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.SlotJobsText;
 import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
+import dev.redismaintenance.tier.Core;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,6 +204,7 @@ class AtomicMoveIT {
         return work.count(x.endpoint(OPERATOR), xId, SLOTS, new Ear()).bytes(0);
     }
 
+    @Core
     @Test
     void all_kinds_of_data_go_out_to_two_and_come_back_as_they_were() throws Exception {
         AnyData data = new AnyData(x);
@@ -225,6 +227,7 @@ class AtomicMoveIT {
         data.assertTimesToLive(List.of(x));
     }
 
+    @Core
     @Test
     void no_acknowledged_write_is_lost_while_slots_move_out_and_back() throws Exception {
         load(200_000, 100);

@@ -23,6 +23,7 @@ import dev.redismaintenance.server.ThreePrimaries;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
 import dev.redismaintenance.server.wire.Line;
+import dev.redismaintenance.tier.Core;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,7 @@ class RedisAtomicMoveIT {
         cluster.tell(cluster.source, "DEBUG", "POPULATE", String.valueOf(keys), "{" + Tags.of(slot) + "}k", String.valueOf(bytes));
     }
 
+    @Core
     @Test
     void all_kinds_of_data_go_and_come_back_as_they_were_and_no_acknowledged_write_is_lost() throws Exception {
         assertEquals(MoveWay.ATOMIC_FROM_TARGET, servers.report(cluster.source.endpoint()).way());

@@ -1,7 +1,7 @@
 package dev.redismaintenance.tools.bench;
 
-import dev.redismaintenance.operator.Maintenances;
 import dev.redismaintenance.operator.RunningOperator;
+import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.tools.image;
 
 import dev.redismaintenance.ground.ControlPlane;
-import dev.redismaintenance.operator.Ground;
+import dev.redismaintenance.operator.support.Ground;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
 import java.time.Duration;

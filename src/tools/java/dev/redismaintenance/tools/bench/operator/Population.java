@@ -5,7 +5,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.TestKubelet;
-import dev.redismaintenance.operator.Maintenances;
+import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;

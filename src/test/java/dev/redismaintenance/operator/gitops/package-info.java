@@ -1,0 +1,2 @@
+/** The recipes for Argo CD and Flux. */
+package dev.redismaintenance.operator.gitops;

@@ -1,0 +1,118 @@
+package dev.redismaintenance.operator.scenario.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.api.EvictPods;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.ground.Placement;
+import dev.redismaintenance.ground.PodController;
+import dev.redismaintenance.ground.RedisCluster;
+import dev.redismaintenance.ground.Traffic;
+import dev.redismaintenance.operator.RunningOperator;
+import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.Maintenances;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.tier.Core;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Every machine of a cluster in turn, on real servers and a real API server, with a client that writes all the time and checks each
+ * acknowledged write. Pods are evicted for real; a controller makes them anew, and places them.
+ */
+class RollingIT {
+    private static final int ANY = 100;
+
+    @Test
+    void two_primaries_on_one_machine_leave_it_one_after_the_other() {
+        roll(new Layout("valkey:9.1", ANY, "worker-1", "worker-1", "worker-2", "worker-2", "worker-3", "worker-3"), spec -> { });
+    }
+
+    @Core
+    @Test
+    void a_whole_shard_leaves_its_machine() {
+        roll(new Layout("redis:8.0", ANY, "worker-1", "worker-2", "worker-3", "worker-1", "worker-3", "worker-2"), spec -> { });
+    }
+
+    @Test
+    void a_whole_cluster_leaves_its_machine() {
+        roll(new Layout("valkey:8.1", ANY, "worker-1", "worker-1", "worker-1", "worker-1", "worker-1", "worker-1"), spec -> { });
+    }
+
+    /** As a managed node pool does it: evicted pods wait until a machine is open again. */
+    @Test
+    void all_machines_may_be_cordoned_before_the_first_is_serviced() {
+        roll(new Layout("redis:7.0", ANY, true, "worker-1", "worker-2", "worker-3", "worker-2", "worker-3", "worker-1"), spec -> { });
+    }
+
+    @Test
+    void with_anti_affinity_and_a_budget_of_one_no_pod_is_left_when_it_is_released() {
+        roll(new Layout("valkey:9.1", 2, "worker-1", "worker-2", "worker-3", "worker-2", "worker-3", "worker-1"),
+                spec -> spec.setEvictPods(EvictPods.Always));
+    }
+
+    /**
+     * @param perMachine so many pods fit on a Kubernetes Node
+     * @param cordoned   all Kubernetes Nodes are, before the first goes into maintenance
+     * @param machines   by ordinal, the Kubernetes Node of each pod
+     */
+    private record Layout(String image, int perMachine, boolean cordoned, String... machines) {
+        Layout(String image, int perMachine, String... machines) {
+            this(image, perMachine, false, machines);
+        }
+    }
+
+    private static void roll(Layout layout, Consumer<NodeMaintenanceSpec> more) {
+        try (Ground ground = new Ground(); RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace)
+                .name("cache")
+                .image(layout.image()).primaries(3).replicasPerPrimary(1).layout(layout.machines()).pods(PodController::owned)
+                .args("--cluster-node-timeout", "5000", "--save", "3600 1", "--repl-diskless-sync-delay", "0").create();
+                PodController controller = new PodController(ground.client, ground.namespace, layout.perMachine());
+                RunningOperator operator = new RunningOperator(ground.account(), ground.namespace); Traffic traffic = Traffic.on(cluster)
+                        .start()) {
+            if (layout.perMachine() < ANY) {
+                controller.budget(1);
+            }
+            Placement before = cluster.placement();
+            List<String> machines = ground.kubelet.nodes();
+            machines.stream().filter(m -> layout.cordoned()).forEach(m -> cordon(ground, m, true));
+            Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
+            for (String machine : machines) {
+                maintenances.on("patch", null, spec -> {
+                    spec.setNodeName(machine);
+                    more.accept(spec);
+                });
+                maintenances.awaitReady("patch", Reason.InMaintenance);
+                drain(ground, machine, layout.perMachine() < ANY);
+                traffic.awaitWrites(200);
+                cordon(ground, machine, false);
+                maintenances.delete("patch");
+                maintenances.awaitGone("patch");
+            }
+            traffic.awaitWrites(200);
+            Traffic.Report report = traffic.stop();
+            assertEquals(0, report.lost(), report::toString);
+            assertEquals(0, report.stale(), report::toString);
+            assertEquals(before, cluster.placement());
+            assertEquals(List.of(), maintenances.snapshots());
+        }
+    }
+
+    /** As kubectl does it; the pods come back elsewhere, or when there is room again. */
+    private static void drain(Ground ground, String machine, boolean emptied) {
+        List<Pod> left = ground.client.pods().inNamespace(ground.namespace).list().getItems().stream()
+                .filter(p -> machine.equals(p.getSpec().getNodeName())).toList();
+        assertTrue(!emptied || left.isEmpty(), () -> "left on " + machine + ": " + left);
+        left.forEach(pod -> ground.client.pods().resource(pod).evict());
+    }
+
+    private static void cordon(Ground ground, String machine, boolean closed) {
+        Ground.edit(ground.client.nodes().withName(machine), n -> {
+            n.getSpec().setUnschedulable(closed ? true : null);
+            return n;
+        });
+    }
+}

@@ -1,0 +1,157 @@
+package dev.redismaintenance.operator.scenario.slots;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.ground.ClusterSpec;
+import dev.redismaintenance.operator.support.Scene;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.server.reply.InfoText;
+import dev.redismaintenance.tier.Core;
+import dev.redismaintenance.tier.Variants;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
+
+/** Do servers that are nearly full, or have different limits, keep their keys during a maintenance as they do without one? */
+class MemoryLimitsIT {
+    private static final long CONTAINER = 128 << 20;
+    /** Its slot is cache-1's. */
+    private static final String TAG = "{c}";
+
+    private Scene scene;
+
+    @AfterEach
+    void stop() {
+        scene.close();
+    }
+
+    @Core
+    @ParameterizedTest
+    @Variants({"valkey:9.1", "redis:8.0"})
+    void a_replica_with_a_smaller_maxmemory_is_not_promoted(String image) {
+        scene = new Scene(image);
+        fill("cache-1", 150);
+        try (Jedis jedis = scene.cluster.jedis("cache-4")) {
+            jedis.configSet("maxmemory", "6mb");
+            jedis.configSet("maxmemory-policy", "allkeys-lru");
+        }
+        overwrite("cache-1", 1);
+        long keys = scene.cluster.keys();
+        scene.awaitThat("without a maintenance the replica holds all keys", () -> keys("cache-4") == keys("cache-1"));
+
+        scene.maintenances.on("patch", "cache-1", spec -> spec.setDemoteNode(true));
+        scene.maintenances.awaitStalled("patch", Reason.NoEligibleReplica);
+        String why = scene.maintenances.condition("patch", ConditionType.Ready).orElseThrow().getMessage();
+        assertTrue(why.contains("cache-4: cannot hold the") && why.contains("maxmemory is 6.0 MiB"), why);
+        scene.edit("patch", spec -> spec.setDemoteNode(null));
+        scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+        assertFalse(scene.servesSlots("cache-4"));
+        assertEquals(keys, scene.cluster.keys());
+        end();
+        assertEquals(keys, scene.cluster.keys());
+    }
+
+    /** The test's kubelet enforces no limit, so the peak of the process is compared with it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"redis:8.0", "valkey:9.1"})
+    void a_container_that_is_three_quarters_full_stays_below_its_limit(String image) throws IOException {
+        scene = new Scene(image, limited(spec -> spec.spares(1)));
+        fill("cache-1", 800);
+        overwrite("cache-1", 7000);
+        assertTrue(peak("cache-1") < CONTAINER, "without a maintenance: " + peak("cache-1"));
+        long keys = scene.cluster.keys();
+
+        scene.maintenances.on("patch", "cache-1");
+        scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+        overwrite("cache-4", 7000);
+        assertTrue(peak("cache-4") < CONTAINER, "with one: " + peak("cache-4"));
+        assertEquals(0, stat("cache-4", "total_forks"), "no copy for the spare");
+        end();
+        assertEquals(keys, scene.cluster.keys());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"redis:8.8", "valkey:9.1"})
+    void slots_leave_a_server_without_room_for_a_fork_key_by_key_and_return(String image) {
+        scene = new Scene(image, limited(spec -> spec.replicasPerPrimary(0).spares(1))).withLedger();
+        fill("cache-1", 720);
+        scene.maintenances.on("patch", "cache-1");
+        scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+        assertSentKeyByKey("cache-1");
+        end();
+        assertSentKeyByKey("cache-3");
+        try (Jedis jedis = scene.cluster.jedis("cache-1")) {
+            assertEquals(720, jedis.exists(IntStream.range(0, 720).mapToObj(i -> TAG + i).toArray(String[]::new)));
+        }
+    }
+
+    /** The last slot moves by itself, when the server is empty and has room for a fork. */
+    private void assertSentKeyByKey(String pod) {
+        assertTrue(stat(pod, "total_forks") <= 1);
+        try (Jedis jedis = scene.cluster.jedis(pod)) {
+            assertTrue(jedis.info("commandstats").contains("cmdstat_migrate:"));
+        }
+    }
+
+    private static UnaryOperator<ClusterSpec> limited(UnaryOperator<ClusterSpec> more) {
+        return spec -> more.apply(spec).args("--save", "").pods(pod -> new PodBuilder(pod).editSpec().editFirstContainer()
+                .editOrNewResources().addToLimits("memory", new Quantity(String.valueOf(CONTAINER))).endResources()
+                .endContainer().endSpec().build());
+    }
+
+    private void end() {
+        scene.maintenances.delete("patch");
+        scene.maintenances.awaitGone("patch");
+        scene.assertRestored();
+    }
+
+    private void fill(String pod, int keys) {
+        write(pod, keys, keys, "x".repeat(100_000));
+    }
+
+    private void overwrite(String pod, int times) {
+        write(pod, times, 1, "y".repeat(10_000));
+    }
+
+    /** The replicas keep up, so that their buffers do not depend on the load of the machine. */
+    private void write(String pod, int times, int keys, String value) {
+        try (Jedis jedis = scene.cluster.jedis(pod)) {
+            int replicas = (int) InfoText.parse(jedis.info("replication")).requiredNumber("connected_slaves");
+            for (int i = 0; i < times; i++) {
+                jedis.set(TAG + i % keys, value);
+                if (i % 20 == 0) {
+                    jedis.waitReplicas(replicas, 1500);
+                }
+            }
+        }
+    }
+
+    private long keys(String pod) {
+        try (Jedis jedis = scene.cluster.jedis(pod)) {
+            return jedis.dbSize();
+        }
+    }
+
+    private long stat(String pod, String name) {
+        try (Jedis jedis = scene.cluster.jedis(pod)) {
+            return InfoText.parse(jedis.info("stats")).requiredNumber(name);
+        }
+    }
+
+    private long peak(String pod) throws IOException {
+        long pid = scene.ground.kubelet.pid(scene.ground.namespace + "/" + pod).orElseThrow();
+        return Files.readAllLines(Path.of("/proc", String.valueOf(pid), "status")).stream().filter(line -> line.startsWith("VmHWM"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10).findFirst().orElseThrow();
+    }
+}

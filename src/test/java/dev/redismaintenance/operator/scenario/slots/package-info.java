@@ -1,0 +1,2 @@
+/** Scenarios on real servers in which slots move or memory is short. */
+package dev.redismaintenance.operator.scenario.slots;

@@ -1,0 +1,183 @@
+package dev.redismaintenance.operator.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.api.Mode;
+import dev.redismaintenance.cluster.Position;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.Timing;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.simulation.world.World;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.snapshot.SnapshotMap;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.KubernetesList;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a maintenance that an earlier version began has changed is put back, though no new one changes it. */
+class EarlierVersionTest {
+    /** With what version 6dd4899 recorded of a Valkey 9.1.2 whose slots had moved, and the values that it had given. */
+    @Test
+    void log_level_and_clock_of_the_servers_are_put_back() throws IOException {
+        World world = new World(Topology.of(3, 1, 0), Flavour.VALKEY_9, Timing.PROMPT);
+        Map<String, String> before = world.settings();
+        String placement = world.cluster.placement();
+        enter(world, "cache-1", ofToday(world));
+        for (String pod : new String[] {"cache-0", "cache-1", "cache-2"}) {
+            world.cluster.personSets(pod, Setting.LOG_LEVEL, "warning");
+            world.cluster.personSets(pod, Setting.HZ, pod.equals("cache-0") ? "19" : "499");
+        }
+        MaintenanceLoop today = world.operator();
+        world.kubernetes.delete("patch");
+        world.until(today, "gone", () -> world.kubernetes.names().isEmpty());
+        assertEquals(before, world.settings());
+        assertEquals(placement, world.cluster.placement());
+    }
+
+    /** That snapshot with the ids, names and addresses that the nodes have here. */
+    private static UnaryOperator<String> ofToday(World world) throws IOException {
+        ConfigMap released;
+        try (InputStream file = EarlierVersionTest.class.getResourceAsStream("/released/6dd4899-slots-snapshot.yaml")) {
+            released = (ConfigMap) Serialization.unmarshal(file, KubernetesList.class).getItems().get(0);
+        }
+        Map<String, String> pods = Map.of("cache-3", "cache-5", "cache-4", "cache-3", "cache-5", "cache-4");
+        String text = released.getData().get("snapshot.yaml");
+        for (Position was : SnapshotMap.placement(released).positions().values()) {
+            String pod = pods.getOrDefault(was.podName(), was.podName());
+            text = text.replace(was.id().value(), world.cluster.id(pod).value())
+                    .replace("\"" + was.address().host() + "\"", "\"" + world.cluster.ip(pod) + "\"")
+                    .replace("\"" + was.podName() + "\"", "\"now " + pod + "\"");
+        }
+        // whoever made that cluster cut the slots one further on
+        String mapped = text.replace("\"now ", "\"").replace("5461-10922", "5461-10921").replace("10923-16383", "10922-16383");
+        return now -> mapped.replaceAll("activation: .*", now.replaceAll("(?s).*\n(activation: [^\n]*).*", "$1"));
+    }
+
+    /** The operator was replaced between the setting and the reset of the spare. */
+    @Test
+    void a_spare_has_its_own_node_timeout_before_it_is_reset() {
+        World world = withSpare();
+        Map<String, String> before = world.settings();
+        enter(world, "cache-0", EarlierVersionTest::withNodeTimeout);
+        world.cluster.personSets("cache-3", Setting.NODE_TIMEOUT, "501");
+        MaintenanceLoop today = world.operator();
+        world.kubernetes.delete("patch");
+        world.until(today, "a primary again",
+                () -> world.cluster.role("cache-3") == Role.PRIMARY && world.cluster.slots("cache-3").isEmpty());
+        assertEquals("5000", world.cluster.setting("cache-3", Setting.NODE_TIMEOUT));
+        world.until(today, "gone", () -> world.kubernetes.names().isEmpty());
+        assertEquals(before, world.settings());
+    }
+
+    @Test
+    void a_spare_whose_maintenance_is_on_again_has_its_own_node_timeout_at_once() {
+        World world = withSpare();
+        enter(world, "cache-0", EarlierVersionTest::withNodeTimeout);
+        world.cluster.personSets("cache-3", Setting.NODE_TIMEOUT, "501");
+        world.turn(world.operator());
+        assertEquals("5000", world.cluster.setting("cache-3", Setting.NODE_TIMEOUT));
+    }
+
+    @Test
+    void a_value_that_somebody_has_chosen_since_stays() {
+        World world = withSpare();
+        enter(world, "cache-0", EarlierVersionTest::withNodeTimeout);
+        world.cluster.personSets("cache-3", Setting.NODE_TIMEOUT, "7000");
+        world.kubernetes.apply("patch", "cache-0", spec -> spec.setMode(Mode.Off));
+        world.untilReady(world.operator(), "patch", Reason.Restored);
+        assertEquals("7000", world.cluster.setting("cache-3", Setting.NODE_TIMEOUT));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stays on", "is deleted", "is a dry run now"})
+    void the_node_can_be_promoted_again_and_the_backlog_is_as_recorded_after_the_first_turn(String meanwhile) {
+        World world = new World(Topology.of(3, 1, 0));
+        String before = world.state();
+        Map<String, String> settings = world.settings();
+        enterAsReleased(world);
+        if (meanwhile.equals("is deleted")) {
+            world.kubernetes.delete("patch");
+        } else {
+            world.kubernetes.apply("patch", "cache-0", spec -> spec.setDryRun(meanwhile.equals("is a dry run now")));
+        }
+        MaintenanceLoop today = world.operator();
+        world.turn(today);
+        settings.put(Setting.ALLOW_REPLICA_MIGRATION + " on cache-0", "no");
+        assertEquals(settings, world.settings());
+        world.kubernetes.delete("patch");
+        world.until(today, "gone", () -> world.kubernetes.names().isEmpty());
+        assertEquals(before, world.state());
+    }
+
+    @Test
+    void a_shard_that_has_lost_its_primary_under_an_earlier_version_gets_one_again() {
+        World world = new World(Topology.of(3, 1, 0));
+        enterAsReleased(world);
+        world.foreignHands();
+        world.cluster.kill("cache-3");
+        world.cluster.tick(30);
+        assertEquals(Role.REPLICA, world.cluster.role("cache-0"));
+        world.until(world.operator(), "promoted", () -> world.ready("patch").equals("False " + Reason.WaitingForFailedNode));
+    }
+
+    @Test
+    void what_the_owner_had_set_before_and_has_set_on_other_servers_since_stays() {
+        World world = new World(Topology.of(3, 1, 0));
+        world.cluster.configure("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");
+        enter(world, "cache-0", snapshot -> asReleased(snapshot).replaceAll("(?s)(" + world.cluster.id("cache-0").value()
+                + "\"?:\n.*?cluster-replica-no-failover: )\"no\"", "$1\"yes\""));
+        world.cluster.personSets("cache-4", Setting.REPLICA_NO_FAILOVER, "yes");
+        world.cluster.personSets("cache-1", Setting.REPL_BACKLOG_SIZE, "67108864");
+        world.kubernetes.delete("patch");
+        world.until(world.operator(), "gone", () -> world.kubernetes.names().isEmpty());
+        assertEquals("yes", world.cluster.setting("cache-0", Setting.REPLICA_NO_FAILOVER));
+        assertEquals("yes", world.cluster.setting("cache-4", Setting.REPLICA_NO_FAILOVER));
+        assertEquals("67108864", world.cluster.setting("cache-1", Setting.REPL_BACKLOG_SIZE));
+    }
+
+    /** With the settings that both 6dd4899 and 498532b recorded and gave in a handover. */
+    private static void enterAsReleased(World world) {
+        enter(world, "cache-0", EarlierVersionTest::asReleased);
+        world.cluster.personSets("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");
+        world.cluster.personSets("cache-3", Setting.REPL_BACKLOG_SIZE, "67108864");
+    }
+
+    private static String asReleased(String snapshot) {
+        return snapshot.replaceAll("( +)cluster-allow-replica-migration: \"yes\"\n",
+                "$0$1cluster-replica-no-failover: \"no\"\n$1repl-backlog-size: \"10485760\"\n");
+    }
+
+    private static World withSpare() {
+        return new World(Topology.of(3, 0, 1), Flavour.REDIS_7, Timing.SLOW);
+    }
+
+    private static String withNodeTimeout(String snapshot) {
+        return snapshot.replaceAll("( +)cluster-allow-replica-migration: \"yes\"\n", "$0$1cluster-node-timeout: \"5000\"\n");
+    }
+
+    /** In maintenance, with a snapshot that has what the earlier version recorded. */
+    private static void enter(World world, String pod, UnaryOperator<String> recorded) {
+        MaintenanceLoop then = world.operator();
+        world.kubernetes.apply("patch", pod, spec -> spec.setDemoteNode(pod.equals("cache-1") ? false : null));
+        world.untilReady(then, "patch", Reason.InMaintenance);
+        ConfigMap map = world.kubernetes.map(world.kubernetes.snapshotNames().get(0));
+        Map<String, String> data = new TreeMap<>(map.getData());
+        data.replaceAll((key, text) -> recorded.apply(text));
+        ConfigMap earlier = new ConfigMapBuilder(map).withData(data).build();
+        assertTrue(!data.equals(map.getData()) && SnapshotMap.placement(earlier).podName().equals(pod), data::toString);
+        world.kubernetes.put(earlier);
+    }
+}

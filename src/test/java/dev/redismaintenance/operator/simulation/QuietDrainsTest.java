@@ -1,0 +1,61 @@
+package dev.redismaintenance.operator.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.ground.EmbeddedApiServer;
+import dev.redismaintenance.kubernetes.Asks;
+import dev.redismaintenance.kubernetes.DrainSource;
+import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.Informers;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.DrainSettings;
+import dev.redismaintenance.operator.drains.DrainWatch;
+import dev.redismaintenance.operator.support.WriteCounter;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** What does automatic maintenance ask of the API server while no cluster wants it? Against fabric8's mock of the API. */
+class QuietDrainsTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @Test
+    void without_the_annotation_a_cordoned_node_leads_to_no_request() throws InterruptedException {
+        WriteCounter requests = new WriteCounter();
+        try (EmbeddedApiServer api = EmbeddedApiServer.start(); KubernetesClient person = api.client();
+                KubernetesClient client = requests.client(api.config())) {
+            StatefulSet cache = new StatefulSetBuilder().withNewMetadata().withNamespace("cache").withName("cache").endMetadata().build();
+            person.resource(cache).create();
+            person.resource(new NodeBuilder().withNewMetadata().withName("worker-0").endMetadata().withNewSpec().withUnschedulable(true)
+                    .endSpec().build()).create();
+            Informers informers = new Informers(client, List.of(), true);
+            Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
+            DrainSource source = new DrainSource(informers);
+            DrainWatch watch = new DrainWatch(kubernetes, source, new DrainLoop(kubernetes,
+                    new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO), Clock.systemUTC()), waiting -> { });
+            informers.start(List::of, (namespace, pod) -> { }, PATIENCE);
+            try {
+                int reads = requests.reads();
+                watch.look();
+                assertEquals(reads, requests.reads());
+                assertEquals(List.of(), requests.writes());
+                person.resource(cache).edit(set -> new StatefulSetBuilder(set).editMetadata().addToAnnotations(Asks.ANNOTATION, "true")
+                        .endMetadata().build());
+                Awaitility.await("the annotation").atMost(PATIENCE).until(() -> !source.askingSets().isEmpty());
+                watch.look();
+                assertTrue(requests.questions().contains("/api/v1/namespaces/cache/pods"), requests.questions()::toString);
+            } finally {
+                informers.stop();
+            }
+        }
+    }
+}

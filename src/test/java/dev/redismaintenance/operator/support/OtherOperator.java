@@ -1,0 +1,207 @@
+package dev.redismaintenance.operator.support;
+
+import dev.redismaintenance.ground.RedisCluster;
+import dev.redismaintenance.ground.Servers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
+import redis.clients.jedis.exceptions.JedisException;
+
+/**
+ * The operator that a cluster was made by, as far as it talks to the servers. Every two seconds it
+ * <ol>
+ * <li>has failed nodes forgotten whose address is no pod's any more,</li>
+ * <li>meets nodes that know no other,</li>
+ * <li>makes a primary without slots a replica of the primary that its shard has, where it has one,</li>
+ * <li>and gives it slots of the others where it has none.</li>
+ * </ol> It takes pods for shards by their ordinals, and knows nothing of maintenance. So do valkey-operator and OT-CONTAINER-KIT's
+ * redis-operator; the one moves slots with {@code CLUSTER MIGRATESLOTS}, 400 at a time, the other with the servers' own tool.
+ */
+public final class OtherOperator implements AutoCloseable {
+    private static final Duration EVERY = Duration.ofSeconds(2);
+    private static final int AT_ONCE = 400;
+    private static final long BOUND_SECONDS = 60;
+
+    private final RedisCluster cluster;
+    private final String image;
+    private final int shards;
+    private final List<String> done = new CopyOnWriteArrayList<>();
+    private final Thread thread = new Thread(this::run, "other-operator");
+
+    /** What one server says: the fields of each line, and the last one is its own. */
+    private record Seen(String pod, int shard, String id, List<List<String>> others, List<String> own) {
+        boolean primary() {
+            return own.get(2).contains("master");
+        }
+
+        int slots() {
+            return own.stream().skip(8).filter(range -> !range.startsWith("[")).mapToInt(Seen::count).sum();
+        }
+
+        boolean idle() {
+            return primary() && slots() == 0;
+        }
+
+        private static int count(String range) {
+            String[] ends = range.split("-");
+            return Integer.parseInt(ends[ends.length - 1]) - Integer.parseInt(ends[0]) + 1;
+        }
+    }
+
+    /** @param shards how many the cluster was made with; the pod with ordinal n is of the shard n modulo that */
+    public OtherOperator(RedisCluster cluster, String image, int shards) {
+        this.cluster = cluster;
+        this.image = image;
+        this.shards = shards;
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** What it has done, in words. */
+    public List<String> done() {
+        return List.copyOf(done);
+    }
+
+    private void run() {
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                turn();
+                TimeUnit.MILLISECONDS.sleep(EVERY.toMillis());
+            } catch (InterruptedException e) {
+                return;
+            } catch (JedisException | IllegalStateException | IOException e) {
+                // a pod is just going or coming: the next turn looks again
+            }
+        }
+    }
+
+    private void turn() throws IOException, InterruptedException {
+        List<Seen> all = new ArrayList<>();
+        Set<String> addresses = new TreeSet<>();
+        for (String pod : cluster.pods()) {
+            look(pod).ifPresent(seen -> {
+                all.add(seen);
+                addresses.add(cluster.ip(pod));
+            });
+        }
+        forget(all, addresses);
+        if (meet(all) || attach(all)) {
+            return;
+        }
+        boolean whole = all.size() == cluster.pods().size();
+        Optional<Seen> empty = all.stream().filter(Seen::idle).findFirst();
+        if (whole && empty.isPresent()) {
+            refill(all, empty.get());
+        }
+    }
+
+    private Optional<Seen> look(String pod) {
+        try (Jedis jedis = cluster.jedis(pod)) {
+            List<List<String>> rows = jedis.clusterNodes().lines().filter(line -> !line.isBlank()).map(line -> Arrays.asList(line.strip()
+                    .split(" "))).toList();
+            List<String> own = rows.stream().filter(row -> row.get(2).contains("myself")).findFirst().orElseThrow();
+            int ordinal = Integer.parseInt(pod.substring(pod.lastIndexOf('-') + 1));
+            return Optional.of(new Seen(pod, ordinal % shards, own.get(0), rows.stream().filter(row -> row != own).toList(), own));
+        } catch (JedisException | IllegalStateException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void forget(List<Seen> all, Set<String> addresses) {
+        for (Seen seen : all) {
+            for (List<String> row : seen.others()) {
+                boolean failed = List.of(row.get(2).split(",")).contains("fail") || row.get(2).contains("noaddr");
+                if (failed && !addresses.contains(row.get(1).split(":")[0])) {
+                    try (Jedis jedis = cluster.jedis(seen.pod())) {
+                        jedis.clusterForget(row.get(0));
+                        done.add(seen.pod() + " forgets " + row.get(0));
+                    }
+                }
+            }
+        }
+    }
+
+    private boolean meet(List<Seen> all) {
+        Optional<Seen> known = all.stream().filter(s -> !s.others().isEmpty() && s.primary() && s.slots() > 0).findFirst();
+        List<Seen> alone = all.stream().filter(s -> s.others().isEmpty()).toList();
+        known.ifPresent(k -> alone.forEach(a -> {
+            meet(a.pod(), k.pod());
+            meet(k.pod(), a.pod());
+        }));
+        return known.isPresent() && !alone.isEmpty();
+    }
+
+    private void meet(String via, String met) {
+        try (Jedis jedis = cluster.jedis(via)) {
+            jedis.clusterMeet(cluster.ip(met), cluster.port(met));
+            done.add(via + " meets " + met);
+        }
+    }
+
+    private boolean attach(List<Seen> all) {
+        Map<Seen, Seen> replicas = new LinkedHashMap<>();
+        for (Seen idle : all.stream().filter(Seen::idle).toList()) {
+            all.stream().filter(s -> s.shard() == idle.shard() && s.primary() && s.slots() > 0).findFirst()
+                    .ifPresent(primary -> replicas.put(idle, primary));
+        }
+        replicas.forEach((replica, primary) -> {
+            try (Jedis jedis = cluster.jedis(replica.pod())) {
+                jedis.clusterReplicate(primary.id());
+                done.add(replica.pod() + " replicates " + primary.pod());
+            }
+        });
+        return !replicas.isEmpty();
+    }
+
+    private void refill(List<Seen> all, Seen empty) throws IOException, InterruptedException {
+        Seen most = all.stream().max(Comparator.comparing(Seen::slots)).orElseThrow();
+        if (image.equals("valkey:9.1")) {
+            String range = most.own().stream().skip(8).filter(text -> !text.startsWith("[")).findFirst().orElseThrow();
+            int first = Integer.parseInt(range.split("-")[0]);
+            int last = Math.min(first + AT_ONCE, Integer.parseInt(range.substring(range.indexOf('-') + 1)));
+            try (Jedis jedis = cluster.jedis(most.pod())) {
+                jedis.sendCommand(Protocol.Command.CLUSTER, "MIGRATESLOTS", "SLOTSRANGE", String.valueOf(first), String.valueOf(last),
+                        "NODE", empty.id());
+            }
+        } else {
+            Process tool = new ProcessBuilder(Servers.tool(image).toString(), "--cluster", "rebalance", cluster.address(most.pod())
+                    .toString(),
+                    "--cluster-use-empty-masters").redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+            try {
+                tool.waitFor(BOUND_SECONDS, TimeUnit.SECONDS);
+            } finally {
+                tool.destroyForcibly();
+            }
+        }
+        done.add(empty.pod() + " is given slots");
+    }
+
+    /** Paused, as a person would do it. */
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return done.stream().collect(Collectors.joining("; "));
+    }
+}

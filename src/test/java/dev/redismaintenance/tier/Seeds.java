@@ -1,0 +1,70 @@
+package dev.redismaintenance.tier;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * The seeds of a property test. The short tier takes a twentieth of them. System properties change the choice: {@code properties.seed} runs
+ * one case, {@code properties.first} starts at another seed, and {@code properties.cases} sets the number.
+ *
+ * @param failedOnce seeds that have found a bug; every tier runs them
+ */
+public record Seeds(long first, int cases, List<Long> failedOnce) {
+    private static final int SHORT_TIER_DIVISOR = 20;
+    /** The share of cases that reach a state is chance in a smaller sample. */
+    private static final int SAMPLE = 60;
+
+    public static Seeds from(long first, int cases, Long... failedOnce) {
+        return new Seeds(first, cases, List.of(failedOnce));
+    }
+
+    /** Checks the cases in parallel. A failure names its seed. */
+    public void forAll(LongConsumer property) {
+        selected().parallelStream().forEach(seed -> {
+            try {
+                property.accept(seed);
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("-Dproperties.seed=" + seed + ": " + e.getMessage(), e);
+            }
+        });
+    }
+
+    /**
+     * Like {@link #forAll}, and fails if too few cases reach the state that the property is about: it would hold without them, too.
+     *
+     * @param property returns whether the case reached that state
+     */
+    public void forAllReaching(double leastShare, LongPredicate property) {
+        AtomicInteger reached = new AtomicInteger();
+        forAll(seed -> reached.addAndGet(property.test(seed) ? 1 : 0));
+        int all = selected().size();
+        assertTrue(all < SAMPLE || reached.get() >= leastShare * all, "only " + reached + " of " + all + " cases reached the state");
+    }
+
+    private List<Long> selected() {
+        return selected(Tier.current(), System::getProperty);
+    }
+
+    List<Long> selected(Tier tier, UnaryOperator<String> properties) {
+        Optional<Long> one = number(properties, "properties.seed");
+        if (one.isPresent()) {
+            return List.of(one.get());
+        }
+        long start = number(properties, "properties.first").orElse(first);
+        long usual = tier == Tier.ALL ? cases : Math.max(1, cases / SHORT_TIER_DIVISOR);
+        long count = number(properties, "properties.cases").orElse(usual);
+        return Stream.concat(failedOnce.stream(), LongStream.range(start, start + count).boxed()).distinct().toList();
+    }
+
+    private static Optional<Long> number(UnaryOperator<String> properties, String name) {
+        return Optional.ofNullable(properties.apply(name)).map(Long::valueOf);
+    }
+}
