@@ -17,10 +17,11 @@ if [ ! -x "$program" ]; then
   rm -rf "$out"
   if ! { conda_unpack "$out" shellcheck || from_debian || from_pypi; }; then
     rm -rf "$out"
-    say "lint: shellcheck is missing, so no script is checked: install it, or $(conda_advice)."
+    say "lint: shellcheck is missing, so no script is checked: put it on the PATH, or $(conda_advice)."
     [ "${CI:-}" != true ]
     exit
   fi
 fi
 say "lint: $# scripts"
-exec "$program" --external-sources --source-path=SCRIPTDIR "$@"
+# SC2015 is off because versions before 0.11 also report "test && test || fail", and the result must not depend on the version.
+exec "$program" --exclude=SC2015 --external-sources --source-path=SCRIPTDIR "$@"
