@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.args.ClusterResetType;
+import redis.clients.jedis.exceptions.JedisException;
 
 /** How do empty servers become one cluster? With the protocol alone, in the order that the servers' own tool uses. */
 final class ClusterForming {
@@ -33,6 +35,11 @@ final class ClusterForming {
         cluster.pods().forEach(pod -> set(pod, HASTE));
         try {
             join();
+        } catch (IllegalStateException | JedisException e) {
+            // Only this set-up is ever tried again: the operator has no part in it, so it can hide none of its faults.
+            System.err.println("The cluster did not form, and is reset for a second attempt: " + e.getMessage());
+            cluster.pods().forEach(this::reset);
+            join();
         } finally {
             before.forEach(this::set);
         }
@@ -41,6 +48,12 @@ final class ClusterForming {
     private void set(String pod, Map<String, String> settings) {
         try (Jedis jedis = cluster.jedis(pod)) {
             jedis.configSet(settings);
+        }
+    }
+
+    private void reset(String pod) {
+        try (Jedis jedis = cluster.jedis(pod)) {
+            jedis.clusterReset(ClusterResetType.HARD);
         }
     }
 

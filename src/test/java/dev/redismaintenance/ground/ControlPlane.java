@@ -58,7 +58,7 @@ public final class ControlPlane implements ApiServer {
     }
 
     private static ControlPlane start(boolean audited) {
-        KubeBinaries binaries = KubeBinaries.find().orElseThrow(() -> new IllegalStateException(MISSING));
+        KubeBinaries binaries = KubeBinaries.find().orElseThrow(ControlPlane::missing);
         ControlPlane started = new ControlPlane(binaries, audited);
         try {
             started.launch();
@@ -75,10 +75,14 @@ public final class ControlPlane implements ApiServer {
      */
     public static ApiServer shared() {
         if (!available()) {
-            throw Boolean.parseBoolean(System.getenv("REQUIRE_API_SERVER"))
-                    ? new IllegalStateException(MISSING) : new TestAbortedException(MISSING);
+            throw missing();
         }
         return Shared.INSTANCE;
+    }
+
+    private static RuntimeException missing() {
+        return Boolean.parseBoolean(System.getenv("REQUIRE_API_SERVER"))
+                ? new IllegalStateException(MISSING) : new TestAbortedException(MISSING);
     }
 
     @Override

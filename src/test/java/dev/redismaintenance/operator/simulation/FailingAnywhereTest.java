@@ -18,6 +18,7 @@ import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Seeds;
+import dev.redismaintenance.tier.Tier;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
@@ -56,7 +57,7 @@ class FailingAnywhereTest {
             calls[0]++;
             return Fault.NONE;
         });
-        for (int n = 1; n <= calls[0]; n++) {
+        for (int n = 1; n <= calls[0]; n += Tier.current().interruptionStride()) {
             World world = worlds.get();
             int last = n;
             int[] call = new int[1];

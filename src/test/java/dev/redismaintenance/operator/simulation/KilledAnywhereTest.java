@@ -13,6 +13,7 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.tier.Tier;
 import dev.redismaintenance.tier.Variants;
 import java.time.Duration;
 import java.util.List;
@@ -121,7 +122,8 @@ class KilledAnywhereTest {
         story(undisturbed, undisturbed.operator(all), asked);
         assertEquals(before, undisturbed.state(), "the undisturbed run restores everything");
 
-        IntStream.rangeClosed(0, (all.count() - asked.first()) / asked.stride()).map(i -> asked.first() + i * asked.stride()).parallel().forEach(n -> {
+        int stride = asked.stride() * Tier.current().interruptionStride();
+        IntStream.rangeClosed(0, (all.count() - asked.first()) / stride).map(i -> asked.first() + i * stride).parallel().forEach(n -> {
             World world = worlds.get();
             CallCounter counter = new CallCounter(n);
             cut(world, counter, n, asked);

@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.tier.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +46,7 @@ class TwoOperatorsTest {
     @ParameterizedTest
     @EnumSource(Flavour.class)
     void one_acts_at_a_time_and_the_end_is_the_same(Flavour flavour) {
-        for (int seed = 0; seed < CASES; seed++) {
+        for (int seed = 0; seed < CASES; seed += Tier.current().interruptionStride()) {
             Random random = new Random(seed);
             World world = new World(random.nextBoolean() ? Topology.of(3, 1, 1) : Topology.of(3, 0, 0), flavour, Timing.PROMPT);
             String before = world.state();
@@ -161,6 +163,30 @@ class TwoOperatorsTest {
         }
         world.cluster.restart(POD);
         world.untilReady(other, "patch", Reason.Restored);
+    }
+
+    /** The holder may be giving the pod its shard back. */
+    @Test
+    void only_who_holds_the_lease_says_that_a_pod_may_be_evicted() throws KubernetesException {
+        World world = new World(Topology.of(3, 1, 0));
+        MaintenanceLoop operator = world.operator();
+        world.kubernetes.apply("patch", POD, spec -> { });
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        world.turn(operator);
+        assertTrue(drainable(world));
+        String version = world.kubernetes.lease(InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME).orElseThrow().version();
+        world.kubernetes.writeLease(InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME,
+                new LeaseState("alice", Duration.ofSeconds(50), "2026-01-01T00:00:00Z", version));
+        world.kubernetes.sayDrainable(InMemoryKubernetes.NAMESPACE, POD, false);
+        for (int i = 0; i < 10; i++) {
+            world.turn(operator);
+            assertFalse(drainable(world));
+        }
+        world.until(operator, "drainable once the Lease has run out", () -> drainable(world));
+    }
+
+    private static boolean drainable(World world) {
+        return world.pods.marks().get(POD).drainable();
     }
 
     @Test

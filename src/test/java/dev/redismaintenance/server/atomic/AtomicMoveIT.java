@@ -340,6 +340,7 @@ class AtomicMoveIT {
     }
 
     /** It may begin to hand over before its source hears of a cancellation, and would then take writes again that are lost. */
+    @Core
     @Test
     void a_job_that_is_being_copied_when_the_move_is_stopped_is_let_end() throws Exception {
         load(200_000, 500);

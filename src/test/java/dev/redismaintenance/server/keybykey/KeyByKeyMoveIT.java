@@ -34,6 +34,8 @@ import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.slots.KeyCount;
 import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
+import dev.redismaintenance.tier.Core;
+import dev.redismaintenance.tier.Variants;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,12 +48,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slots of real servers, moved key by key. Redis 8.0 does here as 7.0 does. */
 @ParameterizedClass
-@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "REDIS_80")
+@Variants({"REDIS_70", "REDIS_88", "VALKEY_81", "VALKEY_91"})
 class KeyByKeyMoveIT {
     private static final Duration CONNECT = Duration.ofSeconds(2);
     private static final Duration READ = Duration.ofSeconds(3);
@@ -65,6 +66,7 @@ class KeyByKeyMoveIT {
         return new KeyCount(CONNECT, READ).count(cluster.source.endpoint(), cluster.id(cluster.source), slots, new Steps());
     }
 
+    @Core
     @Test
     void all_kinds_of_keys_arrive_as_they_were() throws Exception {
         try (ThreePrimaries cluster = new ThreePrimaries(flavour); Line at = Line.open(cluster.source.endpoint(), CONNECT, Duration.ofSeconds(20))) {
@@ -166,6 +168,7 @@ class KeyByKeyMoveIT {
         }
     }
 
+    @Core
     @Test
     void goes_on_from_each_state_that_a_cut_leaves() throws Exception {
         try (ThreePrimaries cluster = new ThreePrimaries(flavour)) {
@@ -297,6 +300,7 @@ class KeyByKeyMoveIT {
     }
 
     /** As one that died after the first word of a move and missed that the slots went elsewhere. */
+    @Core
     @Test
     void a_target_that_believes_it_is_taking_a_slot_from_a_node_that_does_not_own_it_gets_it_from_the_owner() throws Exception {
         try (ThreePrimaries cluster = new ThreePrimaries(flavour)) {

@@ -21,6 +21,7 @@ import dev.redismaintenance.server.client.JedisSlotWork;
 import dev.redismaintenance.server.keybykey.KeyByKeyMove;
 import dev.redismaintenance.server.wire.Answers;
 import dev.redismaintenance.server.wire.Line;
+import dev.redismaintenance.tier.Core;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,6 +114,7 @@ class DatabasesIT {
         assertEquals(total(), steps.keys);
     }
 
+    @Core
     @Test
     void key_by_key_the_keys_of_all_databases_move() throws Exception {
         fill();

@@ -2,8 +2,9 @@ package dev.redismaintenance.tools.bench;
 
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Is it done? Asked every few milliseconds, so that the wait adds nothing that would count. */
 final class Look {
@@ -13,12 +14,11 @@ final class Look {
     }
 
     static void until(String what, Duration bound, BooleanSupplier done) throws TimeoutException {
-        long end = System.nanoTime() + bound.toNanos();
-        while (!done.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                throw new TimeoutException(what + ": not within " + bound.toSeconds() + " s");
-            }
-            LockSupport.parkNanos(INTERVAL.toNanos());
+        try {
+            Awaitility.await(what).pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO).pollInterval(INTERVAL)
+                    .atMost(bound).until(done::getAsBoolean);
+        } catch (ConditionTimeoutException e) {
+            throw new TimeoutException(what + ": not within " + bound.toSeconds() + " s");
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.ground.TestCertificates;
+import dev.redismaintenance.ground.Waiting;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -76,7 +77,7 @@ final class Cache {
 
     /** Those pods and no others get clients from the cluster's Service. */
     void awaitServed(Set<String> pods) {
-        Until.nothing("the Service " + name + " without the pods in maintenance, and with all others", SERVED, () -> {
+        Waiting.untilNothing("the Service " + name + " without the pods in maintenance, and with all others", SERVED, () -> {
             Set<String> served = client.discovery().v1().endpointSlices().inNamespace(Kube.NAMESPACE).withLabel("kubernetes.io/service-name", name).list().getItems().stream()
                     .flatMap(slice -> slice.getEndpoints().stream()).filter(e -> Boolean.TRUE.equals(e.getConditions().getReady()))
                     .map(e -> e.getTargetRef().getName()).collect(Collectors.toCollection(TreeSet::new));

@@ -2,6 +2,7 @@ package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.chart.Chart;
 import dev.redismaintenance.chart.HelmProcess;
+import dev.redismaintenance.ground.Waiting;
 import dev.redismaintenance.tools.bench.operator.UnrelatedPod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -76,7 +77,7 @@ final class Installation implements AutoCloseable {
         if (options.unrelated() == 0) {
             return;
         }
-        Until.nothing("the default ServiceAccount", Duration.ofMinutes(1), () ->
+        Waiting.untilNothing("the default ServiceAccount", Duration.ofMinutes(1), () ->
                 client.serviceAccounts().inNamespace(Kube.NAMESPACE).withName("default").get() == null
                         ? Optional.of("not there") : Optional.empty());
         IntStream.range(0, options.unrelated()).parallel().forEach(i -> client.resource(UnrelatedPod.pending(Kube.NAMESPACE, i)).create());

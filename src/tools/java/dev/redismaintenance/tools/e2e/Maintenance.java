@@ -4,6 +4,7 @@ import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.ground.Waiting;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +35,7 @@ record Maintenance(KubernetesClient client, String name, String node) {
      * @throws Refused when it is stalled, and stays so
      */
     Duration awaitReady() {
-        Duration took = Until.nothing("Ready=True of " + name, BOUND, () -> {
+        Duration took = Waiting.untilNothing("Ready=True of " + name, BOUND, () -> {
             condition(ConditionType.Stalled).filter(Maintenance::lasting).ifPresent(stalled -> {
                 throw new Refused(stalled.getReason() + ": " + stalled.getMessage());
             });
@@ -49,7 +50,7 @@ record Maintenance(KubernetesClient client, String name, String node) {
         shown();
         Cli.say("$ kubectl delete -f maintenance.yaml");
         Kube.in("delete", Installation.DEFINITION, name, "--wait=false");
-        return Until.nothing("the end of " + name, BOUND, () -> resource().isEmpty() ? Optional.empty() : Optional.of(told()));
+        return Waiting.untilNothing("the end of " + name, BOUND, () -> resource().isEmpty() ? Optional.empty() : Optional.of(told()));
     }
 
     /** What a story that failed half-way has left; nothing is restored then, for its servers go. */

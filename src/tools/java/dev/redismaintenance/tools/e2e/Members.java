@@ -1,6 +1,7 @@
 package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.ground.Placement;
+import dev.redismaintenance.ground.Waiting;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -34,7 +35,7 @@ record Members(KubernetesClient client, String name, int count, String program, 
 
     /** All are there and their containers ready; a pod in maintenance is not Ready where it has the readiness gate. */
     void awaitContainers() {
-        Until.nothing(count + " pods of " + name, STARTED, () -> {
+        Waiting.untilNothing(count + " pods of " + name, STARTED, () -> {
             List<Pod> pods = pods();
             return pods.size() != count ? Optional.of(pods.size() + " pods")
                     : pods.stream().filter(pod -> pod.getMetadata().getDeletionTimestamp() != null || !ready(pod)).findFirst()
@@ -74,7 +75,7 @@ record Members(KubernetesClient client, String name, int count, String program, 
     }
 
     private void awaitHealthy() {
-        Until.nothing("a healthy cluster", SETTLED, this::trouble);
+        Waiting.untilNothing("a healthy cluster", SETTLED, this::trouble);
     }
 
     private static boolean ready(Pod pod) {

@@ -1,6 +1,7 @@
 package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.ground.Waiting;
 import dev.redismaintenance.tools.e2e.RollRow.Turn;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -83,7 +84,7 @@ final class RollingStory {
         boolean outage = machine.equals(machines.get(0)) && roll.layout() != Layout.APART;
         Turn turn = outage ? Outage.during(cache.members(), machine, () -> drained(machine, Drain.LONG))
                 : drained(machine, Drain.LONG);
-        Until.nothing("the end of the automatic maintenance", Drain.LONG, () -> Optional.ofNullable(client.resources(NodeMaintenance.class)
+        Waiting.untilNothing("the end of the automatic maintenance", Drain.LONG, () -> Optional.ofNullable(client.resources(NodeMaintenance.class)
                 .inNamespace(Kube.NAMESPACE).withName(machine).get()).map(m -> String.valueOf(m.getStatus())));
         return turn;
     }

@@ -1,5 +1,6 @@
 package dev.redismaintenance.tools.e2e;
 
+import dev.redismaintenance.ground.Waiting;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.ByteArrayOutputStream;
@@ -83,7 +84,7 @@ final class TrafficPod {
     }
 
     private void await(long goal) {
-        Until.nothing("write " + goal + " of " + name, BOUND, () -> {
+        Waiting.untilNothing("write " + goal + " of " + name, BOUND, () -> {
             Optional<Long> now = acknowledged();
             return now.filter(n -> n >= goal).isPresent() ? Optional.empty() : Optional.of("so far " + now);
         });
@@ -92,7 +93,7 @@ final class TrafficPod {
     /** What it has found, every key read back. */
     Told stop() {
         Kube.in("exec", name, "--", options.java(), "-cp", "/traffic/traffic.jar:/app/lib/main/*", LiveTraffic.class.getName(), "stop");
-        Until.nothing("the end of " + name, BOUND, () -> {
+        Waiting.untilNothing("the end of " + name, BOUND, () -> {
             String phase = Kube.in("get", "pod", name, "-o", "jsonpath={.status.phase}");
             return phase.equals("Succeeded") || phase.equals("Failed") ? Optional.empty() : Optional.of(phase);
         });
