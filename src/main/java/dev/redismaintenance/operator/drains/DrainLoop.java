@@ -221,9 +221,14 @@ public final class DrainLoop {
         return m;
     }
 
-    /** That of the Kubernetes Node, unless a person has kept an old one of this name. */
+    /**
+     * That of the Kubernetes Node, unless a person has kept an old one of this name. The name of an automatic one for this Node counts as
+     * free: another operator pod has just created it, and only under the same name does the API server refuse a second.
+     */
     private String freeName(String namespace, String machine) throws KubernetesException {
-        Set<String> names = kubernetes.maintenances(namespace).stream().map(m -> m.getMetadata().getName()).collect(Collectors.toSet());
+        Set<String> names = kubernetes.maintenances(namespace).stream()
+                .filter(m -> !(Automatic.is(m) && Intent.hasNodeName(m) && machine.equals(m.getSpec().getNodeName())))
+                .map(m -> m.getMetadata().getName()).collect(Collectors.toSet());
         return Stream.concat(Stream.of(machine, machine + "-automatic"), IntStream.iterate(2, i -> i + 1)
                 .mapToObj(i -> machine + "-automatic-" + i)).filter(name -> !names.contains(name)).findFirst().orElseThrow();
     }

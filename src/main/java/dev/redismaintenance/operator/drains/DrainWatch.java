@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -27,8 +27,8 @@ public final class DrainWatch {
     private final DrainSource source;
     private final DrainLoop loop;
     private final Consumer<Map<DrainLoop.Place, Duration>> waiting;
-    /** The asking StatefulSets whose pods have been read, by each namespace in which anybody has ever asked. */
-    private final Map<String, Set<String>> known = new TreeMap<>();
+    /** The asking StatefulSets whose pods have been read, by each namespace in which anybody has ever asked or that was included. */
+    private final Map<String, Set<String>> known = new ConcurrentSkipListMap<>();
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(Daemons.named("drains"));
 
     /** @param waiting is told after each look how long drains have waited */
@@ -47,6 +47,11 @@ public final class DrainWatch {
         clock.shutdownNow();
     }
 
+    /** Has the namespace checked from now on, although nobody there may ask any more. Any thread may call this. */
+    public void include(String namespace) {
+        known.putIfAbsent(namespace, Set.of());
+    }
+
     /** Takes one look; {@link #start} repeats it. */
     public void look() {
         try {
@@ -56,7 +61,7 @@ public final class DrainWatch {
             Map<String, Set<String>> pods = source.askingPods();
             Map<String, Set<String>> sets = source.askingSets();
             // whoever does not ask any more may have one that is still to end
-            namespaces.forEach(namespace -> known.putIfAbsent(namespace, Set.of()));
+            namespaces.forEach(this::include);
             Optional<List<Machine>> machines = known.isEmpty() ? Optional.empty() : source.machines();
             if (machines.isPresent()) {
                 loop.see(machines.get());

@@ -5,6 +5,7 @@ import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.kubernetes.InformerState;
 import dev.redismaintenance.kubernetes.Informers;
 import dev.redismaintenance.operator.drains.DrainWatch;
+import dev.redismaintenance.operator.resource.Automatic;
 import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.health.InformerHealthIndicator;
@@ -96,6 +97,10 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
     private void changed(NodeMaintenance resource) {
         String namespace = resource.getMetadata().getNamespace();
         informers.maintenanceChanged(namespace);
+        if (Automatic.is(resource)) {
+            // the resource may be older than this process, and has to end even if the last annotation is gone
+            drains.ifPresent(watch -> watch.include(namespace));
+        }
         Optional.ofNullable(resource.getSpec()).map(NodeMaintenanceSpec::getPodName).filter(pod -> informers.isGated(namespace, pod))
                 .ifPresent(pod -> gates.add(namespace, pod));
     }
