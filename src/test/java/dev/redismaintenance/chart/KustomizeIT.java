@@ -4,10 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.ground.Kubectl;
 import dev.redismaintenance.tier.Core;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,6 +27,20 @@ class KustomizeIT {
         // helm makes it with --create-namespace
         ours.remove("Namespace /redis-maintenance");
         assertSame(byName(Chart.render(Chart.NAME, "redis-maintenance", values)), ours);
+    }
+
+    /** No overlay has this component, so the test writes the one that a user would. */
+    @Test
+    void with_the_component_for_automatic_drains_they_are_the_same(@TempDir Path directory) throws Exception {
+        Path overlay = directory.toRealPath();
+        // kustomize refuses absolute paths
+        Files.writeString(overlay.resolve("kustomization.yaml"), """
+                resources: ["%1$s/overlays/cluster"]
+                components: ["%1$s/components/node-name", "%1$s/components/automatic"]
+                """.formatted(overlay.relativize(Path.of("k8s").toRealPath())));
+        Map<String, Object> ours = byName(Kubectl.run("kustomize", overlay.toString()));
+        ours.remove("Namespace /redis-maintenance");
+        assertSame(byName(Chart.render(Chart.NAME, "redis-maintenance", "automatic: { enabled: true }")), ours);
     }
 
     @Test
@@ -43,6 +62,7 @@ class KustomizeIT {
             Map<?, ?> metadata = (Map<?, ?>) object.get("metadata");
             without(metadata, "labels", List.of("helm.sh/chart", "app.kubernetes.io/managed-by"));
             without(metadata, "annotations", List.of("helm.sh/resource-policy"));
+            object.computeIfPresent("rules", (key, rules) -> permissions((List<?>) rules));
             String namespace = metadata.get("namespace") instanceof String said ? said : "";
             if (objects.put(object.get("kind") + " " + namespace + "/" + metadata.get("name"), plain(object)) != null) {
                 throw new IllegalStateException("twice: " + metadata);
@@ -51,11 +71,22 @@ class KustomizeIT {
         return objects;
     }
 
-    /** kustomize writes 65535 for 65535.0. */
+    /** Each verb becomes a rule of its own, because a component adds a rule where the chart adds verbs to one. */
+    private static Set<String> permissions(List<?> rules) {
+        Set<String> permissions = new TreeSet<>();
+        for (Object rule : rules) {
+            Map<Object, Object> target = new TreeMap<>((Map<?, ?>) rule);
+            ((List<?>) target.remove("verbs")).forEach(verb -> permissions.add(verb + " " + target));
+        }
+        return permissions;
+    }
+
+    /** kustomize writes 65535 for 65535.0, and moves an environment variable that it patches to the front. */
     private static Object plain(Object value) {
         if (value instanceof Map<?, ?> map) {
             Map<Object, Object> plain = new TreeMap<>();
             map.forEach((name, inner) -> plain.put(name, plain(inner)));
+            plain.computeIfPresent("env", (name, variables) -> Set.copyOf((List<?>) variables));
             return plain;
         }
         return value instanceof List<?> list ? list.stream().map(KustomizeIT::plain).toList() : value instanceof Number number ? number.doubleValue() : value;
