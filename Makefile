@@ -17,7 +17,6 @@ promtool: ## Prometheus and its promtool, from the PATH or Debian, to try alerts
 rest-tools: ## a client of Redis Enterprise's API and a sender of random requests, of PyPI, into a cache: to try the REST API with
 	@hack/tools.sh rest-tools
 
-.PHONY: test-tools
 test-tools: ## all four, and one summary of what is missing; that is an error with REQUIRE_SERVERS=true and REQUIRE_API_SERVER=true
 	@hack/tools.sh get-servers kube-binaries promtool rest-tools
 
@@ -35,7 +34,10 @@ gitops: ## tries the recipes with argocd and Flux's kustomize-controller of the 
 test-fast: ## the tests that need no server, with a twentieth of the seeds
 	@MVN="$(MVN)" hack/test.sh -Pshort test
 
-lint: ## shellcheck and Error Prone on files that are newer than the first release; after make test or test-fast
+format: ## formats the Java files that are newer than the first release
+	@MVN="$(MVN)" hack/format.sh apply
+
+lint: ## shellcheck, Spotless and Error Prone on files that are newer than the first release; after make test or test-fast
 	@MVN="$(MVN)" hack/lint.sh
 
 demo: ## a maintenance to watch: cluster, live traffic, operator; ROLL=true for all machines in turn, IMAGE=redis:7.0, SAMPLE=FILE, REPLICAS=0, SPARES=1, LEAVE=FILE for another one; all settings: Demo.java
@@ -65,7 +67,6 @@ e2e: ## the operator in a real Kubernetes cluster that it starts (root, Linux), 
 image: ## the container image as target/image.tar, without a daemon or a registry; IMAGE_NAME, IMAGE_TAR, IMAGE_BASE, IMAGE_JDK
 	@MVN="$(MVN)" hack/image.sh
 
-.PHONY: image-check
 image-check: kube-binaries ## starts the image that make image has written, against a real API server (root); IMAGE_TAR
 	@test -f "$${IMAGE_TAR:-target/image.tar}" || { echo "there is no $${IMAGE_TAR:-target/image.tar}: make image" >&2; exit 2; }
 	@$(MVN) -q test-compile dependency:build-classpath -Dmdep.outputFile=target/image.classpath -Dmdep.includeScope=test
@@ -83,4 +84,5 @@ image-index: ## several images, each made on a machine of its architecture, in o
 clean: ## removes what was built, not the caches
 	$(MVN) clean
 
-.PHONY: help servers kube-binaries promtool rest-tools test test-fast test-all gitops demo bench bench-operator dashboard e2e image image-index clean
+.PHONY: help servers kube-binaries promtool rest-tools test-tools test test-fast test-all format lint gitops demo bench bench-operator
+.PHONY: dashboard e2e image image-check image-index clean

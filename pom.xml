@@ -29,6 +29,7 @@
     <unit.jit/>
     <tests.tier>all</tests.tier>
     <it.groups/>
+    <format.files>none</format.files>
     <it.forks>4</it.forks>
   </properties>
 
@@ -178,6 +179,20 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.5.1</version>
+        <configuration>
+          <java>
+            <!-- hack/format.sh lists the newer files; the older ones keep their format -->
+            <includes>${format.files}</includes>
+            <palantirJavaFormat>
+              <version>2.89.0</version>
+            </palantirJavaFormat>
+          </java>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

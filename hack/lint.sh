@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# Runs shellcheck on scripts and Error Prone on Java files that are newer than the first release; files that were only moved since are not.
+# Runs shellcheck, Spotless and Error Prone on files that are newer than the first release.
 # Error Prone takes compiled classes (make test).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 mvn=${MVN:-mvn -B}
-first=6dd4899
-git cat-file -e "$first^{commit}" 2>/dev/null || { echo "lint: this clone has no commit $first, by which new files are known: fetch the whole history" >&2; exit 1; }
-newer() { git diff --find-renames=40% -l0 --diff-filter=A --name-only "$first" HEAD -- "$@"; }
+others=$(hack/newer-files.sh ':!*.java')
 
 # A script is known by its first line, since the kubectl plugin has no suffix.
 scripts=(.ci/run)
 while IFS= read -r file; do
   if [ -f "$file" ] && grep -qE '^#!.*[/ ](ba)?sh$|^# shellcheck shell=' <(head -1 "$file"); then scripts+=("$file"); fi
-done < <(newer ':!*.java')
+done <<<"$others"
 hack/shellcheck.sh "${scripts[@]}"
 
-mapfile -t new < <(newer 'src/*.java')
+hack/format.sh check
+
+mapfile -t new < <(hack/newer-files.sh 'src/*.java')
 [ -f target/lint.classpath ] || $mvn -q dependency:build-classpath -Dmdep.outputFile=target/lint.classpath -Dmdep.includeScope=test
 [ -f target/lint.tool ] || $mvn -q -f hack/lint.xml dependency:build-classpath -Dmdep.outputFile="$PWD/target/lint.tool"
 exports=()
