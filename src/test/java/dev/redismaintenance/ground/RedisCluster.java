@@ -168,6 +168,11 @@ public final class RedisCluster implements AutoCloseable {
         new DataLoad(this, 1024).load((int) (bytes / 1024));
     }
 
+    /** Writes enough data for a test to interrupt a move. Key by key, the number of slots alone makes a move last seconds. */
+    public void loadDataForLongMove() {
+        loadData(List.of("redis:7.0", "redis:8.0", "valkey:8.1").contains(spec.image()) ? 10_000_000 : 120_000_000);
+    }
+
     /** How many keys all primaries hold together. */
     public long keys() {
         return pods().stream().filter(this::running).mapToLong(pod -> {

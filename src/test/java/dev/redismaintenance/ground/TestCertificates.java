@@ -35,15 +35,12 @@ public final class TestCertificates {
         Path dir = null;
         try {
             dir = Files.createTempDirectory("redis-maintenance-certificates-");
-            keytool(dir, "-genkeypair", "-keystore", "ca.p12", "-alias", "ca", "-keyalg", "EC", "-dname", "CN=test authority", "-ext", "bc:c");
-            keytool(dir, "-genkeypair", "-keystore", "server.p12", "-alias", "server", "-keyalg", "EC", "-dname", "CN=" + dnsNames[0]);
-            keytool(dir, "-certreq", "-keystore", "server.p12", "-alias", "server", "-file", "server.csr");
-            keytool(dir, "-gencert", "-keystore", "ca.p12", "-alias", "ca", "-infile", "server.csr", "-outfile", "server.crt",
-                    "-ext", "san=dns:" + String.join(",dns:", dnsNames));
-            keytool(dir, "-exportcert", "-keystore", "ca.p12", "-alias", "ca", "-file", "ca.crt");
-            keytool(dir, "-importcert", "-keystore", "server.p12", "-alias", "ca", "-file", "ca.crt");
-            keytool(dir, "-importcert", "-keystore", "server.p12", "-alias", "server", "-file", "server.crt");
-            return new TestCertificates(load(dir.resolve("ca.p12")), load(dir.resolve("server.p12")));
+            keytool(dir, "-genkeypair", "-keystore", "keys.p12", "-alias", "ca", "-keyalg", "EC", "-dname", "CN=test authority", "-ext", "bc:c");
+            keytool(dir, "-genkeypair", "-keystore", "keys.p12", "-alias", "server", "-keyalg", "EC", "-dname", "CN=" + dnsNames[0],
+                    "-signer", "ca", "-ext", "san=dns:" + String.join(",dns:", dnsNames));
+            KeyStore server = load(dir.resolve("keys.p12"));
+            server.deleteEntry("ca");
+            return new TestCertificates(load(dir.resolve("keys.p12")), server);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException(e);
         } finally {
@@ -91,6 +88,7 @@ public final class TestCertificates {
 
     private static void keytool(Path dir, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
         command.addAll(List.of(arguments));
         command.addAll(List.of("-storetype", "PKCS12", "-storepass", new String(PASSWORD), "-noprompt"));
         Process process = new ProcessBuilder(command).directory(dir.toFile()).redirectErrorStream(true).start();

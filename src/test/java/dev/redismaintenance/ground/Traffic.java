@@ -232,7 +232,7 @@ public final class Traffic implements AutoCloseable {
 
         private final Supplier<List<HostAndPort>> seeds;
         private final JedisClientConfig access;
-        private int opsPerSecond = 2000;
+        private int opsPerSecond = 500;
         private int keys = SlotMap.SLOTS;
         private int valueBytes = 16;
 

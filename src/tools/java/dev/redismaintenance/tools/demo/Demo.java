@@ -125,7 +125,7 @@ public final class Demo {
 
     private static Traffic started(OperatorProcess operator, RedisCluster cluster) throws IOException, InterruptedException {
         operator.awaitStarted();
-        return Traffic.on(cluster).start();
+        return Traffic.on(cluster).opsPerSecond(2000).start();
     }
 
     private static boolean maintain(KubernetesClient client, RedisCluster cluster, OperatorProcess operator, NodeMaintenance sample, String namespace)

@@ -110,7 +110,7 @@ class DryRunIT {
         try (Ground ground = new Ground(); RedisCluster cluster = cluster(ground, "valkey:8.1", 0, 0);
                 RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {
             Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
-            cluster.loadData(150_000_000);
+            cluster.loadDataForLongMove();
             Placement before = cluster.placement();
             maintenances.on("patch", "cache-1");
             maintenances.awaitMoving("patch");
@@ -179,7 +179,7 @@ class DryRunIT {
     private static RedisCluster cluster(Ground ground, String image, int replicas, int spares) {
         RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image).primaries(3)
                 .replicasPerPrimary(replicas).spares(spares).args("--cluster-node-timeout", "5000").create();
-        cluster.loadData(60_000_000);
+        cluster.loadData(10_000_000);
         return cluster;
     }
 }

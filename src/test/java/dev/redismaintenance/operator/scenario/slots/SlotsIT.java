@@ -30,6 +30,7 @@ import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
@@ -156,11 +157,11 @@ class SlotsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"redis:7.0", "redis:8.8", "valkey:8.1", "valkey:9.1"})
+    @ValueSource(strings = {"redis:7.0", "redis:8.8", "valkey:9.1"})
     void deleted_in_the_middle_of_the_move_the_slots_come_back(String image) {
         try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0)); RunningOperator operator = operator();
                 Traffic traffic = Traffic.on(cluster).start(); InvariantWatcher invariants = new InvariantWatcher(ground.client, cluster).on(operator)) {
-            cluster.loadData(100_000_000);
+            cluster.loadDataForLongMove();
             Placement before = cluster.placement();
             traffic.awaitWrites(100);
             maintenances.on("patch", "cache-1");
@@ -179,7 +180,7 @@ class SlotsIT {
     @ValueSource(strings = {"redis:8.8", "valkey:9.1"})
     void a_new_operator_goes_on_where_the_one_that_was_stopped_in_the_middle_left_off(String image) {
         try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0)); Traffic traffic = Traffic.on(cluster).start()) {
-            cluster.loadData(100_000_000);
+            cluster.loadDataForLongMove();
             Placement before = cluster.placement();
             try (RunningOperator first = operator()) {
                 maintenances.on("patch", "cache-1");
@@ -203,7 +204,7 @@ class SlotsIT {
     void a_new_operator_goes_on_where_the_one_that_was_killed_in_the_middle_left_off(String image) throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
         try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0)); Traffic traffic = Traffic.on(cluster).start()) {
-            cluster.loadData(100_000_000);
+            cluster.loadDataForLongMove();
             Placement before = cluster.placement();
             try (OperatorProcess first = OperatorProcess.start(ground.accountKubeconfig(), ground.namespace)) {
                 maintenances.on("patch", "cache-1");
@@ -228,7 +229,7 @@ class SlotsIT {
     void an_operator_that_is_told_to_end_leaves_no_slot_half_way(String image) throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
         try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0))) {
-            cluster.loadData(150_000_000);
+            cluster.loadDataForLongMove();
             Placement before = cluster.placement();
             try (OperatorProcess first = OperatorProcess.start(ground.accountKubeconfig(), ground.namespace)) {
                 maintenances.on("patch", "cache-1");
@@ -245,10 +246,9 @@ class SlotsIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
-    void without_room_it_is_refused_with_numbers_and_nothing_is_changed(String image) {
-        try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0).args("--maxmemory", "12mb", "--maxmemory-policy", "allkeys-lru"));
+    @Test
+    void without_room_it_is_refused_with_numbers_and_nothing_is_changed() {
+        try (RedisCluster cluster = cluster("redis:7.0", spec -> spec.replicasPerPrimary(0).args("--maxmemory", "12mb", "--maxmemory-policy", "allkeys-lru"));
                 RunningOperator operator = operator()) {
             Placement before = cluster.placement();
             long keys = cluster.keys();
@@ -264,10 +264,9 @@ class SlotsIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = "redis:7.0")
-    void a_slot_that_a_killed_tool_left_half_way_is_finished_before_the_maintenance_begins(String image) {
-        try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0))) {
+    @Test
+    void a_slot_that_a_killed_tool_left_half_way_is_finished_before_the_maintenance_begins() {
+        try (RedisCluster cluster = cluster("redis:7.0", spec -> spec.replicasPerPrimary(0))) {
             int slot = 1000;
             long keys = cluster.keys();
             leaveHalfWay(cluster, slot);

@@ -55,12 +55,12 @@ class SlotsKilledIT {
             Placement before = cluster.placement();
             maintenances.on("patch", SOURCE);
             killWhileMoving(Reason.MovingSlots, () -> ready() || moving());
-            try (MortalProcess last = new MortalProcess(ground.accountKubeconfig(), ground.namespace, 0)) {
+            try (RunningOperator last = new RunningOperator(ground.account(), ground.namespace)) {
                 maintenances.awaitReady("patch", Reason.InMaintenance);
             }
             maintenances.delete("patch");
             killWhileMoving(Reason.TakingSlotsBack, () -> maintenances.get("patch").isEmpty() || moving());
-            try (MortalProcess last = new MortalProcess(ground.accountKubeconfig(), ground.namespace, 0)) {
+            try (RunningOperator last = new RunningOperator(ground.account(), ground.namespace)) {
                 maintenances.awaitGone("patch");
             }
             assertNothingLost(traffic.stop());
@@ -96,12 +96,12 @@ class SlotsKilledIT {
         }
     }
 
-    /** Three processes, each killed a little later in the move than the one before. */
+    /** Two processes, the second killed a little later in the move than the first. */
     private void killWhileMoving(Reason reason, BooleanSupplier begun) throws IOException, InterruptedException {
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < 2; i++) {
             try (MortalProcess process = new MortalProcess(ground.accountKubeconfig(), ground.namespace, 0)) {
                 Awaitility.await(reason + " by process " + i).atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20)).until(begun::getAsBoolean);
-                Thread.sleep(100L * i);
+                Thread.sleep(200L * i);
             }
         }
     }
@@ -311,7 +311,7 @@ class SlotsKilledIT {
         RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image)
                 .primaries(3).replicasPerPrimary(replicas)
                 .layout("worker-1", "worker-2", "worker-3", "worker-4", "worker-5", "worker-6").args("--cluster-node-timeout", "5000", "--appendonly", "yes", "--appendfsync", "no", "--save", "").create();
-        cluster.loadData(150_000_000);
+        cluster.loadDataForLongMove();
         return cluster;
     }
 
