@@ -12,8 +12,12 @@ import org.junit.jupiter.api.Test;
 class ShippedVersionsTest {
     @Test
     void the_fabric8_client_has_the_version_that_the_pom_names() throws IOException {
-        String named = Pattern.compile("<fabric8.version>(.*)</fabric8.version>").matcher(Files.readString(Path.of("pom.xml")))
-                .results().findFirst().orElseThrow().group(1);
+        String named = Pattern.compile("<fabric8.version>(.*)</fabric8.version>")
+                .matcher(Files.readString(Path.of("pom.xml")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
         assertEquals(named, Version.clientVersion());
     }
 }

@@ -6,8 +6,7 @@ import java.util.Locale;
 public final class Bytes {
     private static final int KIB = 1024;
 
-    private Bytes() {
-    }
+    private Bytes() {}
 
     public static String text(long bytes) {
         String[] units = {"bytes", "KiB", "MiB", "GiB", "TiB"};

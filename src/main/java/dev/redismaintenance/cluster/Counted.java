@@ -2,8 +2,7 @@ package dev.redismaintenance.cluster;
 
 /** A number with its noun, as a sentence needs it: {@code 1 step}, {@code 2 steps}. */
 public final class Counted {
-    private Counted() {
-    }
+    private Counted() {}
 
     /** @param noun in the singular; its plural ends with {@code s} */
     public static String of(long number, String noun) {

@@ -22,19 +22,26 @@ public record DataFormat(String flavour, int release) {
     private static final int COMMON = 702;
     /** By family, the releases that brought a new format, and the last one of which that is known. */
     private static final Formats OF_REDIS = new Formats(List.of(700, COMMON, 704), 800);
+
     private static final Formats OF_VALKEY = new Formats(List.of(COMMON, 900), 901);
 
     private record Formats(List<Integer> brought, int last) {
         int since(int release) {
-            return release > last ? release : brought.stream().filter(r -> r <= release).max(Comparator.naturalOrder()).orElse(0);
+            return release > last
+                    ? release
+                    : brought.stream()
+                            .filter(r -> r <= release)
+                            .max(Comparator.naturalOrder())
+                            .orElse(0);
         }
     }
 
     /** What is no version is one that somebody has built: the newest. */
     public static DataFormat of(String flavour, String version) {
         Matcher m = VERSION.matcher(version);
-        return new DataFormat(flavour, m.matches() ? Integer.parseInt(m.group(1)) * MAJOR + Integer.parseInt(m.group(2))
-                : Integer.MAX_VALUE);
+        return new DataFormat(
+                flavour,
+                m.matches() ? Integer.parseInt(m.group(1)) * MAJOR + Integer.parseInt(m.group(2)) : Integer.MAX_VALUE);
     }
 
     /** Could keys be handed over from there to here? */

@@ -17,27 +17,60 @@ import java.util.Set;
  */
 public enum Moment {
     /** Before a maintenance begins, and before each of its steps that changes the cluster. */
-    STEP("before each step that changes the cluster", ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted,
+    STEP(
+            "before each step that changes the cluster",
+            ClusterHealthy,
+            QuorumSafe,
+            RedundancyKept,
+            CapacityAvailable,
+            CommandsPermitted,
             NoOtherOperation),
     /** Slots leave a node and have no place yet: that its own copy goes with them is no reason against it. */
-    SLOTS_GO("while it is planned where slots go", ClusterHealthy, QuorumSafe, CapacityAvailable, CommandsPermitted, NoOtherOperation),
+    SLOTS_GO(
+            "while it is planned where slots go",
+            ClusterHealthy,
+            QuorumSafe,
+            CapacityAvailable,
+            CommandsPermitted,
+            NoOtherOperation),
     /** Nobody can take the shard over. That is the better answer than that the shard would have no copy. */
-    WITHOUT_HEIR("where nobody can take the shard over", ClusterHealthy, QuorumSafe, CapacityAvailable, CommandsPermitted,
+    WITHOUT_HEIR(
+            "where nobody can take the shard over",
+            ClusterHealthy,
+            QuorumSafe,
+            CapacityAvailable,
+            CommandsPermitted,
             NoOtherOperation),
     /** Slots of this maintenance are half-way, and are not left lying for another one's sake. */
-    GO_ON_HALF_WAY("while slots of this maintenance are half-way", ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable,
+    GO_ON_HALF_WAY(
+            "while slots of this maintenance are half-way",
+            ClusterHealthy,
+            QuorumSafe,
+            RedundancyKept,
+            CapacityAvailable,
             CommandsPermitted),
     /** Slots that somebody has left half-way are finished, which puts the cluster in order. */
-    FINISH_HALF_WAY("before slots are finished that somebody has left half-way", QuorumSafe, CapacityAvailable, CommandsPermitted,
+    FINISH_HALF_WAY(
+            "before slots are finished that somebody has left half-way",
+            QuorumSafe,
+            CapacityAvailable,
+            CommandsPermitted,
             NoOtherOperation),
     /** The node is opened again. Quorum and copies are asked about before each step that follows. */
     OPENING("before the node is opened again", ClusterHealthy, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /** The node is in maintenance: whose turn it is matters only to who wants to change something. */
-    IN_MAINTENANCE("while the node is in maintenance", ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted),
+    IN_MAINTENANCE(
+            "while the node is in maintenance",
+            ClusterHealthy,
+            QuorumSafe,
+            RedundancyKept,
+            CapacityAvailable,
+            CommandsPermitted),
     /** A snapshot is made ahead, and nothing is changed. */
     RECORD_AHEAD("before a snapshot is made ahead", ClusterHealthy, NoOtherOperation);
 
     private final String words;
+
     @SuppressWarnings("ImmutableEnumChecker") // nobody else gets hold of it
     private final Set<GateName> gates;
 

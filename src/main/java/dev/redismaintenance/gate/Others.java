@@ -15,7 +15,8 @@ import java.util.Set;
  * @param rollouts  updates of the cluster's pods by their owner that are under way
  * @param takeovers failovers that were not ours, of a moment ago or under way
  */
-public record Others(List<Peer> peers, Set<NodeId> lent, SlotRanges guests, List<Rollout> rollouts, List<Takeover> takeovers) {
+public record Others(
+        List<Peer> peers, Set<NodeId> lent, SlotRanges guests, List<Rollout> rollouts, List<Takeover> takeovers) {
     public static final Others NONE = new Others(List.of(), Set.of(), SlotRanges.NONE, List.of(), List.of());
 
     public Others {

@@ -14,17 +14,21 @@ import java.util.function.Supplier;
 final class ApiCalls {
     /** The name under which the API server knows our fields. */
     static final String FIELD_MANAGER = "redis-maintenance-operator";
-    static final PatchContext MERGE = new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE)
-            .withFieldManager(FIELD_MANAGER).build();
+
+    static final PatchContext MERGE = new PatchContext.Builder()
+            .withPatchType(PatchType.JSON_MERGE)
+            .withFieldManager(FIELD_MANAGER)
+            .build();
     private static final int UNPROCESSABLE = 422;
 
-    private ApiCalls() {
-    }
+    private ApiCalls() {}
 
     /** The pod of this uid is no more: there is none, or another one of its name, whose uid cannot be changed (422; run on 1.34). */
     static boolean gone(KubernetesClientException e) {
-        return e.getCode() == HttpURLConnection.HTTP_NOT_FOUND || e.getCode() == HttpURLConnection.HTTP_CONFLICT
-                || (e.getCode() == UNPROCESSABLE && String.valueOf(e.getMessage()).contains("metadata.uid"));
+        return e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
+                || e.getCode() == HttpURLConnection.HTTP_CONFLICT
+                || (e.getCode() == UNPROCESSABLE
+                        && String.valueOf(e.getMessage()).contains("metadata.uid"));
     }
 
     /** With its nulls, which in a merge patch mean: take away. */
@@ -46,20 +50,25 @@ final class ApiCalls {
 
     /** As the API server's admission NamespaceLifecycle says it. */
     static boolean namespaceEnds(KubernetesClientException e) {
-        return Optional.ofNullable(e.getStatus()).map(s -> s.getDetails()).stream().flatMap(d -> d.getCauses().stream())
+        return Optional.ofNullable(e.getStatus()).map(s -> s.getDetails()).stream()
+                .flatMap(d -> d.getCauses().stream())
                 .anyMatch(c -> "NamespaceTerminating".equals(c.getReason()));
     }
 
     static KubernetesException told(String verb, String resource, KubernetesClientException e) {
         if (namespaceEnds(e)) {
-            return KubernetesException.inEndingNamespace("the namespace is being deleted, and nothing can be created in it any more ("
-                    + verb + " " + resource + "): "
-                    + e.getMessage(), e);
+            return KubernetesException.inEndingNamespace(
+                    "the namespace is being deleted, and nothing can be created in it any more ("
+                            + verb + " " + resource + "): "
+                            + e.getMessage(),
+                    e);
         }
         Optional<String> forbidden = ForbiddenText.of(e, verb, resource);
         String message = forbidden.orElse("could not " + verb + " " + resource + ": " + e.getMessage());
         // a policy answers the one, a webhook that names no code the other
         boolean invalid = e.getCode() == UNPROCESSABLE || e.getCode() == HttpURLConnection.HTTP_BAD_REQUEST;
-        return invalid ? KubernetesException.ofInvalid(message, e) : new KubernetesException(message, forbidden.isPresent(), e);
+        return invalid
+                ? KubernetesException.ofInvalid(message, e)
+                : new KubernetesException(message, forbidden.isPresent(), e);
     }
 }

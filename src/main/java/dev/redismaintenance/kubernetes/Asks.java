@@ -7,8 +7,7 @@ public final class Asks {
     /** {@code "true"} asks. */
     public static final String ANNOTATION = "redis-maintenance.dev/automatic";
 
-    private Asks() {
-    }
+    private Asks() {}
 
     /** @param annotations those of the object; may be null, as the client has it where there are none */
     public static boolean of(Map<String, String> annotations) {

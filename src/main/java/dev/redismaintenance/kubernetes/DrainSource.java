@@ -26,17 +26,25 @@ public final class DrainSource {
 
     /** Returns whether it is known who asks in the namespace. A list that is half read would end the maintenances of the other half. */
     public boolean knows(String namespace) {
-        return informers.watching(Informers.Kind.PODS, namespace) && informers.watching(Informers.Kind.STATEFUL_SETS, namespace);
+        return informers.watching(Informers.Kind.PODS, namespace)
+                && informers.watching(Informers.Kind.STATEFUL_SETS, namespace);
     }
 
     /** Returns all Kubernetes Nodes, or empty while they are not known. */
     public Optional<List<Machine>> machines() {
-        return informers.nodes().map(nodes -> nodes.stream().map(DrainSource::machine).toList());
+        return informers
+                .nodes()
+                .map(nodes -> nodes.stream().map(DrainSource::machine).toList());
     }
 
     private static Machine machine(Node node) {
-        Map<String, String> notes = Optional.ofNullable(node.getMetadata().getAnnotations()).orElse(Map.of());
-        return new Machine(node.getMetadata().getName(), NodeReader.cordoned(node), Fabric8Machines.words(notes.get(Machines.CORDONED_FOR)),
-                Removal.of(node), Fabric8Machines.words(notes.get(Machines.DECLINED)));
+        Map<String, String> notes =
+                Optional.ofNullable(node.getMetadata().getAnnotations()).orElse(Map.of());
+        return new Machine(
+                node.getMetadata().getName(),
+                NodeReader.cordoned(node),
+                Fabric8Machines.words(notes.get(Machines.CORDONED_FOR)),
+                Removal.of(node),
+                Fabric8Machines.words(notes.get(Machines.DECLINED)));
     }
 }

@@ -37,18 +37,26 @@ public final class Informers {
     /** Lists that run at the same time. */
     private static final int LISTS = 2;
 
-    private final ScheduledExecutorService executor = Executors.newScheduledThreadPool(LISTS, Daemons.named("informer"));
+    private final ScheduledExecutorService executor =
+            Executors.newScheduledThreadPool(LISTS, Daemons.named("informer"));
     private final Map<Scope, RetryingInformer<?>> informers = new LinkedHashMap<>();
     private final Map<Scope, Long> changes = new ConcurrentHashMap<>();
     private final PodCache pods = new PodCache(this::podChanged);
-    private final SlimCache<Node, Node> nodes = new SlimCache<>(Node::new, node -> Optional.of(LeanNodes.of(node)), this::nodeChanged);
-    private final SlimCache<StatefulSet, Boolean> askingSets = new SlimCache<>(StatefulSet::new,
-            set -> Optional.of(Asks.of(set.getMetadata().getAnnotations())).filter(asks -> asks), change -> { });
+    private final SlimCache<Node, Node> nodes =
+            new SlimCache<>(Node::new, node -> Optional.of(LeanNodes.of(node)), this::nodeChanged);
+    private final SlimCache<StatefulSet, Boolean> askingSets = new SlimCache<>(
+            StatefulSet::new,
+            set -> Optional.of(Asks.of(set.getMetadata().getAnnotations())).filter(asks -> asks),
+            change -> {});
     private volatile Supplier<List<InformerState>> maintenances = List::of;
-    private volatile BiConsumer<String, String> gatedPods = (namespace, pod) -> { };
+    private volatile BiConsumer<String, String> gatedPods = (namespace, pod) -> {};
 
     enum Kind {
-        PODS("pods"), MAINTENANCES("nodemaintenances"), SNAPSHOTS("configmaps"), NODES("nodes"), STATEFUL_SETS("statefulsets");
+        PODS("pods"),
+        MAINTENANCES("nodemaintenances"),
+        SNAPSHOTS("configmaps"),
+        NODES("nodes"),
+        STATEFUL_SETS("statefulsets");
 
         private final String resource;
 
@@ -58,34 +66,45 @@ public final class Informers {
     }
 
     /** @param namespace the empty string for the whole Kubernetes cluster */
-    private record Scope(Kind kind, String namespace) {
-    }
+    private record Scope(Kind kind, String namespace) {}
 
     /**
      * @param namespaces that the operator serves; empty: all
      * @param automatic  whether automatic maintenance is on, which needs StatefulSets and Kubernetes Nodes
      */
     public Informers(KubernetesClient client, List<String> namespaces, boolean automatic) {
-        SlimCache<ConfigMap, String> snapshots = new SlimCache<>(ConfigMap::new,
-                map -> Optional.ofNullable(map.getMetadata().getResourceVersion()), change -> changed(Kind.SNAPSHOTS, change.namespace()));
+        SlimCache<ConfigMap, String> snapshots = new SlimCache<>(
+                ConfigMap::new,
+                map -> Optional.ofNullable(map.getMetadata().getResourceVersion()),
+                change -> changed(Kind.SNAPSHOTS, change.namespace()));
         for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {
             add(new Scope(Kind.PODS, namespace), false, in(client.pods(), namespace), pods.cache());
-            add(new Scope(Kind.SNAPSHOTS, namespace), true, in(client.configMaps(), namespace).withLabel(SnapshotMap.LABEL), snapshots);
+            add(
+                    new Scope(Kind.SNAPSHOTS, namespace),
+                    true,
+                    in(client.configMaps(), namespace).withLabel(SnapshotMap.LABEL),
+                    snapshots);
             if (automatic) {
-                add(new Scope(Kind.STATEFUL_SETS, namespace), false, in(client.apps().statefulSets(), namespace), askingSets);
+                add(
+                        new Scope(Kind.STATEFUL_SETS, namespace),
+                        false,
+                        in(client.apps().statefulSets(), namespace),
+                        askingSets);
             }
         }
         add(new Scope(Kind.NODES, ""), !automatic, client.nodes(), nodes);
     }
 
-    private static <T, L, R extends Resource<T>> FilterWatchListDeletable<T, L, R> in(MixedOperation<T, L, R> kind, String namespace) {
+    private static <T, L, R extends Resource<T>> FilterWatchListDeletable<T, L, R> in(
+            MixedOperation<T, L, R> kind, String namespace) {
         return namespace.isEmpty() ? kind.inAnyNamespace() : kind.inNamespace(namespace);
     }
 
-    private <T extends HasMetadata> void add(Scope scope, boolean optional, FilterWatchListDeletable<T, ?, ?> source,
-            SlimCache<T, ?> cache) {
+    private <T extends HasMetadata> void add(
+            Scope scope, boolean optional, FilterWatchListDeletable<T, ?, ?> source, SlimCache<T, ?> cache) {
         Optional<String> namespace = Optional.of(scope.namespace()).filter(name -> !name.isEmpty());
-        InformerState initial = new InformerState(scope.kind().resource, namespace, optional, InformerState.Phase.CONNECTING);
+        InformerState initial =
+                new InformerState(scope.kind().resource, namespace, optional, InformerState.Phase.CONNECTING);
         informers.put(scope, new RetryingInformer<>(initial, source, cache, executor));
     }
 
@@ -95,7 +114,10 @@ public final class Informers {
      * @param maintenanceInformers returns the states of the SDK's informers of NodeMaintenances
      * @param gatedPodChanged      is told namespace and name of a new or changed pod that declares the readiness gate; it must not block
      */
-    public void start(Supplier<List<InformerState>> maintenanceInformers, BiConsumer<String, String> gatedPodChanged, Duration patience)
+    public void start(
+            Supplier<List<InformerState>> maintenanceInformers,
+            BiConsumer<String, String> gatedPodChanged,
+            Duration patience)
             throws InterruptedException {
         maintenances = maintenanceInformers;
         gatedPods = gatedPodChanged;
@@ -115,7 +137,9 @@ public final class Informers {
 
     /** Returns the state of every informer, including the SDK's. */
     public List<InformerState> states() {
-        return Stream.concat(maintenances.get().stream(), informers.values().stream().map(RetryingInformer::state)).toList();
+        return Stream.concat(
+                        maintenances.get().stream(), informers.values().stream().map(RetryingInformer::state))
+                .toList();
     }
 
     /** Counts a change that the SDK's informer has reported. */
@@ -130,7 +154,10 @@ public final class Informers {
 
     /** Returns whether the pod exists and declares the readiness gate. */
     public boolean isGated(String namespace, String pod) {
-        return pods.cache().get(namespace, pod).filter(entry -> entry.facts().inService().declared()).isPresent();
+        return pods.cache()
+                .get(namespace, pod)
+                .filter(entry -> entry.facts().inService().declared())
+                .isPresent();
     }
 
     private void podChanged(String namespace, Optional<PodFacts> now) {
@@ -140,7 +167,8 @@ public final class Informers {
 
     /** Kubernetes Nodes come, go and report their state all the time; a running maintenance depends only on their cordons. */
     private void nodeChanged(SlimCache.Change<Node> change) {
-        if (change.before().filter(NodeReader::cordoned).isPresent() != change.after().filter(NodeReader::cordoned).isPresent()) {
+        if (change.before().filter(NodeReader::cordoned).isPresent()
+                != change.after().filter(NodeReader::cordoned).isPresent()) {
             changed(Kind.NODES, "");
         }
     }
@@ -157,8 +185,12 @@ public final class Informers {
 
     boolean watching(Kind kind, String namespace) {
         Stream<InformerState> covering = kind == Kind.MAINTENANCES
-                ? maintenances.get().stream().filter(state -> state.namespace().map(namespace::equals).orElse(true))
-                : Stream.of(namespace, "").map(name -> informers.get(new Scope(kind, name))).filter(Objects::nonNull)
+                ? maintenances.get().stream()
+                        .filter(state ->
+                                state.namespace().map(namespace::equals).orElse(true))
+                : Stream.of(namespace, "")
+                        .map(name -> informers.get(new Scope(kind, name)))
+                        .filter(Objects::nonNull)
                         .map(RetryingInformer::state);
         return covering.anyMatch(state -> state.phase() == InformerState.Phase.WATCHING);
     }
@@ -174,6 +206,8 @@ public final class Informers {
 
     /** Returns the names of the StatefulSets that ask for automatic maintenance, by namespace. */
     Map<String, Set<String>> askingSets() {
-        return askingSets.namespaces().stream().collect(Collectors.toMap(namespace -> namespace, ns -> askingSets.in(ns).keySet()));
+        return askingSets.namespaces().stream()
+                .collect(Collectors.toMap(
+                        namespace -> namespace, ns -> askingSets.in(ns).keySet()));
     }
 }

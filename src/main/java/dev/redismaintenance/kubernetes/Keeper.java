@@ -24,30 +24,39 @@ public record Keeper(String name, Optional<String> pause) {
     /** @param statefulSet by its name, where it may be read */
     static Optional<Keeper> of(Pod pod, Function<String, Optional<? extends HasMetadata>> statefulSet) {
         Optional<OwnerReference> controller = controller(pod);
-        Optional<HasMetadata> set = controller.filter(o -> o.getKind().equals("StatefulSet")).flatMap(o -> statefulSet.apply(o.getName()));
-        Optional<OwnerReference> owner = set.flatMap(Keeper::controller).or(() -> controller.filter(o -> set.isEmpty() && !builtIn(o)));
-        Optional<String> program = label(pod, MANAGED_BY).or(() -> set.flatMap(s -> label(s, MANAGED_BY)))
+        Optional<HasMetadata> set =
+                controller.filter(o -> o.getKind().equals("StatefulSet")).flatMap(o -> statefulSet.apply(o.getName()));
+        Optional<OwnerReference> owner =
+                set.flatMap(Keeper::controller).or(() -> controller.filter(o -> set.isEmpty() && !builtIn(o)));
+        Optional<String> program = label(pod, MANAGED_BY)
+                .or(() -> set.flatMap(s -> label(s, MANAGED_BY)))
                 .filter(name -> !name.equals(HELM));
-        return owner.map(o -> o.getKind() + " " + o.getName() + program.map(p -> " (" + MANAGED_BY + ": " + p + ")").orElse(""))
+        return owner.map(o -> o.getKind() + " " + o.getName()
+                        + program.map(p -> " (" + MANAGED_BY + ": " + p + ")").orElse(""))
                 .or(() -> program.map(p -> "the pod (" + MANAGED_BY + ": " + p + ")"))
                 .map(name -> new Keeper(name, pause(pod, owner)));
     }
 
     private static Optional<String> pause(Pod pod, Optional<OwnerReference> owner) {
         String namespace = " -n " + pod.getMetadata().getNamespace() + " ";
-        return label(pod, VALKEY_CLUSTER).map(cluster -> "kubectl annotate" + namespace + "valkeycluster " + cluster
-                + " valkey.io/pause-reconciliation=true")
-                .or(() -> owner.filter(o -> o.getApiVersion().startsWith(REDIS_GROUP) && o.getKind().equals("RedisCluster"))
+        return label(pod, VALKEY_CLUSTER)
+                .map(cluster -> "kubectl annotate" + namespace + "valkeycluster " + cluster
+                        + " valkey.io/pause-reconciliation=true")
+                .or(() -> owner.filter(o -> o.getApiVersion().startsWith(REDIS_GROUP)
+                                && o.getKind().equals("RedisCluster"))
                         .map(o -> "kubectl annotate" + namespace + "rediscluster " + o.getName()
-                        + " rediscluster.opstreelabs.in/skip-reconcile=true"));
+                                + " rediscluster.opstreelabs.in/skip-reconcile=true"));
     }
 
     private static boolean builtIn(OwnerReference owner) {
-        return owner.getApiVersion().startsWith("apps/") || owner.getApiVersion().equals("v1");
+        return owner.getApiVersion().startsWith("apps/")
+                || owner.getApiVersion().equals("v1");
     }
 
     private static Optional<OwnerReference> controller(HasMetadata object) {
-        return object.getMetadata().getOwnerReferences().stream().filter(o -> Boolean.TRUE.equals(o.getController())).findFirst();
+        return object.getMetadata().getOwnerReferences().stream()
+                .filter(o -> Boolean.TRUE.equals(o.getController()))
+                .findFirst();
     }
 
     private static Optional<String> label(HasMetadata object, String name) {

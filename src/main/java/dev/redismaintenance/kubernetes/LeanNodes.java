@@ -15,22 +15,35 @@ import java.util.stream.Collectors;
 final class LeanNodes {
     private static final Set<String> NOTES = Set.of(Machines.CORDONED_FOR, Machines.DECLINED);
 
-    private LeanNodes() {
-    }
+    private LeanNodes() {}
 
     static Node of(Node node) {
         ObjectMeta meta = node.getMetadata();
-        Map<String, String> notes = new HashMap<>(Optional.ofNullable(meta.getAnnotations()).orElse(Map.of()));
+        Map<String, String> notes =
+                new HashMap<>(Optional.ofNullable(meta.getAnnotations()).orElse(Map.of()));
         notes.keySet().retainAll(NOTES);
         // most labels are the same on all Nodes of a pool
         Map<String, String> labels = Selectors.labels(node).entrySet().stream()
-                .collect(Collectors.toUnmodifiableMap(label -> label.getKey().intern(), label -> label.getValue().intern()));
+                .collect(Collectors.toUnmodifiableMap(
+                        label -> label.getKey().intern(),
+                        label -> label.getValue().intern()));
         List<Taint> taints = node.getSpec() == null ? List.of() : node.getSpec().getTaints();
         Node lean = new NodeBuilder()
-                .withNewMetadata().withName(meta.getName()).withDeletionTimestamp(meta.getDeletionTimestamp()).endMetadata()
-                .withNewSpec().withUnschedulable(NodeReader.cordoned(node)).withTaints(taints).endSpec()
-                .withNewStatus().addNewCondition().withType("Ready").withStatus(NodeFilter.ready(node) ? "True" : "False").endCondition()
-                .endStatus().build();
+                .withNewMetadata()
+                .withName(meta.getName())
+                .withDeletionTimestamp(meta.getDeletionTimestamp())
+                .endMetadata()
+                .withNewSpec()
+                .withUnschedulable(NodeReader.cordoned(node))
+                .withTaints(taints)
+                .endSpec()
+                .withNewStatus()
+                .addNewCondition()
+                .withType("Ready")
+                .withStatus(NodeFilter.ready(node) ? "True" : "False")
+                .endCondition()
+                .endStatus()
+                .build();
         lean.getMetadata().setLabels(labels);
         lean.getMetadata().setAnnotations(Map.copyOf(notes));
         return lean;

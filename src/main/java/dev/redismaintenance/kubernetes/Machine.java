@@ -11,7 +11,8 @@ import java.util.Set;
  * @param removal  what announces its removal, in words, such as a taint of an autoscaler
  * @param declined namespaces in which a person has ended the automatic maintenance for the present cordon
  */
-public record Machine(String name, boolean cordoned, Set<String> holders, Optional<String> removal, Set<String> declined) {
+public record Machine(
+        String name, boolean cordoned, Set<String> holders, Optional<String> removal, Set<String> declined) {
     public Machine {
         holders = Set.copyOf(holders);
         declined = Set.copyOf(declined);

@@ -37,28 +37,49 @@ final class Neighbours {
             Pages.list("pods", pods.withLabelSelector(selector), Neighbours::lean)
                     .forEach(other -> found.put(other.getMetadata().getName(), other));
         }
-        List<String> avoiding = watching.get().pods().cache().in(namespace).values().stream().filter(PodCache.Entry::avoidsOthers)
-                .map(entry -> entry.facts().name()).filter(name -> !found.containsKey(name)).toList();
+        List<String> avoiding = watching.get().pods().cache().in(namespace).values().stream()
+                .filter(PodCache.Entry::avoidsOthers)
+                .map(entry -> entry.facts().name())
+                .filter(name -> !found.containsKey(name))
+                .toList();
         for (String name : avoiding) {
-            Optional.ofNullable(ApiCalls.call("get", "pods", () -> pods.withName(name).get())).flatMap(Neighbours::lean)
+            Optional.ofNullable(ApiCalls.call(
+                            "get", "pods", () -> pods.withName(name).get()))
+                    .flatMap(Neighbours::lean)
                     .ifPresent(other -> found.put(name, other));
         }
         return List.copyOf(found.values());
     }
 
     private static List<LabelSelector> selectors(Pod pod) {
-        return Stream.concat(NodeFilter.antiAffinity(pod).map(PodAffinityTerm::getLabelSelector),
-                        pod.getSpec().getTopologySpreadConstraints().stream().filter(NodeFilter::required)
+        return Stream.concat(
+                        NodeFilter.antiAffinity(pod).map(PodAffinityTerm::getLabelSelector),
+                        pod.getSpec().getTopologySpreadConstraints().stream()
+                                .filter(NodeFilter::required)
                                 .map(TopologySpreadConstraint::getLabelSelector))
-                .filter(Objects::nonNull).distinct().toList();
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
     }
 
     private static Optional<Pod> lean(Pod pod) {
         ObjectMeta meta = pod.getMetadata();
-        return Optional.ofNullable(pod.getSpec()).map(spec -> new PodBuilder()
-                .withNewMetadata().withNamespace(meta.getNamespace()).withName(meta.getName()).withLabels(meta.getLabels())
-                .withDeletionTimestamp(meta.getDeletionTimestamp()).endMetadata()
-                .withNewSpec().withNodeName(spec.getNodeName()).withAffinity(spec.getAffinity()).endSpec()
-                .withNewStatus().withPhase(pod.getStatus() == null ? null : pod.getStatus().getPhase()).endStatus().build());
+        return Optional.ofNullable(pod.getSpec())
+                .map(spec -> new PodBuilder()
+                        .withNewMetadata()
+                        .withNamespace(meta.getNamespace())
+                        .withName(meta.getName())
+                        .withLabels(meta.getLabels())
+                        .withDeletionTimestamp(meta.getDeletionTimestamp())
+                        .endMetadata()
+                        .withNewSpec()
+                        .withNodeName(spec.getNodeName())
+                        .withAffinity(spec.getAffinity())
+                        .endSpec()
+                        .withNewStatus()
+                        .withPhase(
+                                pod.getStatus() == null ? null : pod.getStatus().getPhase())
+                        .endStatus()
+                        .build());
     }
 }

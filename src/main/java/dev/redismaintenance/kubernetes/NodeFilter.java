@@ -32,8 +32,7 @@ final class NodeFilter {
     private final Map<TopologySpreadConstraint, Map<String, Long>> domains = new HashMap<>();
 
     /** Another pod, which runs or is going to. */
-    private record Neighbour(Pod pod, Node node) {
-    }
+    private record Neighbour(Pod pod, Node node) {}
 
     /**
      * @param nodes   all there are
@@ -44,14 +43,20 @@ final class NodeFilter {
         this.pod = pod;
         this.nodes = nodes;
         this.volumes = volumes;
-        Map<String, Node> byName = nodes.stream().collect(Collectors.toMap(n -> n.getMetadata().getName(), n -> n));
-        this.neighbours = pods.stream().filter(p -> !p.getMetadata().getName().equals(pod.getMetadata().getName()) && stays(p))
-                .flatMap(p -> PodReader.machine(p).map(byName::get).map(node -> new Neighbour(p, node)).stream()).toList();
+        Map<String, Node> byName =
+                nodes.stream().collect(Collectors.toMap(n -> n.getMetadata().getName(), n -> n));
+        this.neighbours = pods.stream()
+                .filter(p -> !p.getMetadata().getName().equals(pod.getMetadata().getName()) && stays(p))
+                .flatMap(p -> PodReader.machine(p).map(byName::get).map(node -> new Neighbour(p, node)).stream())
+                .toList();
     }
 
     private static boolean stays(Pod pod) {
         return pod.getMetadata().getDeletionTimestamp() == null
-                && Optional.ofNullable(pod.getStatus()).map(s -> s.getPhase()).filter(ENDED::contains).isEmpty();
+                && Optional.ofNullable(pod.getStatus())
+                        .map(s -> s.getPhase())
+                        .filter(ENDED::contains)
+                        .isEmpty();
     }
 
     /** The first that there is. */
@@ -72,27 +77,37 @@ final class NodeFilter {
     }
 
     static boolean ready(Node node) {
-        return node.getStatus() != null && node.getStatus().getConditions().stream().filter(c -> "Ready".equals(c.getType()))
-                .map(NodeCondition::getStatus).anyMatch("True"::equals);
+        return node.getStatus() != null
+                && node.getStatus().getConditions().stream()
+                        .filter(c -> "Ready".equals(c.getType()))
+                        .map(NodeCondition::getStatus)
+                        .anyMatch("True"::equals);
     }
 
     private boolean selected(Node node) {
-        Map<String, String> wanted = Optional.ofNullable(pod.getSpec().getNodeSelector()).orElse(Map.of());
+        Map<String, String> wanted =
+                Optional.ofNullable(pod.getSpec().getNodeSelector()).orElse(Map.of());
         return labels(node).entrySet().containsAll(wanted.entrySet())
-                && Optional.ofNullable(pod.getSpec().getAffinity()).map(a -> a.getNodeAffinity())
+                && Optional.ofNullable(pod.getSpec().getAffinity())
+                        .map(a -> a.getNodeAffinity())
                         .map(a -> a.getRequiredDuringSchedulingIgnoredDuringExecution())
-                        .filter(required -> !Selectors.matches(required, node)).isEmpty();
+                        .filter(required -> !Selectors.matches(required, node))
+                        .isEmpty();
     }
 
     static boolean reaches(PersistentVolume volume, Node node) {
-        return Optional.ofNullable(volume.getSpec().getNodeAffinity()).map(a -> a.getRequired())
-                .filter(required -> !Selectors.matches(required, node)).isEmpty();
+        return Optional.ofNullable(volume.getSpec().getNodeAffinity())
+                .map(a -> a.getRequired())
+                .filter(required -> !Selectors.matches(required, node))
+                .isEmpty();
     }
 
     /** Either of the two may exclude the other. */
     private boolean apart(Neighbour other, Node node) {
-        return Stream.concat(excluding(pod, other.pod()), excluding(other.pod(), pod)).map(PodAffinityTerm::getTopologyKey)
-                .anyMatch(key -> labels(node).containsKey(key) && labels(node).get(key).equals(labels(other.node()).get(key)));
+        return Stream.concat(excluding(pod, other.pod()), excluding(other.pod(), pod))
+                .map(PodAffinityTerm::getTopologyKey)
+                .anyMatch(key -> labels(node).containsKey(key)
+                        && labels(node).get(key).equals(labels(other.node()).get(key)));
     }
 
     /** Returns the terms of the pod's required anti-affinity. */
@@ -113,9 +128,11 @@ final class NodeFilter {
     /** Which namespaces a selector selects by their labels cannot be told without reading them. */
     private static boolean ofOwnNamespace(PodAffinityTerm term, Pod pod) {
         LabelSelector selector = term.getNamespaceSelector();
-        boolean all = selector != null && selector.getMatchExpressions().isEmpty() && Selectors.matches(selector, Map.of());
-        return all || (selector == null && term.getNamespaces().isEmpty()) || term.getNamespaces().contains(pod.getMetadata()
-                .getNamespace());
+        boolean all =
+                selector != null && selector.getMatchExpressions().isEmpty() && Selectors.matches(selector, Map.of());
+        return all
+                || (selector == null && term.getNamespaces().isEmpty())
+                || term.getNamespaces().contains(pod.getMetadata().getNamespace());
     }
 
     /** With the pod there, its domain may have at most maxSkew pods more than the domain that has the fewest. */
@@ -125,7 +142,9 @@ final class NodeFilter {
         }
         Map<String, Long> counts = domains.computeIfAbsent(constraint, this::podsByDomain);
         boolean tooFewDomains = constraint.getMinDomains() != null && counts.size() < constraint.getMinDomains();
-        long fewest = tooFewDomains ? 0 : counts.values().stream().mapToLong(Long::longValue).min().orElse(0);
+        long fewest = tooFewDomains
+                ? 0
+                : counts.values().stream().mapToLong(Long::longValue).min().orElse(0);
         long most = fewest + constraint.getMaxSkew() - (alike(constraint, pod) ? 1 : 0);
         Optional<String> domain = Optional.ofNullable(labels(node).get(constraint.getTopologyKey()));
         return domain.filter(d -> counts.getOrDefault(d, 0L) <= most).isPresent();
@@ -133,8 +152,11 @@ final class NodeFilter {
 
     private Map<String, Long> podsByDomain(TopologySpreadConstraint constraint) {
         Map<String, Long> counts = new HashMap<>();
-        nodes.stream().filter(n -> counts(constraint, n)).forEach(n -> counts.put(labels(n).get(constraint.getTopologyKey()), 0L));
-        neighbours.stream().filter(other -> counts(constraint, other.node()) && alike(constraint, other.pod()))
+        nodes.stream()
+                .filter(n -> counts(constraint, n))
+                .forEach(n -> counts.put(labels(n).get(constraint.getTopologyKey()), 0L));
+        neighbours.stream()
+                .filter(other -> counts(constraint, other.node()) && alike(constraint, other.pod()))
                 .forEach(other -> counts.merge(labels(other.node()).get(constraint.getTopologyKey()), 1L, Long::sum));
         return counts;
     }
@@ -143,12 +165,15 @@ final class NodeFilter {
     private boolean counts(TopologySpreadConstraint constraint, Node node) {
         return labels(node).containsKey(constraint.getTopologyKey())
                 && ("Ignore".equals(constraint.getNodeAffinityPolicy()) || selected(node))
-                && (!"Honor".equals(constraint.getNodeTaintsPolicy()) || (Tolerance.ofTaints(pod, node) && Tolerance.ofCordon(pod, node)));
+                && (!"Honor".equals(constraint.getNodeTaintsPolicy())
+                        || (Tolerance.ofTaints(pod, node) && Tolerance.ofCordon(pod, node)));
     }
 
     private boolean alike(TopologySpreadConstraint constraint, Pod other) {
-        return Selectors.matches(constraint.getLabelSelector(), labels(other)) && constraint.getMatchLabelKeys().stream()
-                .allMatch(key -> !labels(pod).containsKey(key) || labels(pod).get(key).equals(labels(other).get(key)));
+        return Selectors.matches(constraint.getLabelSelector(), labels(other))
+                && constraint.getMatchLabelKeys().stream()
+                        .allMatch(key -> !labels(pod).containsKey(key)
+                                || labels(pod).get(key).equals(labels(other).get(key)));
     }
 
     private static Map<String, String> labels(HasMetadata object) {

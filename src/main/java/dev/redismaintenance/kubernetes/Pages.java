@@ -15,19 +15,24 @@ final class Pages {
     /** Objects per page. A pod or a Kubernetes Node is 10 to 20 KB of JSON, and several times as much once it is parsed. */
     static final long SIZE = 100;
 
-    private Pages() {
-    }
+    private Pages() {}
 
     /** @param keep returns what is kept of an object, or empty */
-    static <T extends HasMetadata, V> List<V> list(String resource, Listable<? extends KubernetesResourceList<T>> source,
-            Function<T, Optional<V>> keep) throws KubernetesException {
+    static <T extends HasMetadata, V> List<V> list(
+            String resource, Listable<? extends KubernetesResourceList<T>> source, Function<T, Optional<V>> keep)
+            throws KubernetesException {
         List<V> kept = new ArrayList<>();
         Optional<String> next = Optional.empty();
         do {
-            ListOptions options = new ListOptionsBuilder().withLimit(SIZE).withContinue(next.orElse(null)).build();
+            ListOptions options = new ListOptionsBuilder()
+                    .withLimit(SIZE)
+                    .withContinue(next.orElse(null))
+                    .build();
             KubernetesResourceList<T> page = ApiCalls.call("list", resource, () -> source.list(options));
             page.getItems().forEach(object -> keep.apply(object).ifPresent(kept::add));
-            next = Optional.ofNullable(page.getMetadata()).map(meta -> meta.getContinue()).filter(token -> !token.isEmpty());
+            next = Optional.ofNullable(page.getMetadata())
+                    .map(meta -> meta.getContinue())
+                    .filter(token -> !token.isEmpty());
         } while (next.isPresent());
         return List.copyOf(kept);
     }

@@ -29,11 +29,9 @@ final class PodCache {
      * @param avoidsOthers see {@link ServerPods#avoidsOthers}
      * @param server       the pod is recognised or followed; otherwise it is kept only because it avoids others
      */
-    record Entry(PodFacts facts, boolean recognised, boolean avoidsOthers, boolean server) {
-    }
+    record Entry(PodFacts facts, boolean recognised, boolean avoidsOthers, boolean server) {}
 
-    private record PodName(String namespace, String name) {
-    }
+    private record PodName(String namespace, String name) {}
 
     /** @param listener is told the namespace of a pod that has changed, and the pod unless it is gone */
     PodCache(BiConsumer<String, Optional<PodFacts>> listener) {
@@ -46,14 +44,20 @@ final class PodCache {
 
     /** Returns the recognised and the followed pods of the namespace. */
     List<PodFacts> in(String namespace) {
-        return cache.in(namespace).values().stream().filter(Entry::server).map(Entry::facts).toList();
+        return cache.in(namespace).values().stream()
+                .filter(Entry::server)
+                .map(Entry::facts)
+                .toList();
     }
 
     /** Returns the names of the matching pods by namespace, without namespaces that have none. */
     Map<String, Set<String>> names(Predicate<PodFacts> which) {
         Map<String, Set<String>> names = new HashMap<>();
-        cache.namespaces().forEach(namespace -> in(namespace).stream().filter(which)
-                .forEach(pod -> names.computeIfAbsent(namespace, none -> new HashSet<>()).add(pod.name())));
+        cache.namespaces()
+                .forEach(namespace -> in(namespace).stream()
+                        .filter(which)
+                        .forEach(pod -> names.computeIfAbsent(namespace, none -> new HashSet<>())
+                                .add(pod.name())));
         return names;
     }
 
@@ -64,12 +68,15 @@ final class PodCache {
 
     /** Keeps the pods of this controller, and of those like it, from their next change on. */
     void follow(String namespace, Reach.Controller controller) {
-        followedControllers.computeIfAbsent(namespace, none -> ConcurrentHashMap.newKeySet()).add(controller);
+        followedControllers
+                .computeIfAbsent(namespace, none -> ConcurrentHashMap.newKeySet())
+                .add(controller);
     }
 
     /** Adds a followed pod that was read directly. A deletion ends the following, so a pod that is gone does not come back. */
     void offer(Pod pod) {
-        PodName name = new PodName(pod.getMetadata().getNamespace(), pod.getMetadata().getName());
+        PodName name =
+                new PodName(pod.getMetadata().getNamespace(), pod.getMetadata().getName());
         cache.offer(pod, () -> followedNames.contains(name));
     }
 
@@ -81,8 +88,13 @@ final class PodCache {
     private boolean followed(Pod pod) {
         String namespace = pod.getMetadata().getNamespace();
         Set<Reach.Controller> controllers = followedControllers.getOrDefault(namespace, Set.of());
-        return followedNames.contains(new PodName(namespace, pod.getMetadata().getName())) || (!controllers.isEmpty()
-                && PodReader.read(pod, Map.of()).reach().controller().filter(own -> controllers.stream().anyMatch(own::like)).isPresent());
+        return followedNames.contains(new PodName(namespace, pod.getMetadata().getName()))
+                || (!controllers.isEmpty()
+                        && PodReader.read(pod, Map.of())
+                                .reach()
+                                .controller()
+                                .filter(own -> controllers.stream().anyMatch(own::like))
+                                .isPresent());
     }
 
     private Optional<Entry> keep(Pod pod) {
@@ -92,13 +104,17 @@ final class PodCache {
         boolean server = matters(pod);
         boolean avoidsOthers = ServerPods.avoidsOthers(pod);
         return server || avoidsOthers
-                ? Optional.of(new Entry(PodReader.read(pod, Map.of()), ServerPods.recognised(pod), avoidsOthers, server))
+                ? Optional.of(
+                        new Entry(PodReader.read(pod, Map.of()), ServerPods.recognised(pod), avoidsOthers, server))
                 : Optional.empty();
     }
 
     private void changed(SlimCache.Change<Entry> change) {
-        boolean followedAndGone = change.after().isEmpty() && followedNames.remove(new PodName(change.namespace(), change.name()));
-        if (followedAndGone || Stream.concat(change.before().stream(), change.after().stream()).anyMatch(Entry::server)) {
+        boolean followedAndGone =
+                change.after().isEmpty() && followedNames.remove(new PodName(change.namespace(), change.name()));
+        if (followedAndGone
+                || Stream.concat(change.before().stream(), change.after().stream())
+                        .anyMatch(Entry::server)) {
             listener.accept(change.namespace(), change.after().map(Entry::facts));
         }
     }

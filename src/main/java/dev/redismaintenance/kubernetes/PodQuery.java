@@ -15,7 +15,12 @@ import java.util.stream.Stream;
  * @param machines    the pods on these Kubernetes Nodes are wanted
  * @param all         every pod is wanted, which costs as much as the namespace is big
  */
-public record PodQuery(Set<String> names, Set<Reach.Controller> controllers, Set<String> addresses, Set<String> machines, boolean all) {
+public record PodQuery(
+        Set<String> names,
+        Set<Reach.Controller> controllers,
+        Set<String> addresses,
+        Set<String> machines,
+        boolean all) {
     public static final PodQuery NONE = new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), false);
     public static final PodQuery ALL = new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), true);
 
@@ -44,13 +49,20 @@ public record PodQuery(Set<String> names, Set<Reach.Controller> controllers, Set
 
     /** Returns the query for the pods of both. */
     public PodQuery and(PodQuery other) {
-        return new PodQuery(union(names, other.names), union(controllers, other.controllers), union(addresses, other.addresses),
-                union(machines, other.machines), all || other.all);
+        return new PodQuery(
+                union(names, other.names),
+                union(controllers, other.controllers),
+                union(addresses, other.addresses),
+                union(machines, other.machines),
+                all || other.all);
     }
 
     boolean matches(PodFacts pod) {
-        return all || names.contains(pod.name()) || pod.reach().controller().filter(controllers::contains).isPresent()
-                || addresses.stream().anyMatch(pod::at) || pod.kubernetesNode().filter(machines::contains).isPresent();
+        return all
+                || names.contains(pod.name())
+                || pod.reach().controller().filter(controllers::contains).isPresent()
+                || addresses.stream().anyMatch(pod::at)
+                || pod.kubernetesNode().filter(machines::contains).isPresent();
     }
 
     private static <T> Set<T> union(Set<T> some, Set<T> others) {

@@ -25,6 +25,7 @@ import java.util.Optional;
 final class PodRemoval {
     /** The reason of a cause, as the API server writes it. */
     private static final String BUDGET = "DisruptionBudget";
+
     private static final String SEVERAL_BUDGETS = "more than one PodDisruptionBudget";
 
     private final KubernetesClient client;
@@ -34,15 +35,21 @@ final class PodRemoval {
     }
 
     Eviction evict(String namespace, String pod, String uid) throws KubernetesException {
-        var eviction = new EvictionBuilder().withNewMetadata().withNamespace(namespace).withName(pod).endMetadata()
-                .withDeleteOptions(only(uid)).build();
+        var eviction = new EvictionBuilder()
+                .withNewMetadata()
+                .withNamespace(namespace)
+                .withName(pod)
+                .endMetadata()
+                .withDeleteOptions(only(uid))
+                .build();
         try {
             withoutRetries().raw(path(namespace, pod) + "/eviction", "POST", eviction);
             return new Eviction(Answer.EVICTED, "pod " + pod + " is evicted");
         } catch (KubernetesClientException e) {
             Optional<String> refusal = refusal(e);
             if (refusal.isPresent()) {
-                return new Eviction(Answer.REFUSED_BY_BUDGET, "pod " + pod + " may not be evicted now: " + refusal.get());
+                return new Eviction(
+                        Answer.REFUSED_BY_BUDGET, "pod " + pod + " may not be evicted now: " + refusal.get());
             }
             if (gone(namespace, pod, uid, e)) {
                 return new Eviction(Answer.ANOTHER_POD, "pod " + pod + " is gone, or another one has its name");
@@ -66,13 +73,19 @@ final class PodRemoval {
     }
 
     private static DeleteOptions only(String uid) {
-        return new DeleteOptionsBuilder().withNewPreconditions().withUid(uid).endPreconditions().build();
+        return new DeleteOptionsBuilder()
+                .withNewPreconditions()
+                .withUid(uid)
+                .endPreconditions()
+                .build();
     }
 
     /** What the client would try again for many seconds is an answer here: the budget does not allow it. */
     private Client withoutRetries() {
         Config known = client.getConfiguration();
-        RequestConfig once = new RequestConfigBuilder(known.getRequestConfig()).withRequestRetryBackoffLimit(0).build();
+        RequestConfig once = new RequestConfigBuilder(known.getRequestConfig())
+                .withRequestRetryBackoffLimit(0)
+                .build();
         // the builder leaves these out
         once.setImpersonateUsername(known.getImpersonateUsername());
         once.setImpersonateGroups(known.getImpersonateGroups());
@@ -83,17 +96,25 @@ final class PodRemoval {
     /** The name of the budget is in the cause. Of several for one pod the API server evaluates none. */
     private static Optional<String> refusal(KubernetesClientException e) {
         Optional<Status> status = Optional.ofNullable(e.getStatus());
-        return status.map(Status::getDetails).stream().flatMap(d -> d.getCauses().stream()).filter(c -> BUDGET.equals(c.getReason()))
-                .map(StatusCause::getMessage).filter(Objects::nonNull).findFirst()
+        return status.map(Status::getDetails).stream()
+                .flatMap(d -> d.getCauses().stream())
+                .filter(c -> BUDGET.equals(c.getReason()))
+                .map(StatusCause::getMessage)
+                .filter(Objects::nonNull)
+                .findFirst()
                 .or(() -> status.map(Status::getMessage).filter(m -> m.contains(SEVERAL_BUDGETS)));
     }
 
     /** A conflict may have another reason, and a path may be unknown: so the pod is looked for. */
-    private boolean gone(String namespace, String pod, String uid, KubernetesClientException e) throws KubernetesException {
+    private boolean gone(String namespace, String pod, String uid, KubernetesClientException e)
+            throws KubernetesException {
         if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND && e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
             return false;
         }
-        Pod now = ApiCalls.call("get", "pods", () -> client.pods().inNamespace(namespace).withName(pod).get());
+        Pod now = ApiCalls.call(
+                "get",
+                "pods",
+                () -> client.pods().inNamespace(namespace).withName(pod).get());
         return now == null || !uid.equals(now.getMetadata().getUid());
     }
 }

@@ -11,17 +11,16 @@ import java.util.stream.Stream;
 final class RecentReads {
     /** A read that nobody repeats within this time is dropped. */
     private static final Duration UNUSED = Duration.ofMinutes(2);
+
     private static final Duration ANY_AGE = Duration.ofDays(365);
 
     private final Optional<Informers> informers;
     private final Map<Key, Known> known = new ConcurrentHashMap<>();
 
     /** @param what tells reads of the same kind apart */
-    private record Key(String what, String namespace) {
-    }
+    private record Key(String what, String namespace) {}
 
-    private record Known(long version, Object items, long read, long used) {
-    }
+    private record Known(long version, Object items, long read, long used) {}
 
     interface Reader<T> {
         T read() throws KubernetesException;
@@ -37,7 +36,8 @@ final class RecentReads {
     }
 
     @SuppressWarnings("unchecked") // what is kept under a key is what its one reader gave
-    <T> T of(Informers.Kind kind, String what, String namespace, Duration maxAge, Reader<T> reader) throws KubernetesException {
+    <T> T of(Informers.Kind kind, String what, String namespace, Duration maxAge, Reader<T> reader)
+            throws KubernetesException {
         // the version is taken first, so that a change during the read is noticed
         Optional<Long> version = informers.flatMap(all -> all.version(kind, namespace));
         if (version.isEmpty()) {
@@ -49,7 +49,10 @@ final class RecentReads {
                 .filter(last -> last.version() == version.get() && now - last.read() < maxAge.toNanos());
         if (valid.isPresent()) {
             // replace, not put: what another thread has just made us forget must not come back
-            known.replace(key, valid.get(), new Known(version.get(), valid.get().items(), valid.get().read(), now));
+            known.replace(
+                    key,
+                    valid.get(),
+                    new Known(version.get(), valid.get().items(), valid.get().read(), now));
             return (T) valid.get().items();
         }
         T items = reader.read();
@@ -60,14 +63,19 @@ final class RecentReads {
 
     /** Returns the version of all kinds together, or empty while one is unknown. Kubernetes Nodes are optional. */
     Optional<Object> version(String namespace) {
-        List<Optional<Long>> needed = Stream.of(Informers.Kind.PODS, Informers.Kind.MAINTENANCES, Informers.Kind.SNAPSHOTS)
-                .map(kind -> informers.flatMap(all -> all.version(kind, namespace))).toList();
+        List<Optional<Long>> needed = Stream.of(
+                        Informers.Kind.PODS, Informers.Kind.MAINTENANCES, Informers.Kind.SNAPSHOTS)
+                .map(kind -> informers.flatMap(all -> all.version(kind, namespace)))
+                .toList();
         return needed.stream().allMatch(Optional::isPresent)
-                ? informers.map(all -> List.of(needed, all.version(Informers.Kind.NODES, namespace))) : Optional.empty();
+                ? informers.map(all -> List.of(needed, all.version(Informers.Kind.NODES, namespace)))
+                : Optional.empty();
     }
 
     /** @return whether there was anything to forget */
     boolean forget(String namespace) {
-        return known.keySet().removeIf(key -> key.namespace().equals(namespace) || key.namespace().isEmpty());
+        return known.keySet()
+                .removeIf(key ->
+                        key.namespace().equals(namespace) || key.namespace().isEmpty());
     }
 }

@@ -30,27 +30,40 @@ final class Relocation {
      */
     Relocation(Pod pod, List<Node> nodes, List<Pod> pods, Map<String, PersistentVolume> volumes) {
         this.pod = pod;
-        this.others = nodes.stream().filter(n -> PodReader.machine(pod).filter(name(n)::equals).isEmpty())
-                .sorted(Comparator.comparing(Relocation::name)).toList();
+        this.others = nodes.stream()
+                .filter(n -> PodReader.machine(pod).filter(name(n)::equals).isEmpty())
+                .sorted(Comparator.comparing(Relocation::name))
+                .toList();
         this.volumes = volumes;
         this.filter = new NodeFilter(pod, nodes, pods, volumes.values());
     }
 
     Elsewhere answer() {
         if (pod.getMetadata().getOwnerReferences().stream().noneMatch(o -> Boolean.TRUE.equals(o.getController()))) {
-            return new Elsewhere(Kind.NO_MACHINE,
-                    "pod " + name(pod) + " has no controller that would recreate it on another machine; move it by hand");
+            return new Elsewhere(
+                    Kind.NO_MACHINE,
+                    "pod " + name(pod)
+                            + " has no controller that would recreate it on another machine; move it by hand");
         }
-        Optional<String> claim = volumes.keySet().stream().sorted().filter(c -> bound(volumes.get(c))).findFirst();
+        Optional<String> claim = volumes.keySet().stream()
+                .sorted()
+                .filter(c -> bound(volumes.get(c)))
+                .findFirst();
         if (claim.isPresent()) {
-            return new Elsewhere(Kind.VOLUME_BOUND, "pod " + name(pod) + " is bound to its machine by the volume "
-                    + name(volumes.get(claim.get())) + " of its claim " + claim.get()
-                    + "; add a replica or an empty node on another machine");
+            return new Elsewhere(
+                    Kind.VOLUME_BOUND,
+                    "pod " + name(pod) + " is bound to its machine by the volume "
+                            + name(volumes.get(claim.get())) + " of its claim " + claim.get()
+                            + "; add a replica or an empty node on another machine");
         }
         List<String> free = new ArrayList<>();
         Map<Obstacle, List<String>> excluded = new EnumMap<>(Obstacle.class);
-        others.forEach(n -> filter.obstacle(n).map(o -> excluded.computeIfAbsent(o, none -> new ArrayList<>())).orElse(free).add(name(n)));
-        return free.isEmpty() ? new Elsewhere(Kind.NO_MACHINE, nowhere(excluded))
+        others.forEach(n -> filter.obstacle(n)
+                .map(o -> excluded.computeIfAbsent(o, none -> new ArrayList<>()))
+                .orElse(free)
+                .add(name(n)));
+        return free.isEmpty()
+                ? new Elsewhere(Kind.NO_MACHINE, nowhere(excluded))
                 : new Elsewhere(Kind.POSSIBLE, "pod " + name(pod) + " can run on " + some(free));
     }
 
@@ -64,11 +77,14 @@ final class Relocation {
             return "there is no other Kubernetes Node that pod " + name(pod) + " could run on; add one";
         }
         if (cordoned.isPresent() && excluded.size() == 1) {
-            return "pod " + name(pod) + " can run on no other machine, because every other Kubernetes Node is cordoned: "
+            return "pod " + name(pod)
+                    + " can run on no other machine, because every other Kubernetes Node is cordoned: "
                     + some(cordoned.get()) + "; uncordon one of them";
         }
         return "no other Kubernetes Node can take pod " + name(pod) + ": "
-                + excluded.entrySet().stream().map(e -> some(e.getValue()) + " (" + e.getKey().text + ")").collect(Collectors.joining(", "))
+                + excluded.entrySet().stream()
+                        .map(e -> some(e.getValue()) + " (" + e.getKey().text + ")")
+                        .collect(Collectors.joining(", "))
                 + cordoned.map(names -> "; uncordon " + names.get(0)).orElse("; add one that can");
     }
 

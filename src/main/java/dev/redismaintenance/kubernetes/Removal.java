@@ -15,13 +15,17 @@ final class Removal {
      * Keys of taints; their values and effects vary. {@code aws-node-termination-handler/rebalance-recommendation} is none of them: by
      * default that program only cordons the machine then, which may run on for hours.
      */
-    static final Set<String> TAINTS = Set.of("ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted", "karpenter.sh/disruption",
-            "aws-node-termination-handler/spot-itn", "aws-node-termination-handler/scheduled-maintenance",
-            "aws-node-termination-handler/asg-lifecycle-termination", "cloud.google.com/impending-node-termination",
+    static final Set<String> TAINTS = Set.of(
+            "ToBeDeletedByClusterAutoscaler",
+            "karpenter.sh/disrupted",
+            "karpenter.sh/disruption",
+            "aws-node-termination-handler/spot-itn",
+            "aws-node-termination-handler/scheduled-maintenance",
+            "aws-node-termination-handler/asg-lifecycle-termination",
+            "cloud.google.com/impending-node-termination",
             "remediator.kubernetes.azure.com/unschedulable");
 
-    private Removal() {
-    }
+    private Removal() {}
 
     /** In words; empty where nothing announces it. */
     static Optional<String> of(Node node) {
@@ -29,6 +33,10 @@ final class Removal {
             return Optional.of("is being deleted");
         }
         List<Taint> taints = node.getSpec() == null ? List.of() : node.getSpec().getTaints();
-        return taints.stream().map(Taint::getKey).filter(TAINTS::contains).findFirst().map(key -> "has the taint " + key);
+        return taints.stream()
+                .map(Taint::getKey)
+                .filter(TAINTS::contains)
+                .findFirst()
+                .map(key -> "has the taint " + key);
     }
 }

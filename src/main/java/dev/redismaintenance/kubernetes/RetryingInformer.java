@@ -25,6 +25,7 @@ final class RetryingInformer<T extends HasMetadata> {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
     /** A missing permission is often intended, and each attempt is a line in the audit log. */
     private static final Duration LONGEST_FORBIDDEN_PAUSE = Duration.ofMinutes(2);
+
     private static final Duration CHECK_EVERY = Duration.ofSeconds(5);
     /** The client opens each watch again every few minutes, and continues where it was. That gap is no outage. */
     private static final Duration RECONNECTION = Duration.ofSeconds(10);
@@ -47,7 +48,10 @@ final class RetryingInformer<T extends HasMetadata> {
     private volatile long deliveredAt = System.nanoTime();
 
     /** @param executor runs the lists, so its size bounds how many pages are in memory */
-    RetryingInformer(InformerState initial, FilterWatchListDeletable<T, ?, ?> source, SlimCache<T, ?> cache,
+    RetryingInformer(
+            InformerState initial,
+            FilterWatchListDeletable<T, ?, ?> source,
+            SlimCache<T, ?> cache,
             ScheduledExecutorService executor) {
         this.initial = initial;
         this.source = source;
@@ -71,25 +75,35 @@ final class RetryingInformer<T extends HasMetadata> {
 
     synchronized InformerState state() {
         boolean lost = phase == InformerState.Phase.WATCHING && disconnectedFor(RECONNECTION);
-        return new InformerState(initial.resource(), initial.namespace(), initial.optional(),
+        return new InformerState(
+                initial.resource(),
+                initial.namespace(),
+                initial.optional(),
                 lost ? InformerState.Phase.CONNECTING : phase);
     }
 
     private void connect() {
         try {
-            // the client logs an informer's failure as an error with a stack trace, which an optional permission does not deserve
+            // the client logs an informer's failure as an error with a stack trace, which an optional permission does
+            // not deserve
             source.list(new ListOptionsBuilder().withLimit(1L).build());
             int own = generation.get();
             ItemStore<T> store = cache.store(initial.namespace(), () -> accepts(own));
-            // with a limit the informer does not send resourceVersion=0, for which the API server would ignore the limit
-            SharedIndexInformer<T> created = source.withLimit(Pages.SIZE).runnableInformer(0).itemStore(store)
-                    .removeNamespaceIndex().exceptionHandler((started, failure) -> false);
+            // with a limit the informer does not send resourceVersion=0, for which the API server would ignore the
+            // limit
+            SharedIndexInformer<T> created = source.withLimit(Pages.SIZE)
+                    .runnableInformer(0)
+                    .itemStore(store)
+                    .removeNamespaceIndex()
+                    .exceptionHandler((started, failure) -> false);
             if (adopt(created)) {
                 created.run();
                 connected();
             }
         } catch (RuntimeException e) {
-            failed(e instanceof KubernetesClientException refusal && refusal.getCode() == HttpURLConnection.HTTP_FORBIDDEN,
+            failed(
+                    e instanceof KubernetesClientException refusal
+                            && refusal.getCode() == HttpURLConnection.HTTP_FORBIDDEN,
                     String.valueOf(e.getMessage()));
         } finally {
             attempted.countDown();

@@ -14,8 +14,7 @@ import java.util.Optional;
 final class Selectors {
     private static final String WHOLE_NUMBER = "-?\\d{1,18}";
 
-    private Selectors() {
-    }
+    private Selectors() {}
 
     static Map<String, String> labels(HasMetadata object) {
         return Optional.ofNullable(object.getMetadata().getLabels()).orElse(Map.of());
@@ -23,9 +22,14 @@ final class Selectors {
 
     /** An empty selector matches all, none at all matches nothing. */
     static boolean matches(LabelSelector selector, Map<String, String> labels) {
-        return selector != null && labels.entrySet().containsAll(Optional.ofNullable(selector.getMatchLabels()).orElse(Map.of()).entrySet())
+        return selector != null
+                && labels.entrySet()
+                        .containsAll(Optional.ofNullable(selector.getMatchLabels())
+                                .orElse(Map.of())
+                                .entrySet())
                 && selector.getMatchExpressions().stream()
-                        .allMatch(e -> holds(e.getOperator(), e.getValues(), Optional.ofNullable(labels.get(e.getKey()))));
+                        .allMatch(e ->
+                                holds(e.getOperator(), e.getValues(), Optional.ofNullable(labels.get(e.getKey()))));
     }
 
     /** One of its terms has to match as a whole. */
@@ -39,8 +43,14 @@ final class Selectors {
         List<NodeSelectorRequirement> ofName = term.getMatchFields();
         Map<String, String> labels = labels(node);
         return !(ofLabels.isEmpty() && ofName.isEmpty())
-                && ofLabels.stream().allMatch(e -> holds(e.getOperator(), e.getValues(), Optional.ofNullable(labels.get(e.getKey()))))
-                && ofName.stream().allMatch(e -> holds(e.getOperator(), e.getValues(), Optional.of(node.getMetadata().getName())));
+                && ofLabels.stream()
+                        .allMatch(
+                                e -> holds(e.getOperator(), e.getValues(), Optional.ofNullable(labels.get(e.getKey()))))
+                && ofName.stream()
+                        .allMatch(e -> holds(
+                                e.getOperator(),
+                                e.getValues(),
+                                Optional.of(node.getMetadata().getName())));
     }
 
     private static boolean holds(String operator, List<String> values, Optional<String> actual) {
@@ -49,8 +59,12 @@ final class Selectors {
             case "NotIn" -> actual.filter(values::contains).isEmpty();
             case "Exists" -> actual.isPresent();
             case "DoesNotExist" -> actual.isEmpty();
-            case "Gt" -> actual.filter(a -> a.matches(WHOLE_NUMBER) && Long.parseLong(a) > Long.parseLong(values.get(0))).isPresent();
-            case "Lt" -> actual.filter(a -> a.matches(WHOLE_NUMBER) && Long.parseLong(a) < Long.parseLong(values.get(0))).isPresent();
+            case "Gt" ->
+                actual.filter(a -> a.matches(WHOLE_NUMBER) && Long.parseLong(a) > Long.parseLong(values.get(0)))
+                        .isPresent();
+            case "Lt" ->
+                actual.filter(a -> a.matches(WHOLE_NUMBER) && Long.parseLong(a) < Long.parseLong(values.get(0)))
+                        .isPresent();
             // of a newer Kubernetes: it cannot be told, so it does not exclude
             default -> true;
         };

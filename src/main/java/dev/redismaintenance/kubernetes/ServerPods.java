@@ -13,18 +13,20 @@ final class ServerPods {
     private static final int CUSTOMARY_PORT = 6379;
     private static final List<String> PRODUCTS = List.of("redis", "valkey");
 
-    private ServerPods() {
-    }
+    private ServerPods() {}
 
     /** Returns whether the pod looks like a server, or has a label, an annotation or the readiness gate of this operator. */
     static boolean recognised(Pod pod) {
-        return pod.getSpec().getContainers().stream().anyMatch(ServerPods::looksLikeServer) || PodReader.declaresGate(pod)
-                || hasOurKey(pod.getMetadata().getLabels()) || hasOurKey(pod.getMetadata().getAnnotations());
+        return pod.getSpec().getContainers().stream().anyMatch(ServerPods::looksLikeServer)
+                || PodReader.declaresGate(pod)
+                || hasOurKey(pod.getMetadata().getLabels())
+                || hasOurKey(pod.getMetadata().getAnnotations());
     }
 
     /** Returns whether the pod must not run beside pods unlike itself, which can keep a server's pod off a Kubernetes Node. */
     static boolean avoidsOthers(Pod pod) {
-        return NodeFilter.antiAffinity(pod).anyMatch(term -> !Selectors.matches(term.getLabelSelector(), Selectors.labels(pod)));
+        return NodeFilter.antiAffinity(pod)
+                .anyMatch(term -> !Selectors.matches(term.getLabelSelector(), Selectors.labels(pod)));
     }
 
     /** Other words of the command do not count: every client has the address of its server there. */
@@ -34,7 +36,8 @@ final class ServerPods {
                 || Stream.concat(container.getCommand().stream(), container.getArgs().stream())
                         .anyMatch(word -> namesProduct(word, "-server"))
                 || container.getPorts().stream()
-                        .anyMatch(port -> Objects.equals(port.getContainerPort(), CUSTOMARY_PORT) || namesProduct(port.getName(), ""));
+                        .anyMatch(port -> Objects.equals(port.getContainerPort(), CUSTOMARY_PORT)
+                                || namesProduct(port.getName(), ""));
     }
 
     private static boolean namesProduct(String text, String suffix) {

@@ -33,9 +33,14 @@ record ServerStatus(boolean started, List<String> sideCars) {
         }
         List<Container> all = pod.getSpec().getContainers();
         List<Container> servers = ListeningReader.servers(all);
-        Set<String> names = (servers.isEmpty() ? all : servers).stream().map(Container::getName).collect(Collectors.toSet());
-        List<ContainerStatus> theirs = status.get().getContainerStatuses().stream().filter(c -> names.contains(c.getName())).toList();
-        boolean started = theirs.isEmpty() ? "Running".equals(status.get().getPhase()) : theirs.stream().anyMatch(ServerStatus::hasRun);
+        Set<String> names = (servers.isEmpty() ? all : servers)
+                .stream().map(Container::getName).collect(Collectors.toSet());
+        List<ContainerStatus> theirs = status.get().getContainerStatuses().stream()
+                .filter(c -> names.contains(c.getName()))
+                .toList();
+        boolean started = theirs.isEmpty()
+                ? "Running".equals(status.get().getPhase())
+                : theirs.stream().anyMatch(ServerStatus::hasRun);
         boolean ready = servers.size() == 1 && theirs.stream().anyMatch(ServerStatus::isReady);
         return new ServerStatus(started, ready ? others(pod, names) : List.of());
     }
@@ -51,10 +56,15 @@ record ServerStatus(boolean started, List<String> sideCars) {
     }
 
     private static List<String> others(Pod pod, Set<String> server) {
-        Set<String> beside = pod.getSpec().getInitContainers().stream().filter(c -> ALWAYS.equals(c.getRestartPolicy()))
-                .map(Container::getName).collect(Collectors.toSet());
-        return Stream.concat(pod.getStatus().getInitContainerStatuses().stream().filter(c -> beside.contains(c.getName())),
+        Set<String> beside = pod.getSpec().getInitContainers().stream()
+                .filter(c -> ALWAYS.equals(c.getRestartPolicy()))
+                .map(Container::getName)
+                .collect(Collectors.toSet());
+        return Stream.concat(
+                        pod.getStatus().getInitContainerStatuses().stream().filter(c -> beside.contains(c.getName())),
                         pod.getStatus().getContainerStatuses().stream().filter(c -> !server.contains(c.getName())))
-                .filter(c -> !isReady(c)).map(ContainerStatus::getName).toList();
+                .filter(c -> !isReady(c))
+                .map(ContainerStatus::getName)
+                .toList();
     }
 }

@@ -28,8 +28,7 @@ final class SlimCache<T extends HasMetadata, V> {
     private final Map<String, Map<String, V>> values = new HashMap<>();
 
     /** Both values are empty for the deletion of an object of which nothing was kept. */
-    record Change<V>(String namespace, String name, Optional<V> before, Optional<V> after) {
-    }
+    record Change<V>(String namespace, String name, Optional<V> before, Optional<V> after) {}
 
     /**
      * @param blank    creates an empty object of the kind
@@ -161,7 +160,10 @@ final class SlimCache<T extends HasMetadata, V> {
         private T named(String key) {
             String[] names = key.split("/", 2);
             T object = blank.get();
-            object.setMetadata(new ObjectMetaBuilder().withNamespace(names[0]).withName(names[1]).build());
+            object.setMetadata(new ObjectMetaBuilder()
+                    .withNamespace(names[0])
+                    .withName(names[1])
+                    .build());
             return object;
         }
     }

@@ -14,13 +14,16 @@ final class Standstill {
     /** The kubelet is at work. */
     private static final Set<String> ON_ITS_WAY = Set.of("ContainerCreating", "PodInitializing");
 
-    private Standstill() {
-    }
+    private Standstill() {}
 
     static Optional<String> of(Pod pod) {
-        return Optional.ofNullable(pod.getStatus()).flatMap(status -> unscheduled(status)
-                .or(() -> Stream.concat(status.getInitContainerStatuses().stream(), status.getContainerStatuses().stream())
-                        .flatMap(c -> of(c).stream()).findFirst()));
+        return Optional.ofNullable(pod.getStatus())
+                .flatMap(status -> unscheduled(status)
+                        .or(() -> Stream.concat(
+                                        status.getInitContainerStatuses().stream(),
+                                        status.getContainerStatuses().stream())
+                                .flatMap(c -> of(c).stream())
+                                .findFirst()));
     }
 
     static Optional<String> of(ContainerStatus container) {
@@ -28,29 +31,40 @@ final class Standstill {
     }
 
     static Optional<String> unscheduled(PodStatus status) {
-        return status.getConditions().stream().filter(c -> "PodScheduled".equals(c.getType()) && "False".equals(c.getStatus())).findFirst()
+        return status.getConditions().stream()
+                .filter(c -> "PodScheduled".equals(c.getType()) && "False".equals(c.getStatus()))
+                .findFirst()
                 .map(c -> "not scheduled: " + text(c.getReason(), c.getMessage()));
     }
 
     private static Optional<String> waiting(ContainerStatus container) {
-        return Optional.ofNullable(container.getState()).map(s -> s.getWaiting())
+        return Optional.ofNullable(container.getState())
+                .map(s -> s.getWaiting())
                 .filter(w -> w.getReason() != null && !ON_ITS_WAY.contains(w.getReason()))
-                .map(w -> "container " + container.getName() + " waits: " + text(w.getReason(), w.getMessage()) + lastExit(container));
+                .map(w -> "container " + container.getName() + " waits: " + text(w.getReason(), w.getMessage())
+                        + lastExit(container));
     }
 
     private static String lastExit(ContainerStatus container) {
-        return Optional.ofNullable(container.getLastState()).map(s -> s.getTerminated())
-                .map(t -> "; it last ended with exit code " + t.getExitCode()).orElse("");
+        return Optional.ofNullable(container.getLastState())
+                .map(s -> s.getTerminated())
+                .map(t -> "; it last ended with exit code " + t.getExitCode())
+                .orElse("");
     }
 
     /** Without the container's own last words: what a program writes may be confidential. */
     private static Optional<String> ended(ContainerStatus container) {
-        return Optional.ofNullable(container.getState()).map(s -> s.getTerminated())
+        return Optional.ofNullable(container.getState())
+                .map(s -> s.getTerminated())
                 .filter(t -> t.getExitCode() != null && t.getExitCode() != 0)
-                .map(t -> "container " + container.getName() + " ended with " + text("exit code " + t.getExitCode(), t.getReason()));
+                .map(t -> "container " + container.getName() + " ended with "
+                        + text("exit code " + t.getExitCode(), t.getReason()));
     }
 
     private static String text(String reason, String message) {
-        return Stream.of(reason, message).filter(Objects::nonNull).filter(t -> !t.isEmpty()).collect(Collectors.joining(", "));
+        return Stream.of(reason, message)
+                .filter(Objects::nonNull)
+                .filter(t -> !t.isEmpty())
+                .collect(Collectors.joining(", "));
     }
 }

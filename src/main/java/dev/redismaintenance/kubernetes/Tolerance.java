@@ -11,10 +11,10 @@ import java.util.Set;
 final class Tolerance {
     /** Kubernetes adds it to a Node that is cordoned, a moment later. */
     private static final Taint CORDON = new Taint("NoSchedule", "node.kubernetes.io/unschedulable", null, "");
+
     private static final Set<String> KEEPING_AWAY = Set.of("NoSchedule", "NoExecute");
 
-    private Tolerance() {
-    }
+    private Tolerance() {}
 
     static boolean ofCordon(Pod pod, Node node) {
         return !NodeReader.cordoned(node) || tolerates(pod, CORDON);
@@ -22,8 +22,11 @@ final class Tolerance {
 
     /** All but the one of the cordon. */
     static boolean ofTaints(Pod pod, Node node) {
-        return node.getSpec() == null || node.getSpec().getTaints().stream()
-                .filter(t -> KEEPING_AWAY.contains(t.getEffect()) && !t.getKey().equals(CORDON.getKey())).allMatch(t -> tolerates(pod, t));
+        return node.getSpec() == null
+                || node.getSpec().getTaints().stream()
+                        .filter(t -> KEEPING_AWAY.contains(t.getEffect())
+                                && !t.getKey().equals(CORDON.getKey()))
+                        .allMatch(t -> tolerates(pod, t));
     }
 
     private static boolean tolerates(Pod pod, Taint taint) {
@@ -32,8 +35,10 @@ final class Tolerance {
 
     /** Without effect all effects are meant, without key all keys. */
     private static boolean matches(Toleration toleration, Taint taint) {
-        boolean equal = toleration.getOperator() == null || toleration.getOperator().equals("Equal");
-        return means(toleration.getEffect(), taint.getEffect()) && means(toleration.getKey(), taint.getKey())
+        boolean equal =
+                toleration.getOperator() == null || toleration.getOperator().equals("Equal");
+        return means(toleration.getEffect(), taint.getEffect())
+                && means(toleration.getKey(), taint.getKey())
                 && (!equal || text(toleration.getValue()).equals(text(taint.getValue())));
     }
 

@@ -21,7 +21,8 @@ final class ConsoleLog {
     void start(@Observes @Priority(0) StartupEvent event) {
         writeUtf8(InitialConfigurator.DELAYED_HANDLER);
         // Java would print such an exception to standard error, past the filter and the format
-        Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> LOG.error("thread {} has ended", thread.getName(), thrown));
+        Thread.setDefaultUncaughtExceptionHandler(
+                (thread, thrown) -> LOG.error("thread {} has ended", thread.getName(), thrown));
     }
 
     /** The console takes its character set from the locale, which is ASCII in a container that has none. */

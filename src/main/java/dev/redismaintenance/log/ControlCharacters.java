@@ -9,8 +9,7 @@ final class ControlCharacters {
     private static final Pattern ANY =
             Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{61c}\\x{200e}\\x{200f}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]");
 
-    private ControlCharacters() {
-    }
+    private ControlCharacters() {}
 
     /** @param text null where a record or an exception has none */
     static boolean in(String text) {
@@ -19,7 +18,11 @@ final class ControlCharacters {
 
     /** @param text null stays null */
     static String escaped(String text) {
-        return in(text) ? ANY.matcher(text).replaceAll(found -> Matcher.quoteReplacement(escape(found.group().charAt(0)))) : text;
+        return in(text)
+                ? ANY.matcher(text)
+                        .replaceAll(found ->
+                                Matcher.quoteReplacement(escape(found.group().charAt(0))))
+                : text;
     }
 
     private static String escape(char c) {

@@ -16,13 +16,18 @@ final class EscapedException extends Exception {
 
     /** The exception itself where neither it, nor a cause, nor a suppressed one has any: a log of JSON then names its class. */
     static Throwable of(Throwable thrown) {
-        return needed(thrown, Collections.newSetFromMap(new IdentityHashMap<>())) ? copy(thrown, new IdentityHashMap<>()) : thrown;
+        return needed(thrown, Collections.newSetFromMap(new IdentityHashMap<>()))
+                ? copy(thrown, new IdentityHashMap<>())
+                : thrown;
     }
 
     /** @param seen causes can form a circle */
     private static boolean needed(Throwable thrown, Set<Throwable> seen) {
-        return seen.add(thrown) && (ControlCharacters.in(thrown.toString()) || ControlCharacters.in(thrown.getMessage())
-                || Stream.concat(Stream.ofNullable(thrown.getCause()), Stream.of(thrown.getSuppressed())).anyMatch(t -> needed(t, seen)));
+        return seen.add(thrown)
+                && (ControlCharacters.in(thrown.toString())
+                        || ControlCharacters.in(thrown.getMessage())
+                        || Stream.concat(Stream.ofNullable(thrown.getCause()), Stream.of(thrown.getSuppressed()))
+                                .anyMatch(t -> needed(t, seen)));
     }
 
     private static Throwable copy(Throwable original, Map<Throwable, Throwable> copies) {

@@ -30,12 +30,21 @@ final class RestStart {
                 .map(clusters -> serve(clusters, config, vertx, client, informers));
     }
 
-    private static AutoCloseable serve(String clusters, Config config, Vertx vertx, KubernetesClient client, Informers informers) {
-        Overview overview = new Overview(Fabric8Kubernetes.alwaysFresh(client, informers), new JedisServers(), OperatorBeans.questions());
-        return new RestServer(vertx, client.getConfiguration(), overview, new RestServer.Settings(clusters,
-                Path.of(config.getOptionalValue(SETTINGS + "certificate", String.class).orElse("/etc/redis-maintenance/rest")),
-                config.getOptionalValue(SETTINGS + "host", String.class).orElse("0.0.0.0"), config.getOptionalValue(SETTINGS + "port",
-                Integer.class).orElse(PORT)));
+    private static AutoCloseable serve(
+            String clusters, Config config, Vertx vertx, KubernetesClient client, Informers informers) {
+        Overview overview = new Overview(
+                Fabric8Kubernetes.alwaysFresh(client, informers), new JedisServers(), OperatorBeans.questions());
+        return new RestServer(
+                vertx,
+                client.getConfiguration(),
+                overview,
+                new RestServer.Settings(
+                        clusters,
+                        Path.of(config.getOptionalValue(SETTINGS + "certificate", String.class)
+                                .orElse("/etc/redis-maintenance/rest")),
+                        config.getOptionalValue(SETTINGS + "host", String.class).orElse("0.0.0.0"),
+                        config.getOptionalValue(SETTINGS + "port", Integer.class)
+                                .orElse(PORT)));
     }
 
     void end(@Observes ShutdownEvent ending) throws Exception {

@@ -24,7 +24,9 @@ public record Departure(Away steps, Away release, Set<NodeId> touched) {
         Set<NodeId> leaving = new TreeSet<>(scope == Scope.MOVE ? node : s.machineOfTarget());
         Set<NodeId> all = new TreeSet<>(s.released());
         all.addAll(leaving);
-        return new Departure(new Away(s.released(), leaving), Away.of(all),
+        return new Departure(
+                new Away(s.released(), leaving),
+                Away.of(all),
                 Collections.unmodifiableSet(scope == Scope.MACHINE ? leaving : new TreeSet<>(node)));
     }
 

@@ -14,7 +14,8 @@ import java.util.Map;
  * @param overrides   gates that are to be passed over
  * @param keyLoss     which keys may be lost for want of room
  */
-public record Rights(Map<NodeId, List<String>> denied, Map<NodeId, List<String>> slotsDenied, Overrides overrides, KeyLoss keyLoss) {
+public record Rights(
+        Map<NodeId, List<String>> denied, Map<NodeId, List<String>> slotsDenied, Overrides overrides, KeyLoss keyLoss) {
     public static final Rights ALL = new Rights(Map.of(), Map.of(), Overrides.NONE, KeyLoss.NONE);
 
     public Rights {

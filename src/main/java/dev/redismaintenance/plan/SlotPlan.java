@@ -18,7 +18,11 @@ import java.util.TreeMap;
 public record SlotPlan(List<Transfer> transfers, Map<NodeId, Long> incoming, long unplaced, SlotRanges unplacedSlots) {
     public static SlotPlan of(List<Transfer> transfers, Map<NodeId, Inventory> counted) {
         Map<NodeId, Long> incoming = new TreeMap<>();
-        transfers.forEach(t -> incoming.merge(t.to(), Optional.ofNullable(counted.get(t.from())).map(i -> i.bytes(t.slots())).orElse(0L),
+        transfers.forEach(t -> incoming.merge(
+                t.to(),
+                Optional.ofNullable(counted.get(t.from()))
+                        .map(i -> i.bytes(t.slots()))
+                        .orElse(0L),
                 Long::sum));
         return new SlotPlan(List.copyOf(transfers), incoming, 0, SlotRanges.NONE);
     }

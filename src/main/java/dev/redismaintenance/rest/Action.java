@@ -13,9 +13,11 @@ enum Action {
 
     /** What the original has as well, and what is done here in its place. */
     private static final Map<String, String> ELSEWHERE = Map.of(
-            "remove", "nodes are removed where the cluster is declared (its StatefulSet, chart or operator); put the node into "
-            + "maintenance first",
-            "enslave_node", "there is no such action here: maintenance_on hands the node's shard over");
+            "remove",
+            "nodes are removed where the cluster is declared (its StatefulSet, chart or operator); put the node into "
+                    + "maintenance first",
+            "enslave_node",
+            "there is no such action here: maintenance_on hands the node's shard over");
 
     private final String word;
     private final Mode mode;
@@ -30,9 +32,11 @@ enum Action {
         if (ELSEWHERE.containsKey(word)) {
             throw Refusal.badRequest(ELSEWHERE.get(word));
         }
-        return Arrays.stream(values()).filter(a -> a.word.equals(word)).findFirst()
-                .orElseThrow(() -> Refusal.notFound("action_not_exist",
-                "there is no such action; there are maintenance_on and maintenance_off"));
+        return Arrays.stream(values())
+                .filter(a -> a.word.equals(word))
+                .findFirst()
+                .orElseThrow(() -> Refusal.notFound(
+                        "action_not_exist", "there is no such action; there are maintenance_on and maintenance_off"));
     }
 
     static Action of(Mode mode) {

@@ -27,14 +27,20 @@ final class ActionCalls {
         Action action = Action.called(call.parameter("action"));
         Node node = Node.called(call);
         Cluster cluster = call.cluster();
-        ObjectNode spec = Wish.of(action, call.body(), new TreeSet<>(List.of("1", "db:1", cluster.name(), cluster.database())));
+        ObjectNode spec =
+                Wish.of(action, call.body(), new TreeSet<>(List.of("1", "db:1", cluster.name(), cluster.database())));
         JsonNode snapshot = call.body().path(Wish.SNAPSHOT_NAME);
         if (snapshot.isTextual()) {
-            spec.put("snapshotName", SnapshotCalls.find(call, node, snapshot.textValue())
-                    .orElseThrow(() -> Refusal.badRequest("node " + node.uid() + " has no such snapshot as snapshot_name says"))
-                    .configMap());
+            spec.put(
+                    "snapshotName",
+                    SnapshotCalls.find(call, node, snapshot.textValue())
+                            .orElseThrow(() -> Refusal.badRequest(
+                                    "node " + node.uid() + " has no such snapshot as snapshot_name says"))
+                            .configMap());
         }
-        if (action == Action.MAINTENANCE_OFF && node.own().filter(Task::holds).isEmpty() && node.other().isPresent()) {
+        if (action == Action.MAINTENANCE_OFF
+                && node.own().filter(Task::holds).isEmpty()
+                && node.other().isPresent()) {
             // there would be nothing to do for this one, and the node stay in maintenance
             throw Refusal.conflict(notMadeHere(node, node.other().get()));
         }
@@ -55,12 +61,14 @@ final class ActionCalls {
         NodeMaintenance own = node.own().orElseThrow();
         Optional<Task> present = node.task(Task.present(own));
         if (own.getMetadata().getDeletionTimestamp() != null) {
-            throw Refusal.conflict("the last action of node " + node.uid() + " is being cleared; repeat the call when it is gone");
+            throw Refusal.conflict(
+                    "the last action of node " + node.uid() + " is being cleared; repeat the call when it is gone");
         }
         if (Task.present(own) == action && !State.of(own).ended()) {
             throw Refusal.conflict(action.word() + " is under way on node " + node.uid());
         }
-        present.filter(task -> task.action() != action).ifPresent(task -> notes.put(task.action().annotation(), task.left()));
+        present.filter(task -> task.action() != action)
+                .ifPresent(task -> notes.put(task.action().annotation(), task.left()));
         call.desk().change(own, notes, spec);
     }
 
@@ -74,8 +82,12 @@ final class ActionCalls {
         Action action = Action.called(call.parameter("action"));
         Node node = Node.called(call);
         Task task = node.task(action).orElseThrow(() -> never(action));
-        NodeMaintenance own = node.own().orElseThrow(() -> Refusal.conflict(notMadeHere(node,
-                node.other().orElseGet(() -> node.shown().orElseThrow().getMetadata().getName()))));
+        NodeMaintenance own = node.own()
+                .orElseThrow(() -> Refusal.conflict(notMadeHere(
+                        node,
+                        node.other()
+                                .orElseGet(() ->
+                                        node.shown().orElseThrow().getMetadata().getName()))));
         boolean present = Task.present(own) == action;
         boolean isOut = task.state() == State.completed || task.reason().equals(Reason.HeldByOthers.name());
         boolean nothingLeft = Reported.givenUp(own) || (action == Action.MAINTENANCE_OFF && isOut);
@@ -84,7 +96,8 @@ final class ActionCalls {
         } else if (!present || task.state() == State.completed) {
             call.desk().change(own, Json.object().put(action.annotation(), ""), Json.object());
         } else if (action == Action.MAINTENANCE_OFF) {
-            throw Refusal.conflict("leaving maintenance cannot be cancelled; to go back into it, ask for maintenance_on");
+            throw Refusal.conflict(
+                    "leaving maintenance cannot be cancelled; to go back into it, ask for maintenance_on");
         } else {
             // one that has failed half-way would go on as soon as it can
             ObjectNode off = Wish.of(Action.MAINTENANCE_OFF, Json.object(), Set.of());
@@ -111,12 +124,15 @@ final class ActionCalls {
     }
 
     private static JsonNode actions(List<Task> tasks) {
-        return Json.object().set("actions", Json.list(tasks.stream().map(ActionCalls::json).toList()));
+        return Json.object()
+                .set("actions", Json.list(tasks.stream().map(ActionCalls::json).toList()));
     }
 
     JsonNode all1(Call call) throws Refusal {
         ObjectNode lists = Json.object();
-        lists.set("actions", Json.list(all(call).stream().map(ActionCalls::listed1).toList()));
+        lists.set(
+                "actions",
+                Json.list(all(call).stream().map(ActionCalls::listed1).toList()));
         lists.set("state-machines", Json.list(List.of()));
         return lists;
     }
@@ -134,23 +150,36 @@ final class ActionCalls {
     }
 
     private static Task one(Call call) throws Refusal {
-        return all(call).stream().filter(t -> t.id().equals(call.parameter("action_uid"))).findFirst()
-                .orElseThrow(() -> Refusal.notFound("action_not_exist", "there is no action of this id, or it was cleared"));
+        return all(call).stream()
+                .filter(t -> t.id().equals(call.parameter("action_uid")))
+                .findFirst()
+                .orElseThrow(
+                        () -> Refusal.notFound("action_not_exist", "there is no action of this id, or it was cleared"));
     }
 
     private static List<Task> all(Call call) throws Refusal {
         List<NodeMaintenance> all = call.desk().maintenances();
         TreeSet<String> pods = new TreeSet<>();
-        all.stream().filter(Task::isOne).map(m -> m.getSpec().getPodName()).filter(pod -> call.cluster().uid(pod).isPresent())
+        all.stream()
+                .filter(Task::isOne)
+                .map(m -> m.getSpec().getPodName())
+                .filter(pod -> call.cluster().uid(pod).isPresent())
                 .forEach(pods::add);
-        return pods.stream().map(pod -> Node.of(call.cluster().uid(pod).orElseThrow(), pod, all)).sorted(Comparator.comparing(Node::uid))
-                .flatMap(node -> node.tasks().stream()).toList();
+        return pods.stream()
+                .map(pod -> Node.of(call.cluster().uid(pod).orElseThrow(), pod, all))
+                .sorted(Comparator.comparing(Node::uid))
+                .flatMap(node -> node.tasks().stream())
+                .toList();
     }
 
     private static JsonNode json(Task t) {
-        ObjectNode json = Json.object().put("name", t.action().word()).put("node_uid", String.valueOf(t.node())).put("task_id", t.id())
+        ObjectNode json = Json.object()
+                .put("name", t.action().word())
+                .put("node_uid", String.valueOf(t.node()))
+                .put("task_id", t.id())
                 .put("action_uid", t.id())
-                .put("status", t.state().name()).put("progress", (double) t.percent());
+                .put("status", t.state().name())
+                .put("progress", (double) t.percent());
         t.errorCode().ifPresent(code -> json.put("error_code", code).put("error_message", t.message()));
         if (t.state() == State.completed && !t.message().isEmpty()) {
             // what could not be restored as it was stands there
@@ -165,15 +194,22 @@ final class ActionCalls {
     }
 
     private static JsonNode listed2(Task t) {
-        String status = switch (t.state()) {
-            case queued, running, completed, failed -> t.state().name();
-            case cancelling -> State.running.name();
-            case cancelled -> State.failed.name();
-        };
-        ObjectNode json = Json.object().put("action_uid", t.id()).put("action_type", "task")
-                .put("creation_time", t.asked().getEpochSecond()).put("name", t.action().word()).put("progress", (double) t.percent())
+        String status =
+                switch (t.state()) {
+                    case queued, running, completed, failed -> t.state().name();
+                    case cancelling -> State.running.name();
+                    case cancelled -> State.failed.name();
+                };
+        ObjectNode json = Json.object()
+                .put("action_uid", t.id())
+                .put("action_type", "task")
+                .put("creation_time", t.asked().getEpochSecond())
+                .put("name", t.action().word())
+                .put("progress", (double) t.percent())
                 .put("status", status);
-        ObjectNode more = json.putObject("additional_info").put("object_type", "node").put("object_uid", String.valueOf(t.node()))
+        ObjectNode more = json.putObject("additional_info")
+                .put("object_type", "node")
+                .put("object_uid", String.valueOf(t.node()))
                 .put("description", t.message());
         if (status.equals(State.failed.name())) {
             more.put("error", t.state() == State.cancelled ? "cancelled" : t.message());

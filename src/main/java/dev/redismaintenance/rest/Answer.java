@@ -14,7 +14,14 @@ record Answer(int status, Map<String, String> headers, String body) {
 
     /** Some clients of the original read the one key, some the other. */
     static Answer of(Refusal refusal, Map<String, String> headers) {
-        return new Answer(refusal.status(), headers, JsonNodeFactory.instance.objectNode().put("error_code", refusal.code())
-                .put("message", refusal.getMessage()).put("description", refusal.getMessage()).toString());
+        return new Answer(
+                refusal.status(),
+                headers,
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("error_code", refusal.code())
+                        .put("message", refusal.getMessage())
+                        .put("description", refusal.getMessage())
+                        .toString());
     }
 }

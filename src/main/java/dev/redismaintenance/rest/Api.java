@@ -25,9 +25,12 @@ import org.slf4j.LoggerFactory;
 final class Api {
     /** What is served of itself, to everybody. */
     static final String DESCRIPTION = "/v1/openapi.json";
+
     private static final Logger LOG = LoggerFactory.getLogger(Api.class);
     private static final int INTERNAL = 500;
-    private static final JsonMapper JSON = JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private final ApiServer server;
     private final List<Cluster> clusters;
@@ -73,20 +76,24 @@ final class Api {
 
     /** Forms that older pages of the original show. */
     private static JsonNode elsewhere() throws Refusal {
-        throw Refusal.badRequest("for maintenance, POST to /v1/nodes/{uid}/actions/maintenance_on or .../maintenance_off; "
-                + "nothing else of a node can be changed here");
+        throw Refusal.badRequest(
+                "for maintenance, POST to /v1/nodes/{uid}/actions/maintenance_on or .../maintenance_off; "
+                        + "nothing else of a node can be changed here");
     }
 
     Answer answer(Request request) {
         try {
-            return request.method().equals("GET") && request.path().equals(DESCRIPTION) ? new Answer(200, Map.of(), description())
+            return request.method().equals("GET") && request.path().equals(DESCRIPTION)
+                    ? new Answer(200, Map.of(), description())
                     : Answer.of(routed(request));
         } catch (Refusal e) {
             return Answer.of(e, headers(request, e));
         } catch (RuntimeException e) {
             // not the request as a whole: who calls is nobody's business
             LOG.error("{} could not be answered", request, e);
-            return Answer.of(new Refusal(INTERNAL, "internal_error", "the operator met an error of its own; its log has more"), Map.of());
+            return Answer.of(
+                    new Refusal(INTERNAL, "internal_error", "the operator met an error of its own; its log has more"),
+                    Map.of());
         }
     }
 
@@ -106,23 +113,28 @@ final class Api {
             throw Refusal.notFound("not_found", "there is no such call; " + DESCRIPTION + " has all");
         }
         if (!methods.contains(request.method())) {
-            throw new Refusal(Refusal.METHOD_NOT_ALLOWED, "method_not_allowed", "this call has " + String.join(", ", methods));
+            throw new Refusal(
+                    Refusal.METHOD_NOT_ALLOWED, "method_not_allowed", "this call has " + String.join(", ", methods));
         }
-        if (request.accept().map(a -> a.toLowerCase(Locale.ROOT)).filter(a -> !a.isBlank() && !a.contains("json") && !a.contains("*/*")
-                && !a.contains("application/*")).isPresent()) {
+        if (request.accept()
+                .map(a -> a.toLowerCase(Locale.ROOT))
+                .filter(a -> !a.isBlank() && !a.contains("json") && !a.contains("*/*") && !a.contains("application/*"))
+                .isPresent()) {
             throw new Refusal(Refusal.NOT_ACCEPTABLE, "not_acceptable", "answers are application/json");
         }
         if (Arrays.stream(request.query().split("&")).anyMatch(q -> q.startsWith("dry_run"))) {
-            throw Refusal.badRequest("dry_run is not offered here; a NodeMaintenance with dryRun: true shows what would be done");
+            throw Refusal.badRequest(
+                    "dry_run is not offered here; a NodeMaintenance with dryRun: true shows what would be done");
         }
         Cluster cluster = Cluster.called(clusters, request.host())
-                .orElseThrow(() -> Refusal.notFound("cluster_not_exist", "call the Service of the cluster: its name says which is meant"));
+                .orElseThrow(() -> Refusal.notFound(
+                        "cluster_not_exist", "call the Service of the cluster: its name says which is meant"));
         for (Route route : routes) {
-            Optional<Map<String, String>> parameters = route.method().equals(request.method()) ? route.match(request.path())
-                    : Optional.empty();
+            Optional<Map<String, String>> parameters =
+                    route.method().equals(request.method()) ? route.match(request.path()) : Optional.empty();
             if (parameters.isPresent()) {
-                JsonNode all = route.handler().answer(new Call(cluster, new Desk(server, caller, cluster), parameters.get(),
-                        body(request)));
+                JsonNode all = route.handler()
+                        .answer(new Call(cluster, new Desk(server, caller, cluster), parameters.get(), body(request)));
                 return chosen(all, request.query());
             }
         }
@@ -149,13 +161,19 @@ final class Api {
 
     /** {@code ?fields=uid,name}: of each object in the answer only these. */
     private static JsonNode chosen(JsonNode all, String query) {
-        Optional<Set<String>> fields = Arrays.stream(query.split("&")).filter(q -> q.startsWith("fields=")).findFirst()
-                .map(q -> new TreeSet<>(List.of(q.substring("fields=".length()).replace("%2C", ",").replace("%2c", ",").split(","))));
-        fields.filter(f -> !f.equals(Set.of(""))).ifPresent(f -> (all.isArray() ? all : Json.list(List.of(all))).forEach(one -> {
-            if (one instanceof ObjectNode object) {
-                object.retain(f);
-            }
-        }));
+        Optional<Set<String>> fields = Arrays.stream(query.split("&"))
+                .filter(q -> q.startsWith("fields="))
+                .findFirst()
+                .map(q -> new TreeSet<>(List.of(q.substring("fields=".length())
+                        .replace("%2C", ",")
+                        .replace("%2c", ",")
+                        .split(","))));
+        fields.filter(f -> !f.equals(Set.of("")))
+                .ifPresent(f -> (all.isArray() ? all : Json.list(List.of(all))).forEach(one -> {
+                    if (one instanceof ObjectNode object) {
+                        object.retain(f);
+                    }
+                }));
         return all;
     }
 

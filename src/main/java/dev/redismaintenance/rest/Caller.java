@@ -19,18 +19,21 @@ final class Caller {
 
     /** Of {@code Authorization: Bearer TOKEN}, or of {@code Basic}, where the token is the password and the user's name means nothing. */
     static Optional<Caller> of(Optional<String> authorization) {
-        return authorization.flatMap(header -> {
-            String[] words = header.strip().split(" +", 2);
-            String scheme = words[0].toLowerCase(Locale.ROOT);
-            if (words.length < 2) {
-                return Optional.empty();
-            }
-            return switch (scheme) {
-                case "bearer" -> Optional.of(words[1]);
-                case "basic" -> password(words[1]);
-                default -> Optional.<String>empty();
-            };
-        }).filter(token -> TOKEN.matcher(token).matches()).map(Caller::new);
+        return authorization
+                .flatMap(header -> {
+                    String[] words = header.strip().split(" +", 2);
+                    String scheme = words[0].toLowerCase(Locale.ROOT);
+                    if (words.length < 2) {
+                        return Optional.empty();
+                    }
+                    return switch (scheme) {
+                        case "bearer" -> Optional.of(words[1]);
+                        case "basic" -> password(words[1]);
+                        default -> Optional.<String>empty();
+                    };
+                })
+                .filter(token -> TOKEN.matcher(token).matches())
+                .map(Caller::new);
     }
 
     private static Optional<String> password(String encoded) {

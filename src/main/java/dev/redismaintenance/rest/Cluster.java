@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  * @param statefulSets of its pods, which are numbered in each: often one, or one for each shard. Their order is part of the nodes' numbers
  */
 record Cluster(String name, String namespace, List<String> statefulSets) {
-    private static final Pattern ONE =
-            Pattern.compile("([a-z0-9][-a-z0-9]*)=([a-z0-9][-a-z0-9]*)/([a-z0-9][-.a-z0-9]*(?:\\+[a-z0-9][-.a-z0-9]*)*)");
+    private static final Pattern ONE = Pattern.compile(
+            "([a-z0-9][-a-z0-9]*)=([a-z0-9][-a-z0-9]*)/([a-z0-9][-.a-z0-9]*(?:\\+[a-z0-9][-.a-z0-9]*)*)");
     private static final Pattern UID = Pattern.compile("[1-9][0-9]{0,5}");
     private static final Pattern ORDINAL = Pattern.compile("0|[1-9][0-9]{0,4}");
     /** Numbers that each StatefulSet has for its pods, where there are several. */
@@ -23,7 +23,11 @@ record Cluster(String name, String namespace, List<String> statefulSets) {
 
     /** @param setting {@code NAME=NAMESPACE/STATEFULSET}, with commas between them; several StatefulSets have a plus between them */
     static List<Cluster> read(String setting) {
-        return Arrays.stream(setting.split(",")).map(String::strip).filter(one -> !one.isEmpty()).map(Cluster::one).toList();
+        return Arrays.stream(setting.split(","))
+                .map(String::strip)
+                .filter(one -> !one.isEmpty())
+                .map(Cluster::one)
+                .toList();
     }
 
     private static Cluster one(String text) {
@@ -38,7 +42,9 @@ record Cluster(String name, String namespace, List<String> statefulSets) {
     /** The only one whatever the host is called, as through a tunnel; of several the one whose Service was called. */
     static Optional<Cluster> called(List<Cluster> all, String host) {
         String first = host.replaceFirst("[.:].*", "");
-        return all.stream().filter(c -> all.size() == 1 || c.name().equals(first)).findFirst();
+        return all.stream()
+                .filter(c -> all.size() == 1 || c.name().equals(first))
+                .findFirst();
     }
 
     /** What its one database is called. */
@@ -53,7 +59,9 @@ record Cluster(String name, String namespace, List<String> statefulSets) {
         }
         int number = Integer.parseInt(id) - 1;
         int set = statefulSets.size() == 1 ? 0 : number / EACH;
-        return set < statefulSets.size() ? Optional.of(statefulSets.get(set) + "-" + (number - set * EACH)) : Optional.empty();
+        return set < statefulSets.size()
+                ? Optional.of(statefulSets.get(set) + "-" + (number - set * EACH))
+                : Optional.empty();
     }
 
     /**
@@ -67,6 +75,8 @@ record Cluster(String name, String namespace, List<String> statefulSets) {
             return OptionalInt.empty();
         }
         int ordinal = Integer.parseInt(pod.substring(dash + 1));
-        return statefulSets.size() == 1 || ordinal < EACH ? OptionalInt.of(set * EACH + ordinal + 1) : OptionalInt.empty();
+        return statefulSets.size() == 1 || ordinal < EACH
+                ? OptionalInt.of(set * EACH + ordinal + 1)
+                : OptionalInt.empty();
     }
 }

@@ -32,8 +32,11 @@ final class ClusterCalls {
     private record Seen(int uid, PodFacts pod, Optional<Member> member, Optional<NodeMaintenance> maintenance) {
         /** Its machine can go down at any moment. */
         boolean released() {
-            return maintenance.filter(Reported::answered).flatMap(m -> ConditionList.find(m, ConditionType.Ready))
-                    .filter(c -> c.getStatus() == ConditionStatus.True).isPresent();
+            return maintenance
+                    .filter(Reported::answered)
+                    .flatMap(m -> ConditionList.find(m, ConditionType.Ready))
+                    .filter(c -> c.getStatus() == ConditionStatus.True)
+                    .isPresent();
         }
 
         boolean up() {
@@ -41,22 +44,28 @@ final class ClusterCalls {
         }
 
         boolean holdsAShard() {
-            return !released() && member.filter(m -> m.voter() || m.role() == Role.REPLICA).isPresent();
+            return !released()
+                    && member.filter(m -> m.voter() || m.role() == Role.REPLICA).isPresent();
         }
 
         Optional<String> trouble() {
             if (up()) {
                 return Optional.empty();
             }
-            return Optional.of(member.flatMap(Member::problem).orElse(pod.running()
-                    ? "its server does not answer as a member of the cluster" : "its pod is not running"));
+            return Optional.of(member.flatMap(Member::problem)
+                    .orElse(
+                            pod.running()
+                                    ? "its server does not answer as a member of the cluster"
+                                    : "its pod is not running"));
         }
     }
 
     private record Whole(List<Seen> nodes, Overview.Seen overview) {
         boolean inOrder() {
             // slots stay with a primary that is gone and has no replica
-            return overview.problem().isEmpty() && overview.view().agreed() && overview.view().uncovered().isEmpty()
+            return overview.problem().isEmpty()
+                    && overview.view().agreed()
+                    && overview.view().uncovered().isEmpty()
                     && overview.view().voters().allMatch(m -> m.reachable() && !m.failing());
         }
     }
@@ -71,13 +80,25 @@ final class ClusterCalls {
         call.desk().mustSeePods();
         try {
             Overview.Seen seen = look.at(call.cluster());
-            return new Whole(seen.pods().stream().map(pod -> new Seen(call.cluster().uid(pod.name()).orElseThrow(), pod,
-                    seen.view().ofPod(pod.name()),
-                    all.stream().filter(m -> Task.holds(m) && m.getSpec().getPodName().equals(pod.name())).findFirst()))
-                    .sorted(Comparator.comparing(Seen::uid)).toList(), seen);
+            return new Whole(
+                    seen.pods().stream()
+                            .map(pod -> new Seen(
+                                    call.cluster().uid(pod.name()).orElseThrow(),
+                                    pod,
+                                    seen.view().ofPod(pod.name()),
+                                    all.stream()
+                                            .filter(m -> Task.holds(m)
+                                                    && m.getSpec().getPodName().equals(pod.name()))
+                                            .findFirst()))
+                            .sorted(Comparator.comparing(Seen::uid))
+                            .toList(),
+                    seen);
         } catch (KubernetesException e) {
             LOG.warn("the cluster {} could not be looked at: {}", call.cluster().name(), e.getMessage());
-            throw new Refusal(Refusal.UNAVAILABLE, "unavailable", "the operator could not look at the cluster: " + e.getMessage());
+            throw new Refusal(
+                    Refusal.UNAVAILABLE,
+                    "unavailable",
+                    "the operator could not look at the cluster: " + e.getMessage());
         }
     }
 
@@ -102,33 +123,53 @@ final class ClusterCalls {
     private JsonNode one(Call call, Function<Seen, JsonNode> told) throws Refusal {
         Whole cluster = see(call);
         Optional<String> pod = call.cluster().pod(call.parameter("uid"));
-        return cluster.nodes().stream().filter(n -> pod.filter(n.pod().name()::equals).isPresent()).findFirst().map(told)
-                .orElseThrow(() -> Refusal.notFound("node_not_exist",
-                "there is no such node, or its pod is away; /v1/nodes has their uids"));
+        return cluster.nodes().stream()
+                .filter(n -> pod.filter(n.pod().name()::equals).isPresent())
+                .findFirst()
+                .map(told)
+                .orElseThrow(() -> Refusal.notFound(
+                        "node_not_exist", "there is no such node, or its pod is away; /v1/nodes has their uids"));
     }
 
     private static JsonNode node(Seen n) {
-        ObjectNode json = Json.object().put("uid", n.uid()).put("addr", n.pod().ip().orElse("")).put("status", n.up() ? "active" : "down")
-                .put("accept_servers", accepts(n)).put("max_redis_servers", accepts(n) ? 1 : 0).put("max_listeners", accepts(n) ? 1 : 0)
-                .put("shard_count", n.holdsAShard() ? 1 : 0).put("total_memory", memory(n));
+        ObjectNode json = Json.object()
+                .put("uid", n.uid())
+                .put("addr", n.pod().ip().orElse(""))
+                .put("status", n.up() ? "active" : "down")
+                .put("accept_servers", accepts(n))
+                .put("max_redis_servers", accepts(n) ? 1 : 0)
+                .put("max_listeners", accepts(n) ? 1 : 0)
+                .put("shard_count", n.holdsAShard() ? 1 : 0)
+                .put("total_memory", memory(n));
         json.set("shard_list", n.holdsAShard() ? Json.list(List.of(json.numberNode(n.uid()))) : Json.list(List.of()));
         return about(n, json);
     }
 
     private static JsonNode status(Seen n) {
         boolean primary = n.member().filter(m -> m.role() == Role.PRIMARY).isPresent();
-        long used = n.member().flatMap(Member::report).map(r -> r.memory().used()).orElse(0L);
-        ObjectNode json = Json.object().put("hostname", n.pod().name()).put("role", primary ? "master" : "slave").put("node_status",
-                n.up() ? "active" : "down")
-                .put("master_shards", primary && n.holdsAShard() ? 1 : 0).put("slave_shards", !primary && n.holdsAShard() ? 1 : 0)
-                .put("total_memory", memory(n)).put("free_ram", Math.max(0, memory(n) - used));
-        n.maintenance().flatMap(Reported::restoresFrom).ifPresent(s -> json.set("maintenance_snapshot", snapshot(n, s)));
+        long used =
+                n.member().flatMap(Member::report).map(r -> r.memory().used()).orElse(0L);
+        ObjectNode json = Json.object()
+                .put("hostname", n.pod().name())
+                .put("role", primary ? "master" : "slave")
+                .put("node_status", n.up() ? "active" : "down")
+                .put("master_shards", primary && n.holdsAShard() ? 1 : 0)
+                .put("slave_shards", !primary && n.holdsAShard() ? 1 : 0)
+                .put("total_memory", memory(n))
+                .put("free_ram", Math.max(0, memory(n) - used));
+        n.maintenance()
+                .flatMap(Reported::restoresFrom)
+                .ifPresent(s -> json.set("maintenance_snapshot", snapshot(n, s)));
         return about(n, json);
     }
 
     private static JsonNode snapshot(Seen n, SnapshotStatus s) {
-        return Json.object().put("name", s.getName()).put("node_uid", String.valueOf(n.uid()))
-                .put("created_time", SnapshotCalls.time(Optional.ofNullable(s.getTakenAt()).orElse("")));
+        return Json.object()
+                .put("name", s.getName())
+                .put("node_uid", String.valueOf(n.uid()))
+                .put(
+                        "created_time",
+                        SnapshotCalls.time(Optional.ofNullable(s.getTakenAt()).orElse("")));
     }
 
     /** The version only where the server tells it; in maintenance in words, and not by a colour. */
@@ -144,13 +185,18 @@ final class ClusterCalls {
 
     /** What the server may use; 0 where nothing limits it. */
     private static long memory(Seen n) {
-        long own = n.member().flatMap(Member::report).map(r -> r.memory()).map(Memory::limit).orElse(0L);
+        long own = n.member()
+                .flatMap(Member::report)
+                .map(r -> r.memory())
+                .map(Memory::limit)
+                .orElse(0L);
         return own > 0 ? own : n.pod().memoryLimit();
     }
 
     JsonNode check(Call call) throws Refusal {
         Whole cluster = see(call);
-        List<JsonNode> nodes = cluster.nodes().stream().map(ClusterCalls::checked).toList();
+        List<JsonNode> nodes =
+                cluster.nodes().stream().map(ClusterCalls::checked).toList();
         boolean allUp = !nodes.isEmpty() && cluster.nodes().stream().allMatch(Seen::up);
         ObjectNode json = Json.object().put("cluster_test_result", cluster.inOrder() && allUp);
         json.set("nodes", Json.list(nodes));
@@ -182,7 +228,10 @@ final class ClusterCalls {
     /** Told by the status code alone, as load balancers and scripts read it. */
     JsonNode availability(Call call) throws Refusal {
         if (!databaseOf(call).path("status").asText().equals("active")) {
-            throw new Refusal(Refusal.UNAVAILABLE, "db_unavailable", "not all slots are served, or the nodes do not agree on them");
+            throw new Refusal(
+                    Refusal.UNAVAILABLE,
+                    "db_unavailable",
+                    "not all slots are served, or the nodes do not agree on them");
         }
         return Json.object();
     }
@@ -190,9 +239,15 @@ final class ClusterCalls {
     private JsonNode database(Call call) throws Refusal {
         Whole cluster = see(call);
         long shards = cluster.overview().view().voters().count();
-        boolean copies = cluster.nodes().stream().anyMatch(n -> n.member().filter(m -> m.role() == Role.REPLICA).isPresent());
-        return Json.object().put("uid", DATABASE).put("name", call.cluster().database()).put("type", "redis").put("status",
-                cluster.inOrder() ? "active" : "recovery")
-                .put("shards_count", shards).put("sharding", true).put("replication", copies);
+        boolean copies = cluster.nodes().stream()
+                .anyMatch(n -> n.member().filter(m -> m.role() == Role.REPLICA).isPresent());
+        return Json.object()
+                .put("uid", DATABASE)
+                .put("name", call.cluster().database())
+                .put("type", "redis")
+                .put("status", cluster.inOrder() ? "active" : "recovery")
+                .put("shards_count", shards)
+                .put("sharding", true)
+                .put("replication", copies);
     }
 }

@@ -28,16 +28,20 @@ final class Desk {
 
     List<NodeMaintenance> maintenances() throws Refusal {
         return items(server.call(caller, "GET", maintenancesPath(), none())).stream()
-                .map(item -> Serialization.unmarshal(item.toString(), NodeMaintenance.class)).toList();
+                .map(item -> Serialization.unmarshal(item.toString(), NodeMaintenance.class))
+                .toList();
     }
 
     NodeMaintenance maintenance(String name) throws Refusal {
-        return Serialization.unmarshal(server.call(caller, "GET", maintenancesPath() + "/" + name, none()).toString(),
+        return Serialization.unmarshal(
+                server.call(caller, "GET", maintenancesPath() + "/" + name, none())
+                        .toString(),
                 NodeMaintenance.class);
     }
 
     void create(String name, ObjectNode annotations, ObjectNode spec) throws Refusal {
-        ObjectNode resource = object().put("apiVersion", "redis-maintenance.dev/v1alpha1").put("kind", "NodeMaintenance");
+        ObjectNode resource =
+                object().put("apiVersion", "redis-maintenance.dev/v1alpha1").put("kind", "NodeMaintenance");
         resource.putObject("metadata").put("name", name).set("annotations", annotations);
         resource.set("spec", spec);
         server.call(caller, "POST", maintenancesPath() + "?fieldManager=redis-maintenance-rest", resource);
@@ -46,9 +50,14 @@ final class Desk {
     /** Only as it was seen: what somebody else has written since is not undone. */
     void change(NodeMaintenance seen, ObjectNode annotations, ObjectNode spec) throws Refusal {
         ObjectNode patch = object();
-        patch.putObject("metadata").put("resourceVersion", seen.getMetadata().getResourceVersion()).set("annotations", annotations);
+        patch.putObject("metadata")
+                .put("resourceVersion", seen.getMetadata().getResourceVersion())
+                .set("annotations", annotations);
         patch.set("spec", spec);
-        server.call(caller, "PATCH", maintenancesPath() + "/" + seen.getMetadata().getName() + "?fieldManager=redis-maintenance-rest",
+        server.call(
+                caller,
+                "PATCH",
+                maintenancesPath() + "/" + seen.getMetadata().getName() + "?fieldManager=redis-maintenance-rest",
                 patch);
     }
 
@@ -56,7 +65,8 @@ final class Desk {
     void delete(NodeMaintenance seen) throws Refusal {
         ObjectNode options = object().put("apiVersion", "v1").put("kind", "DeleteOptions");
         options.putObject("preconditions").put("uid", seen.getMetadata().getUid());
-        server.call(caller, "DELETE", maintenancesPath() + "/" + seen.getMetadata().getName(), options);
+        server.call(
+                caller, "DELETE", maintenancesPath() + "/" + seen.getMetadata().getName(), options);
     }
 
     boolean hasPod(String name) throws Refusal {
@@ -65,18 +75,30 @@ final class Desk {
 
     /** May the caller see what the operator is about to look at? */
     void mustSeePods() throws Refusal {
-        ObjectNode review = object().put("apiVersion", "authorization.k8s.io/v1").put("kind", "SelfSubjectAccessReview");
-        review.putObject("spec").putObject("resourceAttributes").put("namespace", cluster.namespace()).put("verb", "list").put("resource",
-                "pods");
-        if (!server.call(caller, "POST", REVIEWS, review).path("status").path("allowed").asBoolean()) {
-            throw new Refusal(Refusal.FORBIDDEN, "forbidden", "you may not list the pods of namespace " + cluster.namespace());
+        ObjectNode review =
+                object().put("apiVersion", "authorization.k8s.io/v1").put("kind", "SelfSubjectAccessReview");
+        review.putObject("spec")
+                .putObject("resourceAttributes")
+                .put("namespace", cluster.namespace())
+                .put("verb", "list")
+                .put("resource", "pods");
+        if (!server.call(caller, "POST", REVIEWS, review)
+                .path("status")
+                .path("allowed")
+                .asBoolean()) {
+            throw new Refusal(
+                    Refusal.FORBIDDEN, "forbidden", "you may not list the pods of namespace " + cluster.namespace());
         }
     }
 
     /** ConfigMaps that hold snapshots of a pod. */
     List<JsonNode> snapshots(String pod) throws Refusal {
-        return items(server.call(caller, "GET", core("configmaps") + "?labelSelector=" + SnapshotMap.LABEL + "," + SnapshotMap.POD_LABEL
-                + "=" + SnapshotMap.podLabel(pod), none()));
+        return items(server.call(
+                caller,
+                "GET",
+                core("configmaps") + "?labelSelector=" + SnapshotMap.LABEL + "," + SnapshotMap.POD_LABEL + "="
+                        + SnapshotMap.podLabel(pod),
+                none()));
     }
 
     void deleteSnapshot(String name) throws Refusal {

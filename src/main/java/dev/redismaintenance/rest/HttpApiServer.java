@@ -37,8 +37,11 @@ final class HttpApiServer implements ApiServer {
     /** @param config where the API server is and whom to trust; its login is not used */
     HttpApiServer(Config config) {
         try {
-            http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE)
-                    .sslContext(SSLUtils.sslContext(new KeyManager[0], SSLUtils.trustManagers(config))).build();
+            http = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(PATIENCE)
+                    .sslContext(SSLUtils.sslContext(new KeyManager[0], SSLUtils.trustManagers(config)))
+                    .build();
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("whom to trust as the API server cannot be read", e);
         }
@@ -47,15 +50,22 @@ final class HttpApiServer implements ApiServer {
 
     @Override
     public JsonNode call(Caller caller, String method, String path, JsonNode body) throws Refusal {
-        BodyPublisher content = body.isMissingNode() ? BodyPublishers.noBody() : BodyPublishers.ofString(body.toString());
-        HttpRequest request = HttpRequest.newBuilder(URI.create(address + path)).timeout(PATIENCE).method(method, content)
-                .header("Authorization", caller.authorization()).header("Accept", "application/json")
-                .header("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json").build();
+        BodyPublisher content =
+                body.isMissingNode() ? BodyPublishers.noBody() : BodyPublishers.ofString(body.toString());
+        HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
+                .timeout(PATIENCE)
+                .method(method, content)
+                .header("Authorization", caller.authorization())
+                .header("Accept", "application/json")
+                .header("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
+                .build();
         try {
             HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
             JsonNode answer = response.body().isEmpty() ? MissingNode.getInstance() : JSON.readTree(response.body());
             if (response.statusCode() >= REDIRECTION) {
-                throw refusal(response.statusCode(), answer.path("message").asText("the API server answers " + response.statusCode()));
+                throw refusal(
+                        response.statusCode(),
+                        answer.path("message").asText("the API server answers " + response.statusCode()));
             }
             return answer;
         } catch (JsonProcessingException e) {
@@ -74,7 +84,8 @@ final class HttpApiServer implements ApiServer {
             case Refusal.UNAUTHORIZED -> Refusal.unauthorized();
             case Refusal.FORBIDDEN -> new Refusal(Refusal.FORBIDDEN, "forbidden", message);
             case Refusal.NOT_FOUND -> Refusal.notFound("not_found", message);
-            case Refusal.CONFLICT -> Refusal.conflict("somebody else has changed it in this very moment; look at it and repeat the call");
+            case Refusal.CONFLICT ->
+                Refusal.conflict("somebody else has changed it in this very moment; look at it and repeat the call");
             case Refusal.BAD_REQUEST, UNPROCESSABLE -> Refusal.badRequest(message);
             default -> unavailable(message);
         };

@@ -8,8 +8,7 @@ import java.util.Collection;
 
 /** Short words for what answers are made of. */
 final class Json {
-    private Json() {
-    }
+    private Json() {}
 
     static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();

@@ -12,12 +12,20 @@ import java.util.Optional;
  * @param shown that one, or where there is none the oldest that somebody else has made
  * @param other name of one that somebody else has made and that has the pod in maintenance; for a whole machine, the machine's
  */
-record Node(int uid, String pod, Optional<NodeMaintenance> own, Optional<NodeMaintenance> shown, Optional<String> other) {
+record Node(
+        int uid, String pod, Optional<NodeMaintenance> own, Optional<NodeMaintenance> shown, Optional<String> other) {
 
     static Node of(int uid, String pod, List<NodeMaintenance> all) {
-        List<NodeMaintenance> itsOwn = all.stream().filter(Task::isOne).filter(m -> m.getSpec().getPodName().equals(pod)).toList();
-        Optional<NodeMaintenance> own = itsOwn.stream().filter(m -> m.getMetadata().getName().equals(resource(pod))).findFirst();
-        Optional<String> other = itsOwn.stream().filter(m -> Task.holds(m) && !m.getMetadata().getName().equals(resource(pod))).findFirst()
+        List<NodeMaintenance> itsOwn = all.stream()
+                .filter(Task::isOne)
+                .filter(m -> m.getSpec().getPodName().equals(pod))
+                .toList();
+        Optional<NodeMaintenance> own = itsOwn.stream()
+                .filter(m -> m.getMetadata().getName().equals(resource(pod)))
+                .findFirst();
+        Optional<String> other = itsOwn.stream()
+                .filter(m -> Task.holds(m) && !m.getMetadata().getName().equals(resource(pod)))
+                .findFirst()
                 .map(m -> Children.owner(m, all).orElse(m).getMetadata().getName());
         return new Node(uid, pod, own, own.or(() -> itsOwn.stream().findFirst()), other);
     }

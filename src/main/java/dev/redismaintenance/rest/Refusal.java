@@ -35,7 +35,9 @@ final class Refusal extends Exception {
     }
 
     static Refusal unauthorized() {
-        return new Refusal(UNAUTHORIZED, "unauthorized",
+        return new Refusal(
+                UNAUTHORIZED,
+                "unauthorized",
                 "log in with a Kubernetes token, as the password of any user name or as a Bearer token");
     }
 

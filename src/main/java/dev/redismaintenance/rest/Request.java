@@ -11,7 +11,13 @@ import java.util.Optional;
  * @param authorization never to be shown
  * @param accept        which kinds of answers the caller understands
  */
-record Request(String method, String path, String query, String host, Optional<String> authorization, Optional<String> accept,
+record Request(
+        String method,
+        String path,
+        String query,
+        String host,
+        Optional<String> authorization,
+        Optional<String> accept,
         String body) {
     @Override
     public String toString() {

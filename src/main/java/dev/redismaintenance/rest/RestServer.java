@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -63,14 +62,20 @@ public final class RestServer implements AutoCloseable {
      * @param certificate directory with {@code tls.crt} and {@code tls.key}, as a Secret of that type is mounted
      * @param port        0: any that is free
      */
-    public record Settings(String clusters, Path certificate, String host, int port) {
-    }
+    public record Settings(String clusters, Path certificate, String host, int port) {}
 
     /** Returns when it listens. */
     public RestServer(Vertx vertx, Config kubernetes, Overview overview, Settings settings) {
-        this(vertx, new Api(new HttpApiServer(kubernetes),
-                cluster -> overview.look(cluster.namespace(), pod -> cluster.uid(pod.name()).isPresent()),
-                Cluster.read(settings.clusters()), Clock.systemUTC()), settings);
+        this(
+                vertx,
+                new Api(
+                        new HttpApiServer(kubernetes),
+                        cluster -> overview.look(
+                                cluster.namespace(),
+                                pod -> cluster.uid(pod.name()).isPresent()),
+                        Cluster.read(settings.clusters()),
+                        Clock.systemUTC()),
+                settings);
     }
 
     RestServer(Vertx vertx, Api api, Settings settings) {
@@ -78,24 +83,36 @@ public final class RestServer implements AutoCloseable {
         this.api = api;
         this.certificate = settings.certificate();
         this.shown = content();
-        HttpServerOptions options = new HttpServerOptions().setHost(settings.host()).setPort(settings.port()).setSsl(true)
+        HttpServerOptions options = new HttpServerOptions()
+                .setHost(settings.host())
+                .setPort(settings.port())
+                .setSsl(true)
                 .setKeyCertOptions(pair())
-                .setMaxInitialLineLength(LINE).setMaxHeaderSize(HEADERS).setIdleTimeout(IDLE_SECONDS)
+                .setMaxInitialLineLength(LINE)
+                .setMaxHeaderSize(HEADERS)
+                .setIdleTimeout(IDLE_SECONDS)
                 .setHandle100ContinueAutomatically(true);
-        this.server = vertx.createHttpServer(options).requestHandler(this::receive).connectionHandler(connection -> {
-            connection.closeHandler(closed -> connections.decrementAndGet());
-            if (connections.incrementAndGet() > CONNECTIONS) {
-                connection.close();
-            }
-        });
+        this.server = vertx.createHttpServer(options)
+                .requestHandler(this::receive)
+                .connectionHandler(connection -> {
+                    connection.closeHandler(closed -> connections.decrementAndGet());
+                    if (connections.incrementAndGet() > CONNECTIONS) {
+                        connection.close();
+                    }
+                });
         server.listen().toCompletionStage().toCompletableFuture().join();
         this.timer = vertx.setPeriodic(LOOK_AT_CERTIFICATE, tick -> renewCertificate());
         LOG.info("the REST API is served at port {}", port());
     }
 
     private static ExecutorService workers() {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(AT_A_TIME, AT_A_TIME, IDLE_SECONDS, TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(WAITING), Daemons.named("rest"));
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                AT_A_TIME,
+                AT_A_TIME,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(WAITING),
+                Daemons.named("rest"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
@@ -106,8 +123,9 @@ public final class RestServer implements AutoCloseable {
     }
 
     private PemKeyCertOptions pair() {
-        return new PemKeyCertOptions().setCertPath(certificate.resolve(CERTIFICATE).toString()).setKeyPath(certificate.resolve(KEY)
-                .toString());
+        return new PemKeyCertOptions()
+                .setCertPath(certificate.resolve(CERTIFICATE).toString())
+                .setKeyPath(certificate.resolve(KEY).toString());
     }
 
     /** Of the certificate, which is new when the key is. */
@@ -126,8 +144,9 @@ public final class RestServer implements AutoCloseable {
             // by force: the same file names count as no change
             server.updateSSLOptions(new SSLOptions().setKeyCertOptions(pair()), true)
                     .onSuccess(done -> shown = present)
-                    .onFailure(e -> LOG.warn("the new certificate of the REST API cannot be used, so the one before stays: {}",
-                    e.toString()));
+                    .onFailure(e -> LOG.warn(
+                            "the new certificate of the REST API cannot be used, so the one before stays: {}",
+                            e.toString()));
         }
     }
 
@@ -141,9 +160,11 @@ public final class RestServer implements AutoCloseable {
             }
             if (body.length() > BODY && !request.response().ended()) {
                 // what is still to come is not waited for
-                send(request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE), Answer.of(new Refusal(Refusal.TOO_LARGE,
-                "too_large",
-                        "a request has at most " + BODY + " bytes"), Map.of()));
+                send(
+                        request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE),
+                        Answer.of(
+                                new Refusal(Refusal.TOO_LARGE, "too_large", "a request has at most " + BODY + " bytes"),
+                                Map.of()));
             }
         });
         request.endHandler(end -> {
@@ -156,19 +177,26 @@ public final class RestServer implements AutoCloseable {
 
     private void work(HttpServerRequest request, Buffer body) {
         Context context = vertx.getOrCreateContext();
-        Request asked = new Request(request.method().name(), Optional.ofNullable(request.path()).orElse("/"),
+        Request asked = new Request(
+                request.method().name(),
+                Optional.ofNullable(request.path()).orElse("/"),
                 Optional.ofNullable(request.query()).orElse(""),
                 Optional.ofNullable(request.getHeader(HttpHeaders.HOST)).orElse(""),
                 Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION)),
-                Optional.ofNullable(request.getHeader(HttpHeaders.ACCEPT)), body.toString());
+                Optional.ofNullable(request.getHeader(HttpHeaders.ACCEPT)),
+                body.toString());
         try {
             workers.execute(() -> {
                 Answer answer = api.answer(asked);
                 context.runOnContext(back -> send(request.response(), answer));
             });
         } catch (RejectedExecutionException e) {
-            send(request.response(), Answer.of(new Refusal(Refusal.UNAVAILABLE, "too_many_requests",
-                    "too many requests at a time; try again"), Map.of("Retry-After", "1")));
+            send(
+                    request.response(),
+                    Answer.of(
+                            new Refusal(
+                                    Refusal.UNAVAILABLE, "too_many_requests", "too many requests at a time; try again"),
+                            Map.of("Retry-After", "1")));
         }
     }
 
@@ -177,7 +205,8 @@ public final class RestServer implements AutoCloseable {
             return;
         }
         answer.headers().forEach(response::putHeader);
-        response.setStatusCode(answer.status()).putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
+        response.setStatusCode(answer.status())
+                .putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
                 .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
                 .end(answer.body());
     }

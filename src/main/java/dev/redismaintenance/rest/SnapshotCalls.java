@@ -20,13 +20,13 @@ import java.util.regex.Pattern;
  */
 final class SnapshotCalls {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9_-]{0,98}[A-Za-z0-9])?");
-    private static final Pattern DNS_NAME = Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
+    private static final Pattern DNS_NAME =
+            Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** @param configMap the name that it has in Kubernetes */
-    record Snapshot(String name, String configMap, String created, boolean ofMaintenance) {
-    }
+    record Snapshot(String name, String configMap, String created, boolean ofMaintenance) {}
 
     JsonNode list(Call call) throws Refusal {
         Node node = Node.called(call);
@@ -39,14 +39,24 @@ final class SnapshotCalls {
         String name = call.parameter("name");
         String map = node.pod() + "." + name.toLowerCase(Locale.ROOT).replace('_', '.');
         if (!NAME.matcher(name).matches() || !DNS_NAME.matcher(map).matches()) {
-            throw Refusal.badRequest("a snapshot's name has letters, digits, _ and -, with a letter or digit at both ends");
+            throw Refusal.badRequest(
+                    "a snapshot's name has letters, digits, _ and -, with a letter or digit at both ends");
         }
         if (find(call, node, name).isPresent()) {
-            throw new Refusal(Refusal.CONFLICT, "snapshot_exists", "node " + node.uid()
-                    + " has a snapshot of this name, and none is overwritten");
+            throw new Refusal(
+                    Refusal.CONFLICT,
+                    "snapshot_exists",
+                    "node " + node.uid() + " has a snapshot of this name, and none is overwritten");
         }
         String resource = "rladmin-snapshot-" + UUID.randomUUID();
-        call.desk().create(resource, Json.object(), Json.object().put("podName", node.pod()).put("mode", "Off").put("takeSnapshot", map));
+        call.desk()
+                .create(
+                        resource,
+                        Json.object(),
+                        Json.object()
+                                .put("podName", node.pod())
+                                .put("mode", "Off")
+                                .put("takeSnapshot", map));
         NodeMaintenance seen = call.desk().maintenance(resource);
         try {
             seen = recorded(call, resource);
@@ -54,8 +64,12 @@ final class SnapshotCalls {
             call.desk().delete(seen);
         }
         Optional<Condition> ready = ConditionList.find(seen, ConditionType.Ready);
-        return json(node, find(call, node, name).orElseThrow(() -> Refusal.conflict("no snapshot was made: "
-                + ready.map(Condition::getMessage).orElse("the operator has not looked at the request"))));
+        return json(
+                node,
+                find(call, node, name)
+                        .orElseThrow(() -> Refusal.conflict("no snapshot was made: "
+                                + ready.map(Condition::getMessage)
+                                        .orElse("the operator has not looked at the request"))));
     }
 
     private static NodeMaintenance recorded(Call call, String resource) throws Refusal {
@@ -76,9 +90,12 @@ final class SnapshotCalls {
     JsonNode delete(Call call) throws Refusal {
         Node node = Node.called(call);
         Snapshot snapshot = find(call, node, call.parameter("name"))
-                .orElseThrow(() -> Refusal.notFound("snapshot_not_exist", "node " + node.uid() + " has no snapshot of this name"));
+                .orElseThrow(() ->
+                        Refusal.notFound("snapshot_not_exist", "node " + node.uid() + " has no snapshot of this name"));
         if (snapshot.ofMaintenance()) {
-            throw new Refusal(Refusal.FORBIDDEN, "maintenance_snapshot",
+            throw new Refusal(
+                    Refusal.FORBIDDEN,
+                    "maintenance_snapshot",
                     "a maintenance needs this snapshot to put everything back, and deletes it then");
         }
         call.desk().deleteSnapshot(snapshot.configMap());
@@ -88,18 +105,28 @@ final class SnapshotCalls {
     /** By the name that it has in either world. */
     static Optional<Snapshot> find(Call call, Node node, String name) throws Refusal {
         String map = node.pod() + "." + name.toLowerCase(Locale.ROOT).replace('_', '.');
-        return all(call, node).stream().filter(s -> s.configMap().equals(map) || s.configMap().equals(name)).findFirst();
+        return all(call, node).stream()
+                .filter(s -> s.configMap().equals(map) || s.configMap().equals(name))
+                .findFirst();
     }
 
     private static List<Snapshot> all(Call call, Node node) throws Refusal {
-        return call.desk().snapshots(node.pod()).stream().map(map -> {
-            JsonNode metadata = map.path("metadata");
-            String name = metadata.path("name").asText();
-            String prefix = node.pod() + ".";
-            return new Snapshot(name.startsWith(prefix) ? name.substring(prefix.length()).replace('.', '_') : name, name,
-                    time(metadata.path("creationTimestamp").asText()),
-                    SnapshotMap.MAINTENANCE.equals(metadata.path("labels").path(SnapshotMap.LABEL).asText()));
-        }).toList();
+        return call.desk().snapshots(node.pod()).stream()
+                .map(map -> {
+                    JsonNode metadata = map.path("metadata");
+                    String name = metadata.path("name").asText();
+                    String prefix = node.pod() + ".";
+                    return new Snapshot(
+                            name.startsWith(prefix)
+                                    ? name.substring(prefix.length()).replace('.', '_')
+                                    : name,
+                            name,
+                            time(metadata.path("creationTimestamp").asText()),
+                            SnapshotMap.MAINTENANCE.equals(metadata.path("labels")
+                                    .path(SnapshotMap.LABEL)
+                                    .asText()));
+                })
+                .toList();
     }
 
     /** As the original writes it. */
@@ -108,6 +135,9 @@ final class SnapshotCalls {
     }
 
     private static ObjectNode json(Node node, Snapshot s) {
-        return Json.object().put("name", s.name()).put("node_uid", String.valueOf(node.uid())).put("created_time", s.created());
+        return Json.object()
+                .put("name", s.name())
+                .put("node_uid", String.valueOf(node.uid()))
+                .put("created_time", s.created());
     }
 }

@@ -12,13 +12,19 @@ import java.util.Set;
 
 /** How far is an action, in the original's words? A client takes any word that it does not know for "still running". */
 enum State {
-    queued, running, cancelling, cancelled, completed, failed;
+    queued,
+    running,
+    cancelling,
+    cancelled,
+    completed,
+    failed;
 
     private static final Set<String> QUEUED = Set.of(Reason.WaitingForTurn.name(), Reason.WaitingForLease.name());
 
     /** Of what the resource asks for now: completed only when its status says Ready of this very generation. */
     static State of(NodeMaintenance m) {
-        Optional<Condition> ready = Reported.answered(m) ? ConditionList.find(m, ConditionType.Ready) : Optional.empty();
+        Optional<Condition> ready =
+                Reported.answered(m) ? ConditionList.find(m, ConditionType.Ready) : Optional.empty();
         if (ready.isEmpty()) {
             return queued;
         }

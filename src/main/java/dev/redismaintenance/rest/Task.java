@@ -27,7 +27,8 @@ import java.util.regex.Pattern;
  * @param message what Ready says, for people
  * @param reason  the same for programs
  */
-record Task(Action action, int node, String id, Instant asked, State state, int percent, String message, String reason) {
+record Task(
+        Action action, int node, String id, Instant asked, State state, int percent, String message, String reason) {
     private static final int ALL = 100;
     /** For those who write the resource themselves; here, the same call tries anew. */
     private static final Pattern ADVICE = Pattern.compile("\\. To try again, change this NodeMaintenance.*");
@@ -39,17 +40,23 @@ record Task(Action action, int node, String id, Instant asked, State state, int 
 
     /** All that the resource tells of: what it asks for now, and what it was asked for before. */
     static List<Task> of(NodeMaintenance m, int node) {
-        return Arrays.stream(Action.values()).flatMap(action -> of(m, node, action).stream()).toList();
+        return Arrays.stream(Action.values())
+                .flatMap(action -> of(m, node, action).stream())
+                .toList();
     }
 
     /** Empty where it was never asked for, or was cleared. */
     static Optional<Task> of(NodeMaintenance m, int node, Action action) {
         Action present = present(m);
-        Optional<String[]> noted = Optional.ofNullable(annotations(m).get(action.annotation())).map(note -> note.split(" "));
+        Optional<String[]> noted =
+                Optional.ofNullable(annotations(m).get(action.annotation())).map(note -> note.split(" "));
         if (noted.isEmpty()) {
             // made by kubectl or the command line
-            boolean foreign = Arrays.stream(Action.values()).map(Action::annotation).noneMatch(annotations(m)::containsKey);
-            return foreign && present == action ? Optional.of(live(m, node, action, id(m, action), created(m))) : Optional.empty();
+            boolean foreign =
+                    Arrays.stream(Action.values()).map(Action::annotation).noneMatch(annotations(m)::containsKey);
+            return foreign && present == action
+                    ? Optional.of(live(m, node, action, id(m, action), created(m)))
+                    : Optional.empty();
         }
         String[] note = noted.get();
         if (note.length < 2 || !TimeText.isTime(note[1])) {
@@ -65,7 +72,9 @@ record Task(Action action, int node, String id, Instant asked, State state, int 
 
     /** What the resource asks for. */
     static Action present(NodeMaintenance m) {
-        return m.getMetadata().getDeletionTimestamp() == null ? Action.of(m.getSpec().getMode()) : Action.MAINTENANCE_OFF;
+        return m.getMetadata().getDeletionTimestamp() == null
+                ? Action.of(m.getSpec().getMode())
+                : Action.MAINTENANCE_OFF;
     }
 
     /** What became of this one is noted when another follows, since the status tells of that from then on. */
@@ -79,27 +88,45 @@ record Task(Action action, int node, String id, Instant asked, State state, int 
     }
 
     private static State outcome(String word, NodeMaintenance m) {
-        State told = Arrays.stream(State.values()).filter(s -> s.name().equals(word)).findFirst().orElse(State.cancelled);
-        boolean onItsWayBack = present(m) == Action.MAINTENANCE_OFF && !State.of(m).ended();
+        State told = Arrays.stream(State.values())
+                .filter(s -> s.name().equals(word))
+                .findFirst()
+                .orElse(State.cancelled);
+        boolean onItsWayBack =
+                present(m) == Action.MAINTENANCE_OFF && !State.of(m).ended();
         return told == State.cancelled && onItsWayBack ? State.cancelling : told;
     }
 
     private static Task live(NodeMaintenance m, int node, Action action, String id, Instant asked) {
         State state = State.of(m);
-        Optional<Condition> ready = state == State.queued ? Optional.empty() : ConditionList.find(m, ConditionType.Ready);
-        int known = state == State.queued ? 0 : Optional.ofNullable(m.getStatus().getProgressPercent()).orElse(0);
-        String message = ready.map(Condition::getMessage).map(text -> ADVICE.matcher(text).replaceFirst(". To try again, repeat the call"))
+        Optional<Condition> ready =
+                state == State.queued ? Optional.empty() : ConditionList.find(m, ConditionType.Ready);
+        int known = state == State.queued
+                ? 0
+                : Optional.ofNullable(m.getStatus().getProgressPercent()).orElse(0);
+        String message = ready.map(Condition::getMessage)
+                .map(text -> ADVICE.matcher(text).replaceFirst(". To try again, repeat the call"))
                 .orElse("");
-        return new Task(action, node, id, asked, state, state == State.completed ? ALL : known, message,
+        return new Task(
+                action,
+                node,
+                id,
+                asked,
+                state,
+                state == State.completed ? ALL : known,
+                message,
                 ready.map(Condition::getReason).orElse(""));
     }
 
     private static String id(NodeMaintenance m, Action action) {
-        return UUID.nameUUIDFromBytes((m.getMetadata().getUid() + action).getBytes(StandardCharsets.UTF_8)).toString();
+        return UUID.nameUUIDFromBytes((m.getMetadata().getUid() + action).getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
     private static Instant created(NodeMaintenance m) {
-        return Optional.ofNullable(m.getMetadata().getCreationTimestamp()).map(Instant::parse).orElse(Instant.EPOCH);
+        return Optional.ofNullable(m.getMetadata().getCreationTimestamp())
+                .map(Instant::parse)
+                .orElse(Instant.EPOCH);
     }
 
     private static Map<String, String> annotations(NodeMaintenance m) {
@@ -108,7 +135,9 @@ record Task(Action action, int node, String id, Instant asked, State state, int 
 
     /** It asks for maintenance in truth, and not for a plan or a snapshot. */
     static boolean isOne(NodeMaintenance m) {
-        return !m.getSpec().isDryRun() && m.getSpec().getTakeSnapshot().isEmpty() && m.getSpec().getPodName() != null;
+        return !m.getSpec().isDryRun()
+                && m.getSpec().getTakeSnapshot().isEmpty()
+                && m.getSpec().getPodName() != null;
     }
 
     /** The node is in maintenance, or on its way in. */
@@ -117,7 +146,8 @@ record Task(Action action, int node, String id, Instant asked, State state, int 
     }
 
     Optional<String> errorCode() {
-        boolean room = reason.equals(Reason.InsufficientCapacity.name()) || message.contains("(" + Reason.InsufficientCapacity + ")");
+        boolean room = reason.equals(Reason.InsufficientCapacity.name())
+                || message.contains("(" + Reason.InsufficientCapacity + ")");
         return Optional.of(room ? "insufficient_resources" : "internal_error").filter(code -> state == State.failed);
     }
 }

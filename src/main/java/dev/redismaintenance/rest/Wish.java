@@ -14,13 +14,17 @@ final class Wish {
     static final String SNAPSHOT_NAME = "snapshot_name";
     private static final int MOST_MOVES = 1000;
     private static final int LONGEST_NAME = 60;
-    private static final Set<String> ON = Set.of("overwrite_snapshot", "evict_ha_replica", "evict_active_active_replica", "evict_dbs",
+    private static final Set<String> ON = Set.of(
+            "overwrite_snapshot",
+            "evict_ha_replica",
+            "evict_active_active_replica",
+            "evict_dbs",
             "keep_slave_shards",
-            "demote_node", "max_concurrent_actions");
+            "demote_node",
+            "max_concurrent_actions");
     private static final Set<String> OFF = Set.of(SNAPSHOT_NAME, "skip_shards_restore", "max_concurrent_actions");
 
-    private Wish() {
-    }
+    private Wish() {}
 
     /** @param databases by which the one database of the cluster may be called */
     static ObjectNode of(Action action, JsonNode body, Set<String> databases) throws Refusal {
@@ -28,7 +32,7 @@ final class Wish {
             throw Refusal.badRequest("the body has to be a JSON object, such as {}");
         }
         Set<String> known = action == Action.MAINTENANCE_ON ? ON : OFF;
-        for (Iterator<String> names = body.fieldNames(); names.hasNext();) {
+        for (Iterator<String> names = body.fieldNames(); names.hasNext(); ) {
             String name = names.next();
             if (!known.contains(name)) {
                 throw Refusal.badRequest(action.word() + " has no field " + shortened(name) + "; it has "
@@ -38,7 +42,10 @@ final class Wish {
         ObjectNode spec = action == Action.MAINTENANCE_ON ? on(body, databases) : off(body);
         JsonNode moves = body.path("max_concurrent_actions");
         if (!absent(moves)) {
-            if (!moves.isIntegralNumber() || !moves.canConvertToInt() || moves.intValue() < 1 || moves.intValue() > MOST_MOVES) {
+            if (!moves.isIntegralNumber()
+                    || !moves.canConvertToInt()
+                    || moves.intValue() < 1
+                    || moves.intValue() > MOST_MOVES) {
                 throw Refusal.badRequest("max_concurrent_actions has to be a number from 1 to " + MOST_MOVES);
             }
             spec.put("maxConcurrentMoves", moves.intValue());
@@ -53,12 +60,17 @@ final class Wish {
     private static ObjectNode on(JsonNode body, Set<String> databases) throws Refusal {
         evictsAll(body.path("evict_dbs"), databases);
         flag(body, "evict_active_active_replica", true);
-        // in the original it is about the master of the cluster manager, which is not there; here it would refuse a primary without a
+        // in the original it is about the master of the cluster manager, which is not there; here it would refuse a
+        // primary without a
         // replica
         flag(body, "demote_node", false);
         boolean evicts = flag(body, "evict_ha_replica", true) && !flag(body, "keep_slave_shards", false);
-        return spec(Action.MAINTENANCE_ON).put("overwriteSnapshot", flag(body, "overwrite_snapshot", false)).put("evictHaReplica", evicts)
-                .put("skipShardsRestore", false).put("snapshotName", "").put("giveUpWhenRefused", true);
+        return spec(Action.MAINTENANCE_ON)
+                .put("overwriteSnapshot", flag(body, "overwrite_snapshot", false))
+                .put("evictHaReplica", evicts)
+                .put("skipShardsRestore", false)
+                .put("snapshotName", "")
+                .put("giveUpWhenRefused", true);
     }
 
     private static ObjectNode off(JsonNode body) throws Refusal {
@@ -68,14 +80,19 @@ final class Wish {
             throw Refusal.badRequest("snapshot_name has to be a text");
         }
         if (!absent(name) && skips) {
-            throw Refusal.badRequest("snapshot_name says what to restore and skip_shards_restore says to restore nothing: leave one "
-                    + "of them out");
+            throw Refusal.badRequest(
+                    "snapshot_name says what to restore and skip_shards_restore says to restore nothing: leave one "
+                            + "of them out");
         }
         return spec(Action.MAINTENANCE_OFF).put("skipShardsRestore", skips).put("snapshotName", "");
     }
 
     private static ObjectNode spec(Action action) {
-        return JsonNodeFactory.instance.objectNode().put("mode", action.mode().name()).put("dryRun", false).put("takeSnapshot", "");
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("mode", action.mode().name())
+                .put("dryRun", false)
+                .put("takeSnapshot", "");
     }
 
     private static void evictsAll(JsonNode names, Set<String> databases) throws Refusal {
@@ -87,7 +104,8 @@ final class Wish {
         }
         for (JsonNode name : names) {
             if (!databases.contains(name.asText())) {
-                throw Refusal.badRequest("a node here holds one database, 1, and evict_dbs names another: leave it out");
+                throw Refusal.badRequest(
+                        "a node here holds one database, 1, and evict_dbs names another: leave it out");
             }
         }
     }

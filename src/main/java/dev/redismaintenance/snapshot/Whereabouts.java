@@ -43,14 +43,19 @@ public final class Whereabouts {
      * @param snapshot one that can be read
      * @param answers  by pod, the id that its server gives; empty while it has not been asked
      */
-    public static Optional<PodFacts> of(Snapshot snapshot, Collection<PodFacts> pods, Function<String, Optional<NodeId>> answers) {
-        List<PodFacts> all = pods.stream().sorted(Comparator.comparing(PodFacts::terminating).thenComparing(PodFacts::name)).toList();
+    public static Optional<PodFacts> of(
+            Snapshot snapshot, Collection<PodFacts> pods, Function<String, Optional<NodeId>> answers) {
+        List<PodFacts> all = pods.stream()
+                .sorted(Comparator.comparing(PodFacts::terminating).thenComparing(PodFacts::name))
+                .toList();
         return new Whereabouts(snapshot, answers).in(all);
     }
 
     private Optional<PodFacts> in(List<PodFacts> pods) {
         Predicate<PodFacts> named = p -> p.name().equals(was.podName());
-        return first(pods, p -> answers.apply(p.name()).filter(was.node()::equals).isPresent())
+        return first(
+                        pods,
+                        p -> answers.apply(p.name()).filter(was.node()::equals).isPresent())
                 // an evicted pod may stay there for long after it has ended, beside the one that was made for it
                 .or(() -> first(pods, p -> named.test(p) && p.running() && !p.terminating()))
                 .or(() -> first(pods, p -> marked(p) && !p.terminating()))
@@ -79,8 +84,13 @@ public final class Whereabouts {
 
     /** With a volume of its own it would have come back with that. */
     private boolean hasController(PodFacts pod) {
-        return was.volumes().isEmpty() && !inOneSeries(pod.name(), was.podName())
-                && pod.reach().controller().filter(c -> was.controller().filter(c.toString()::equals).isPresent()).isPresent();
+        return was.volumes().isEmpty()
+                && !inOneSeries(pod.name(), was.podName())
+                && pod.reach()
+                        .controller()
+                        .filter(c ->
+                                was.controller().filter(c.toString()::equals).isPresent())
+                        .isPresent();
     }
 
     /** Numbered pods have names that stay: another number is another pod. */
@@ -92,9 +102,14 @@ public final class Whereabouts {
 
     /** No other node of the recorded cluster is in it, and no other maintenance has to do with it. */
     private boolean free(PodFacts pod) {
-        List<Position> others = was.positions().values().stream().filter(p -> !p.id().equals(was.node())).toList();
+        List<Position> others = was.positions().values().stream()
+                .filter(p -> !p.id().equals(was.node()))
+                .toList();
         Optional<NodeId> id = answers.apply(pod.name());
-        return !pod.terminating() && (pod.mark().isEmpty() || marked(pod))
-                && others.stream().noneMatch(p -> p.podName().equals(pod.name()) || id.filter(p.id()::equals).isPresent());
+        return !pod.terminating()
+                && (pod.mark().isEmpty() || marked(pod))
+                && others.stream()
+                        .noneMatch(p -> p.podName().equals(pod.name())
+                                || id.filter(p.id()::equals).isPresent());
     }
 }

@@ -4,8 +4,7 @@ import java.util.concurrent.ThreadFactory;
 
 /** Threads that end with the process: what they leave half-way, the next process goes on with. */
 public final class Daemons {
-    private Daemons() {
-    }
+    private Daemons() {}
 
     public static ThreadFactory named(String name) {
         return task -> {

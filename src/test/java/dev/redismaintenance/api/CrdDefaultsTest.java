@@ -14,15 +14,40 @@ import org.junit.jupiter.api.Test;
 /** The API server writes defaults into every object, and an older operator fails on a field that it does not know. */
 class CrdDefaultsTest {
     /** Those that the first release, 6dd4899, knows. */
-    private static final Set<String> FIRST = Set.of("podName", "nodeName", "mode", "overwriteSnapshot", "demoteNode", "evictHaReplica",
-            "snapshotName", "takeSnapshot", "skipShardsRestore", "dryRun", "maxConcurrentMoves", "overrideGates", "reason", "connection");
+    private static final Set<String> FIRST = Set.of(
+            "podName",
+            "nodeName",
+            "mode",
+            "overwriteSnapshot",
+            "demoteNode",
+            "evictHaReplica",
+            "snapshotName",
+            "takeSnapshot",
+            "skipShardsRestore",
+            "dryRun",
+            "maxConcurrentMoves",
+            "overrideGates",
+            "reason",
+            "connection");
 
     @Test
     void a_field_that_the_first_release_does_not_know_has_no_default() throws IOException {
         CustomResourceDefinition crd = Serialization.unmarshal(
-                Files.readString(Path.of("crds/nodemaintenances.redis-maintenance.dev-v1.yml")), CustomResourceDefinition.class);
-        var fields = crd.getSpec().getVersions().get(0).getSchema().getOpenAPIV3Schema().getProperties().get("spec").getProperties();
-        assertEquals(List.of(), fields.entrySet().stream().filter(f -> !FIRST.contains(f.getKey()) && f.getValue().getDefault() != null)
-                .map(f -> f.getKey()).toList());
+                Files.readString(Path.of("crds/nodemaintenances.redis-maintenance.dev-v1.yml")),
+                CustomResourceDefinition.class);
+        var fields = crd.getSpec()
+                .getVersions()
+                .get(0)
+                .getSchema()
+                .getOpenAPIV3Schema()
+                .getProperties()
+                .get("spec")
+                .getProperties();
+        assertEquals(
+                List.of(),
+                fields.entrySet().stream()
+                        .filter(f -> !FIRST.contains(f.getKey()) && f.getValue().getDefault() != null)
+                        .map(f -> f.getKey())
+                        .toList());
     }
 }

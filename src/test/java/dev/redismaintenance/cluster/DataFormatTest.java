@@ -28,7 +28,8 @@ class DataFormatTest {
         "redis 8.0.6, valkey 8.1.1, true, true",
         "redis 7.0.15, valkey 8.1.1, false, false",
         "redis 8.0.6, valkey 9.1.2, false, false",
-        "valkey unstable, valkey 9.1.2, true, true"})
+        "valkey unstable, valkey 9.1.2, true, true"
+    })
     void whose_data_a_server_reads(String reader, String writer, boolean reads, boolean follows) {
         assertEquals(reads, of(reader).readsKeysOf(of(writer)));
         assertEquals(follows, of(reader).follows(of(writer)));

@@ -24,8 +24,15 @@ class HeadlineFiguresTest {
         assertEquals(16, drains.size());
         DoubleSummaryStatistics with = millis(drains, "maintenance").summaryStatistics();
         DoubleSummaryStatistics plain = millis(drains, "plain drain").summaryStatistics();
-        assertTrue(readme().contains(String.format(Locale.ROOT, "| %.0f to %.0f ms | %.1f to %.1f s |",
-                with.getMin(), with.getMax(), plain.getMin() / 1000, plain.getMax() / 1000)), readme());
+        assertTrue(
+                readme().contains(String.format(
+                        Locale.ROOT,
+                        "| %.0f to %.0f ms | %.1f to %.1f s |",
+                        with.getMin(),
+                        with.getMax(),
+                        plain.getMin() / 1000,
+                        plain.getMax() / 1000)),
+                readme());
     }
 
     @Test
@@ -40,7 +47,9 @@ class HeadlineFiguresTest {
     @Test
     void the_memory_is_that_with_a_hundred_maintenances() throws IOException {
         String most = cell(rows(OPERATOR, "| 100 | ").get(1), 3);
-        assertTrue(readme().contains("[at most " + most + " MiB](docs/benchmarks/operator.md) with 100 maintenances"), readme());
+        assertTrue(
+                readme().contains("[at most " + most + " MiB](docs/benchmarks/operator.md) with 100 maintenances"),
+                readme());
     }
 
     private static String readme() throws IOException {
@@ -48,8 +57,10 @@ class HeadlineFiguresTest {
     }
 
     private static List<String[]> rows(Path page, String... beginnings) throws IOException {
-        return Files.readAllLines(page).stream().filter(line -> Stream.of(beginnings).anyMatch(line::startsWith))
-                .map(line -> line.split("\\|")).toList();
+        return Files.readAllLines(page).stream()
+                .filter(line -> Stream.of(beginnings).anyMatch(line::startsWith))
+                .map(line -> line.split("\\|"))
+                .toList();
     }
 
     private static String cell(String[] row, int column) {
@@ -57,7 +68,10 @@ class HeadlineFiguresTest {
     }
 
     private static DoubleStream millis(List<String[]> drains, String way) {
-        return drains.stream().filter(drain -> cell(drain, 4).equals(way)).map(drain -> cell(drain, 8))
-                .mapToDouble(time -> Double.parseDouble(time.substring(0, time.indexOf(' '))) * (time.endsWith(" ms") ? 1 : 1000));
+        return drains.stream()
+                .filter(drain -> cell(drain, 4).equals(way))
+                .map(drain -> cell(drain, 8))
+                .mapToDouble(time ->
+                        Double.parseDouble(time.substring(0, time.indexOf(' '))) * (time.endsWith(" ms") ? 1 : 1000));
     }
 }

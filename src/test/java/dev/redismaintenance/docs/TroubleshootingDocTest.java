@@ -18,18 +18,27 @@ class TroubleshootingDocTest {
 
     @Test
     void there_is_a_row_for_each_reason_that_can_delay_a_maintenance() {
-        GeneratedDocs.checkPart(PAGE, "reasons", table("reason", "cause", Reason.values(), Reason::sentence, Reason::fix));
+        GeneratedDocs.checkPart(
+                PAGE, "reasons", table("reason", "cause", Reason.values(), Reason::sentence, Reason::fix));
     }
 
     @Test
     void there_is_a_row_for_each_safety_check() {
-        GeneratedDocs.checkPart(PAGE, "checks",
-                table("check", "passes when the answer is yes", GateName.values(), GateName::question, gate -> Optional.of(gate.fix())));
+        GeneratedDocs.checkPart(
+                PAGE,
+                "checks",
+                table(
+                        "check",
+                        "passes when the answer is yes",
+                        GateName.values(),
+                        GateName::question,
+                        gate -> Optional.of(gate.fix())));
     }
 
     @Test
     void there_is_a_row_for_each_finding_at_which_somebody_should_look() {
-        GeneratedDocs.checkPart(PAGE, "findings", table("reason", "meaning", Finding.values(), Finding::sentence, Finding::fix));
+        GeneratedDocs.checkPart(
+                PAGE, "findings", table("reason", "meaning", Finding.values(), Finding::sentence, Finding::fix));
     }
 
     /** Where the row of this name is, for links. */
@@ -38,11 +47,15 @@ class TroubleshootingDocTest {
     }
 
     /** Readers come with a name, so the rows are in the order of names. */
-    private static <E extends Enum<E>> String table(String first, String second, E[] all, Function<E, String> sentence,
-                                                    Function<E, Optional<String>> fix) {
-        return Arrays.stream(all).filter(e -> fix.apply(e).isPresent()).sorted(Comparator.comparing(Enum::name))
-                .map(e -> "| <a id=\"" + anchor(e) + "\"></a>`" + e.name() + "` | " + GeneratedDocs.cell(sentence.apply(e)) + " | "
+    private static <E extends Enum<E>> String table(
+            String first, String second, E[] all, Function<E, String> sentence, Function<E, Optional<String>> fix) {
+        return Arrays.stream(all)
+                .filter(e -> fix.apply(e).isPresent())
+                .sorted(Comparator.comparing(Enum::name))
+                .map(e -> "| <a id=\"" + anchor(e) + "\"></a>`" + e.name() + "` | "
+                        + GeneratedDocs.cell(sentence.apply(e)) + " | "
                         + GeneratedDocs.cell(fix.apply(e).orElseThrow()) + " |\n")
-                .collect(Collectors.joining("", "| " + first + " | " + second + " | what to do |\n|---|---|---|\n", ""));
+                .collect(
+                        Collectors.joining("", "| " + first + " | " + second + " | what to do |\n|---|---|---|\n", ""));
     }
 }

@@ -14,8 +14,7 @@ public final class FreePort {
     private static final int FIRST = 20_000;
     private static final int END = 32_000;
 
-    private FreePort() {
-    }
+    private FreePort() {}
 
     /** @param address one of this machine */
     public static int at(String address) {

@@ -16,7 +16,9 @@ class FreePortTest {
     void noOutgoingConnectionCanTakeThePortBeforeTheProgramDoes() throws Exception {
         try (BufferedReader range = Files.newBufferedReader(Path.of("/proc/sys/net/ipv4/ip_local_port_range"))) {
             int firstOfOutgoing = Integer.parseInt(range.readLine().split("\\s+")[0]);
-            assertTrue(FreePort.at("127.0.0.1") < firstOfOutgoing, () -> "outgoing connections get ports from " + firstOfOutgoing);
+            assertTrue(
+                    FreePort.at("127.0.0.1") < firstOfOutgoing,
+                    () -> "outgoing connections get ports from " + firstOfOutgoing);
         }
     }
 

@@ -41,26 +41,54 @@ public final class PodController implements AutoCloseable {
         this.namespace = namespace;
         this.perMachine = perMachine;
         for (Pod pod : pods()) {
-            templates.put(pod.getMetadata().getName(),
-                    new PodBuilder().withNewMetadata().withNamespace(namespace).withName(pod.getMetadata().getName())
-                    .withLabels(pod.getMetadata().getLabels()).withOwnerReferences(pod.getMetadata().getOwnerReferences()).endMetadata()
-                    .withSpec(pod.getSpec()).editSpec().withNodeName(null).endSpec().build());
+            templates.put(
+                    pod.getMetadata().getName(),
+                    new PodBuilder()
+                            .withNewMetadata()
+                            .withNamespace(namespace)
+                            .withName(pod.getMetadata().getName())
+                            .withLabels(pod.getMetadata().getLabels())
+                            .withOwnerReferences(pod.getMetadata().getOwnerReferences())
+                            .endMetadata()
+                            .withSpec(pod.getSpec())
+                            .editSpec()
+                            .withNodeName(null)
+                            .endSpec()
+                            .build());
         }
         clock.scheduleWithFixedDelay(this::turn, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** For {@link ClusterSpec#pods}: a pod that nothing keeps is never evicted. */
     public static Pod owned(Pod pod) {
-        return new PodBuilder(pod).editMetadata()
-                .withOwnerReferences(new OwnerReferenceBuilder().withApiVersion("apps/v1").withKind("StatefulSet")
-                .withName("cache").withUid("00000000-0000-0000-0000-000000000001").withController(true).build()).endMetadata().build();
+        return new PodBuilder(pod)
+                .editMetadata()
+                .withOwnerReferences(new OwnerReferenceBuilder()
+                        .withApiVersion("apps/v1")
+                        .withKind("StatefulSet")
+                        .withName("cache")
+                        .withUid("00000000-0000-0000-0000-000000000001")
+                        .withController(true)
+                        .build())
+                .endMetadata()
+                .build();
     }
 
     /** A budget over all pods; from now on it allows what it says. */
     public void budget(int maxUnavailable) {
-        client.resource(new PodDisruptionBudgetBuilder().withNewMetadata().withNamespace(namespace).withName("cache").endMetadata()
-                .withNewSpec().withNewMaxUnavailable(maxUnavailable).withNewSelector().addToMatchLabels("app", "cache").endSelector()
-                .endSpec().build()).create();
+        client.resource(new PodDisruptionBudgetBuilder()
+                        .withNewMetadata()
+                        .withNamespace(namespace)
+                        .withName("cache")
+                        .endMetadata()
+                        .withNewSpec()
+                        .withNewMaxUnavailable(maxUnavailable)
+                        .withNewSelector()
+                        .addToMatchLabels("app", "cache")
+                        .endSelector()
+                        .endSpec()
+                        .build())
+                .create();
     }
 
     private List<Pod> pods() {
@@ -72,15 +100,29 @@ public final class PodController implements AutoCloseable {
             List<Pod> all = pods();
             budgets().forEach(budget -> allow(budget, all));
             for (Pod template : templates.values()) {
-                Optional<Pod> pod = all.stream().filter(p -> p.getMetadata().getName().equals(template.getMetadata().getName()))
+                Optional<Pod> pod = all.stream()
+                        .filter(p -> p.getMetadata()
+                                .getName()
+                                .equals(template.getMetadata().getName()))
                         .findFirst();
                 if (pod.isEmpty()) {
                     client.resource(template).create();
-                } else if (pod.get().getSpec().getNodeName() == null && pod.get().getMetadata().getDeletionTimestamp() == null) {
-                    place(all).ifPresent(node -> client.bindings().inNamespace(namespace)
-                            .resource(new BindingBuilder().withNewMetadata().withNamespace(namespace)
-                            .withName(pod.get().getMetadata().getName()).endMetadata().withNewTarget().withKind("Node").withName(node)
-                            .endTarget().build()).create());
+                } else if (pod.get().getSpec().getNodeName() == null
+                        && pod.get().getMetadata().getDeletionTimestamp() == null) {
+                    place(all)
+                            .ifPresent(node -> client.bindings()
+                                    .inNamespace(namespace)
+                                    .resource(new BindingBuilder()
+                                            .withNewMetadata()
+                                            .withNamespace(namespace)
+                                            .withName(pod.get().getMetadata().getName())
+                                            .endMetadata()
+                                            .withNewTarget()
+                                            .withKind("Node")
+                                            .withName(node)
+                                            .endTarget()
+                                            .build())
+                                    .create());
                     return;
                 }
             }
@@ -90,7 +132,8 @@ public final class PodController implements AutoCloseable {
     }
 
     private Optional<String> place(List<Pod> all) {
-        return client.nodes().list().getItems().stream().filter(n -> !Boolean.TRUE.equals(n.getSpec().getUnschedulable()))
+        return client.nodes().list().getItems().stream()
+                .filter(n -> !Boolean.TRUE.equals(n.getSpec().getUnschedulable()))
                 .map(n -> n.getMetadata().getName())
                 .filter(node -> on(all, node) < perMachine)
                 .min(Comparator.comparing((String node) -> on(all, node)).thenComparing(node -> node));
@@ -101,16 +144,29 @@ public final class PodController implements AutoCloseable {
     }
 
     private List<PodDisruptionBudget> budgets() {
-        return client.policy().v1().podDisruptionBudget().inNamespace(namespace).list().getItems();
+        return client.policy()
+                .v1()
+                .podDisruptionBudget()
+                .inNamespace(namespace)
+                .list()
+                .getItems();
     }
 
     private void allow(PodDisruptionBudget budget, List<Pod> all) {
-        int healthy = (int) all.stream().filter(p -> p.getMetadata().getDeletionTimestamp() == null && Readiness.isPodReady(p)).count();
+        int healthy = (int) all.stream()
+                .filter(p -> p.getMetadata().getDeletionTimestamp() == null && Readiness.isPodReady(p))
+                .count();
         int desired = templates.size() - budget.getSpec().getMaxUnavailable().getIntVal();
-        client.resource(new PodDisruptionBudgetBuilder(budget).withNewStatus().withObservedGeneration(budget.getMetadata().getGeneration())
-                .withExpectedPods(templates.size()).withDesiredHealthy(desired).withCurrentHealthy(healthy)
-                .withDisruptionsAllowed(Math.max(0, healthy - desired))
-                .endStatus().build()).updateStatus();
+        client.resource(new PodDisruptionBudgetBuilder(budget)
+                        .withNewStatus()
+                        .withObservedGeneration(budget.getMetadata().getGeneration())
+                        .withExpectedPods(templates.size())
+                        .withDesiredHealthy(desired)
+                        .withCurrentHealthy(healthy)
+                        .withDisruptionsAllowed(Math.max(0, healthy - desired))
+                        .endStatus()
+                        .build())
+                .updateStatus();
     }
 
     @Override

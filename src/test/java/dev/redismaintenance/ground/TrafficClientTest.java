@@ -36,7 +36,8 @@ class TrafficClientTest {
         })) {
             HostAndPort address = new HostAndPort("127.0.0.1", server.port());
             JedisClientConfig access = DefaultJedisClientConfig.builder().build();
-            try (TrafficClient client = new TrafficClient(new SlotMap(() -> List.of(address), access), access, new LongAdder())) {
+            try (TrafficClient client =
+                    new TrafficClient(new SlotMap(() -> List.of(address), access), access, new LongAdder())) {
                 CommandArguments get = new CommandArguments(Protocol.Command.GET).add("key");
                 client.call(0, get);
                 return client.wasOvertaken(get);

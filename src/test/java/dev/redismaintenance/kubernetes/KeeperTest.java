@@ -12,35 +12,63 @@ import org.junit.jupiter.api.Test;
 /** Is a person told whose operator is at work, and how it is paused? */
 class KeeperTest {
     private static Pod pod(String version, String kind, String owner) {
-        return new PodBuilder().withNewMetadata().withNamespace("shop").withName("cache-leader-1")
-                .addNewOwnerReference().withApiVersion(version).withKind(kind).withName(owner).withUid("u").withController(true)
+        return new PodBuilder()
+                .withNewMetadata()
+                .withNamespace("shop")
+                .withName("cache-leader-1")
+                .addNewOwnerReference()
+                .withApiVersion(version)
+                .withKind(kind)
+                .withName(owner)
+                .withUid("u")
+                .withController(true)
                 .endOwnerReference()
-                .endMetadata().build();
+                .endMetadata()
+                .build();
     }
 
     @Test
     void a_redis_cluster_is_annotated() {
-        StatefulSet set = new StatefulSetBuilder().withNewMetadata().withName("cache-leader")
-                .addNewOwnerReference().withApiVersion("redis.redis.opstreelabs.in/v1beta2").withKind("RedisCluster").withName("cache")
-                .withUid("v").withController(true)
-                .endOwnerReference().endMetadata().build();
-        assertEquals(Optional.of(new Keeper("RedisCluster cache",
-                Optional.of("kubectl annotate -n shop rediscluster cache rediscluster.opstreelabs.in/skip-reconcile=true"))),
+        StatefulSet set = new StatefulSetBuilder()
+                .withNewMetadata()
+                .withName("cache-leader")
+                .addNewOwnerReference()
+                .withApiVersion("redis.redis.opstreelabs.in/v1beta2")
+                .withKind("RedisCluster")
+                .withName("cache")
+                .withUid("v")
+                .withController(true)
+                .endOwnerReference()
+                .endMetadata()
+                .build();
+        assertEquals(
+                Optional.of(
+                        new Keeper(
+                                "RedisCluster cache",
+                                Optional.of(
+                                        "kubectl annotate -n shop rediscluster cache rediscluster.opstreelabs.in/skip-reconcile=true"))),
                 Keeper.of(pod("apps/v1", "StatefulSet", "cache-leader"), name -> Optional.of(set)));
     }
 
     @Test
     void so_is_a_valkey_cluster_which_the_pods_name_in_a_label() {
-        Pod pod = new PodBuilder(pod("valkey.io/v1alpha1", "ValkeyNode", "cache-1-0")).editMetadata().addToLabels("valkey.io/cluster",
-                "cache").endMetadata().build();
-        assertEquals(Optional.of(new Keeper("ValkeyNode cache-1-0",
-                Optional.of("kubectl annotate -n shop valkeycluster cache valkey.io/pause-reconciliation=true"))),
+        Pod pod = new PodBuilder(pod("valkey.io/v1alpha1", "ValkeyNode", "cache-1-0"))
+                .editMetadata()
+                .addToLabels("valkey.io/cluster", "cache")
+                .endMetadata()
+                .build();
+        assertEquals(
+                Optional.of(new Keeper(
+                        "ValkeyNode cache-1-0",
+                        Optional.of(
+                                "kubectl annotate -n shop valkeycluster cache valkey.io/pause-reconciliation=true"))),
                 Keeper.of(pod, name -> Optional.empty()));
     }
 
     @Test
     void of_another_one_it_is_not_known() {
-        assertEquals(Optional.of(new Keeper("CacheCluster cache", Optional.empty())),
+        assertEquals(
+                Optional.of(new Keeper("CacheCluster cache", Optional.empty())),
                 Keeper.of(pod("example.com/v1", "CacheCluster", "cache"), name -> Optional.empty()));
         assertEquals(Optional.empty(), Keeper.of(pod("apps/v1", "StatefulSet", "cache"), name -> Optional.empty()));
     }

@@ -14,12 +14,23 @@ import org.junit.jupiter.api.Test;
 
 class PodCacheTest {
     private final List<String> changes = new ArrayList<>();
-    private final PodCache cache = new PodCache((namespace, pod) -> changes.add(pod.map(PodFacts::name).orElse("gone")));
+    private final PodCache cache =
+            new PodCache((namespace, pod) -> changes.add(pod.map(PodFacts::name).orElse("gone")));
     private final ItemStore<Pod> store = cache.cache().store(Optional.empty(), () -> true);
 
     private static PodBuilder pod(String name, String image, String... args) {
-        return new PodBuilder().withNewMetadata().withNamespace("cache").withName(name).endMetadata()
-                .withNewSpec().addNewContainer().withName("main").withImage(image).withArgs(args).endContainer().endSpec();
+        return new PodBuilder()
+                .withNewMetadata()
+                .withNamespace("cache")
+                .withName(name)
+                .endMetadata()
+                .withNewSpec()
+                .addNewContainer()
+                .withName("main")
+                .withImage(image)
+                .withArgs(args)
+                .endContainer()
+                .endSpec();
     }
 
     private void put(PodBuilder builder) {
@@ -40,17 +51,36 @@ class PodCacheTest {
     void a_pod_is_kept_for_its_image_its_command_its_port_or_anything_of_this_operator() {
         put(pod("image", "bitnami/redis-cluster:8"));
         put(pod("command", "own:1", "exec /bin/valkey-server /conf"));
-        put(pod("port", "own:1").editSpec().editFirstContainer().addNewPort().withContainerPort(6379).endPort().endContainer().endSpec());
-        put(pod("gate", "own:1").editSpec().addNewReadinessGate(PodReader.IN_SERVICE).endSpec());
-        put(pod("annotation", "own:1").editMetadata().addToAnnotations(Asks.ANNOTATION, "true").endMetadata());
-        put(pod("label", "own:1").editMetadata().addToLabels(MarkText.LABEL, "true").endMetadata());
+        put(pod("port", "own:1")
+                .editSpec()
+                .editFirstContainer()
+                .addNewPort()
+                .withContainerPort(6379)
+                .endPort()
+                .endContainer()
+                .endSpec());
+        put(pod("gate", "own:1")
+                .editSpec()
+                .addNewReadinessGate(PodReader.IN_SERVICE)
+                .endSpec());
+        put(pod("annotation", "own:1")
+                .editMetadata()
+                .addToAnnotations(Asks.ANNOTATION, "true")
+                .endMetadata());
+        put(pod("label", "own:1")
+                .editMetadata()
+                .addToLabels(MarkText.LABEL, "true")
+                .endMetadata());
         assertEquals(List.of("image", "command", "port", "gate", "annotation", "label"), changes);
     }
 
     @Test
     void a_change_of_a_server_pod_counts_only_if_a_maintenance_reads_the_field() {
         put(pod("cache-0", "valkey:9"));
-        put(pod("cache-0", "valkey:9").editMetadata().addToAnnotations("scraped", "now").endMetadata());
+        put(pod("cache-0", "valkey:9")
+                .editMetadata()
+                .addToAnnotations("scraped", "now")
+                .endMetadata());
         assertEquals(List.of("cache-0"), changes);
         put(pod("cache-0", "valkey:9").withNewStatus().withPodIP("127.0.0.2").endStatus());
         store.remove("cache/cache-0");
@@ -62,8 +92,15 @@ class PodCacheTest {
         cache.follow("cache", "bare");
         cache.follow("cache", new Reach.Controller("StatefulSet", "shard-1", true));
         put(pod("bare", "own:1"));
-        put(pod("shard-2-0", "own:1").editMetadata().addNewOwnerReference().withApiVersion("apps/v1").withKind("StatefulSet")
-                .withName("shard-2").withController(true).endOwnerReference().endMetadata());
+        put(pod("shard-2-0", "own:1")
+                .editMetadata()
+                .addNewOwnerReference()
+                .withApiVersion("apps/v1")
+                .withKind("StatefulSet")
+                .withName("shard-2")
+                .withController(true)
+                .endOwnerReference()
+                .endMetadata());
         put(pod("web", "own:1"));
         assertEquals(List.of("bare", "shard-2-0"), changes);
     }
@@ -71,8 +108,16 @@ class PodCacheTest {
     @Test
     void the_informer_of_one_namespace_does_not_see_the_pods_of_another() {
         put(pod("cache-0", "valkey:9"));
-        assertEquals(List.of(), cache.cache().store(Optional.of("other"), () -> true).values().toList());
-        assertEquals(List.of("cache/cache-0"), cache.cache().store(Optional.of("cache"), () -> true).values().map(store::getKey).toList());
+        assertEquals(
+                List.of(),
+                cache.cache().store(Optional.of("other"), () -> true).values().toList());
+        assertEquals(
+                List.of("cache/cache-0"),
+                cache.cache()
+                        .store(Optional.of("cache"), () -> true)
+                        .values()
+                        .map(store::getKey)
+                        .toList());
     }
 
     @Test

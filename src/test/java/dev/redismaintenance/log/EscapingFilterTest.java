@@ -29,8 +29,11 @@ class EscapingFilterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 7, 8, 0xb, 0xc, 0x1b, 0x1f, 0x7f, 0x80, 0x85, 0x9b, 0x9f, 0x61c, 0x200e, 0x200f, 0x2028, 0x2029, 0x202a, 0x202e,
-        0x2066, 0x2069})
+    @ValueSource(
+            ints = {
+                0, 7, 8, 0xb, 0xc, 0x1b, 0x1f, 0x7f, 0x80, 0x85, 0x9b, 0x9f, 0x61c, 0x200e, 0x200f, 0x2028, 0x2029,
+                0x202a, 0x202e, 0x2066, 0x2069
+            })
     void a_control_character_is_written_as_its_number(int c) {
         assertEquals("a\\u%04xb".formatted(c), written(line("a" + (char) c + "b", FormatStyle.NO_FORMAT), "%s"));
     }
@@ -64,9 +67,14 @@ class EscapingFilterTest {
         ExtLogRecord line = line("failed", FormatStyle.NO_FORMAT);
         line.setThrown(thrown);
         List<String> lines = written(line, "%s%e").lines().map(String::strip).toList();
-        assertEquals(List.of("failed: java.lang.IllegalStateException: harmless",
-                "Suppressed: java.lang.IllegalArgumentException: c\\nforged", "Caused by: java.io.IOException: b\\nforged"),
-                lines.stream().filter(one -> !one.startsWith("at ") && !one.startsWith("... ") && !one.isEmpty()).toList());
+        assertEquals(
+                List.of(
+                        "failed: java.lang.IllegalStateException: harmless",
+                        "Suppressed: java.lang.IllegalArgumentException: c\\nforged",
+                        "Caused by: java.io.IOException: b\\nforged"),
+                lines.stream()
+                        .filter(one -> !one.startsWith("at ") && !one.startsWith("... ") && !one.isEmpty())
+                        .toList());
         assertTrue(lines.get(1).contains("an_exception_keeps_its_frames"), lines.get(1));
     }
 
@@ -76,7 +84,12 @@ class EscapingFilterTest {
         first.initCause(new IOException("b\nforged", first));
         ExtLogRecord line = line("failed", FormatStyle.NO_FORMAT);
         line.setThrown(first);
-        assertEquals(1, written(line, "%s%e").lines().filter(one -> one.endsWith("b\\nforged")).count());
+        assertEquals(
+                1,
+                written(line, "%s%e")
+                        .lines()
+                        .filter(one -> one.endsWith("b\\nforged"))
+                        .count());
     }
 
     @Test

@@ -21,30 +21,40 @@ final class OperatorRules {
     void sets(MemoryNode node, String name, String value) {
         boolean ban = name.equals(Setting.REPLICA_NO_FAILOVER) && value.equals("yes");
         check(!ban, node.name + " was kept from promotion");
-        boolean larger = name.equals(Setting.REPL_BACKLOG_SIZE) && Long.parseLong(value) > Long.parseLong(node.settings.get(name));
+        boolean larger = name.equals(Setting.REPL_BACKLOG_SIZE)
+                && Long.parseLong(value) > Long.parseLong(node.settings.get(name));
         check(!larger, "the backlog of " + node.name + " was enlarged");
     }
 
     void takesOver(MemoryNode node, MemoryNode primary) {
-        check(holds(node.memoryLimit, primary.memoryLimit, primary.usedMemory), node.name + " took over more than its maxmemory");
-        check(holds(node.containerLimit, primary.containerLimit, primary.usedMemory),
+        check(
+                holds(node.memoryLimit, primary.memoryLimit, primary.usedMemory),
+                node.name + " took over more than its maxmemory");
+        check(
+                holds(node.containerLimit, primary.containerLimit, primary.usedMemory),
                 node.name + " took over more than its container holds");
     }
 
     /** A node of the same shard gets a copy that the shard needs in any case; any other is a spare. */
     void copies(MemoryNode node, MemoryNode primary) {
-        check(holds(node.containerLimit, primary.containerLimit, primary.usedMemory), node.name + " copied more than its container holds");
+        check(
+                holds(node.containerLimit, primary.containerLimit, primary.usedMemory),
+                node.name + " copied more than its container holds");
         if (node.shard != primary.shard) {
             forks(primary);
         }
     }
 
     void takesSlots(MemoryNode node, long bytes) {
-        check(node.containerLimit == 0 || node.usedMemory + bytes <= node.containerLimit, node.name + " took more slots than it holds");
+        check(
+                node.containerLimit == 0 || node.usedMemory + bytes <= node.containerLimit,
+                node.name + " took more slots than it holds");
     }
 
     void forks(MemoryNode node) {
-        check(node.containerLimit == 0 || node.usedMemory * WITH_FORK <= node.containerLimit, node.name + " had no room for its fork");
+        check(
+                node.containerLimit == 0 || node.usedMemory * WITH_FORK <= node.containerLimit,
+                node.name + " had no room for its fork");
     }
 
     private static boolean holds(long limit, long limitOfPrimary, long bytes) {

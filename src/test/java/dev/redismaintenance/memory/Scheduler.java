@@ -67,7 +67,10 @@ public final class Scheduler {
     }
 
     public boolean allows() {
-        return pods.known().stream().filter(pod -> pods.find(pod).filter(p -> p.ready()).isEmpty()).count() < budget;
+        return pods.known().stream()
+                        .filter(pod -> pods.find(pod).filter(p -> p.ready()).isEmpty())
+                        .count()
+                < budget;
     }
 
     /** The operator does; what must never happen fails. */
@@ -113,18 +116,24 @@ public final class Scheduler {
     }
 
     private Optional<String> place(String pod) {
-        return open(pod).filter(machine -> fits.getOrDefault(pod, machine).equals(machine))
+        return open(pod)
+                .filter(machine -> fits.getOrDefault(pod, machine).equals(machine))
                 .min(Comparator.comparing((String machine) -> on(machine)).thenComparing(machine -> machine));
     }
 
     private Stream<String> open(String pod) {
         Set<String> all = new TreeSet<>(pods.machines());
         all.addAll(spare);
-        return all.stream().filter(machine -> !pods.cordoned(machine) && bound.getOrDefault(pod, machine).equals(machine)
-                && (on(machine) < most || (machine.equals(pods.machineOf(pod)) && !pending(pod))));
+        return all.stream()
+                .filter(machine -> !pods.cordoned(machine)
+                        && bound.getOrDefault(pod, machine).equals(machine)
+                        && (on(machine) < most || (machine.equals(pods.machineOf(pod)) && !pending(pod))));
     }
 
     private long on(String machine) {
-        return pods.known().stream().filter(pod -> !pending(pod) && pods.exists(pod) && pods.machineOf(pod).equals(machine)).count();
+        return pods.known().stream()
+                .filter(pod ->
+                        !pending(pod) && pods.exists(pod) && pods.machineOf(pod).equals(machine))
+                .count();
     }
 }

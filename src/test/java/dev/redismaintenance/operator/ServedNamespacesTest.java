@@ -14,15 +14,22 @@ import org.junit.jupiter.api.Test;
 /** Which namespaces does the operator watch, as Quarkus gives it the setting? */
 class ServedNamespacesTest {
     private static List<String> served(String... setting) {
-        try (KubernetesClient client = new KubernetesClientBuilder().withConfig(new ConfigBuilder().withAutoConfigure(false)
-                .withNamespace("team").build()).build()) {
+        try (KubernetesClient client = new KubernetesClientBuilder()
+                .withConfig(new ConfigBuilder()
+                        .withAutoConfigure(false)
+                        .withNamespace("team")
+                        .build())
+                .build()) {
             return OperatorBeans.served(client, List.of(setting));
         }
     }
 
     @Test
     void all_where_none_is_set() throws NoSuchMethodException {
-        String unset = RunTimeOperatorConfiguration.class.getMethod("namespaces").getAnnotation(WithDefault.class).value();
+        String unset = RunTimeOperatorConfiguration.class
+                .getMethod("namespaces")
+                .getAnnotation(WithDefault.class)
+                .value();
         assertEquals(List.of(), served(unset));
         assertEquals(List.of(), served(Constants.WATCH_ALL_NAMESPACES));
     }

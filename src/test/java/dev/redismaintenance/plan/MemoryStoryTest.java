@@ -35,7 +35,8 @@ class MemoryStoryTest {
         Story story = Story.of(SMALL, "cache-0");
         story.cluster().memory("cache-3", 64 * MIB, 20 * MIB);
         story.maintenance().demoteNode(true);
-        story.isRefused(Reason.NoEligibleReplica, "cache-3: cannot hold the 64.0 MiB", "maxmemory is 20.0 MiB").nothingChanged();
+        story.isRefused(Reason.NoEligibleReplica, "cache-3: cannot hold the 64.0 MiB", "maxmemory is 20.0 MiB")
+                .nothingChanged();
     }
 
     @Test
@@ -56,7 +57,9 @@ class MemoryStoryTest {
             story.pods().memoryLimit(pod, 101 * MIB);
         }
         story.enters().leaves().isAsBefore();
-        assertTrue(did(story, "cache-0 hands over to cache-3") && did(story, "cache-3 hands over to cache-0"), story.steps()::toString);
+        assertTrue(
+                did(story, "cache-0 hands over to cache-3") && did(story, "cache-3 hands over to cache-0"),
+                story.steps()::toString);
         assertFalse(did(story, "lend"), "a copy for the spare would need a fork");
     }
 
@@ -65,7 +68,8 @@ class MemoryStoryTest {
         Story story = Story.of(SMALL, "cache-0");
         story.cluster().memory("cache-0", 64 * MIB, 100 * MIB);
         story.enters().cluster().memory("cache-3", 150 * MIB, 0);
-        story.off().isRefused(Reason.InsufficientCapacity, "cache-0 cannot hold the 150.0 MiB", "maxmemory is 100.0 MiB");
+        story.off()
+                .isRefused(Reason.InsufficientCapacity, "cache-0 cannot hold the 150.0 MiB", "maxmemory is 100.0 MiB");
         assertEquals(Role.PRIMARY, story.cluster().role("cache-3"));
         story.cluster().memory("cache-0", 150 * MIB, 200 * MIB);
         story.leaves().isAsBefore();
@@ -83,7 +87,9 @@ class MemoryStoryTest {
         Story story = Story.of(Topology.of(3, 0, 1), "cache-0");
         story.pods().memoryLimit("cache-0", 90 * MIB);
         story.enters();
-        assertTrue(called(story, "carry") && !called(story, "migrate") && !called(story, "replicate"), story.steps()::toString);
+        assertTrue(
+                called(story, "carry") && !called(story, "migrate") && !called(story, "replicate"),
+                story.steps()::toString);
         assertFalse(did(story, "slot-migration"), "settings of atomic jobs are of no use");
         story.leaves().isAsBefore();
     }
@@ -93,7 +99,8 @@ class MemoryStoryTest {
         Story story = Story.of(Topology.of(3, 0, 1), "cache-0");
         story.pods().memoryLimit("cache-0", 90 * MIB);
         story.maintenance().demoteNode(true);
-        story.isRefused(Reason.NoEligibleReplica, "uses 64.0 MiB and needs up to 48.0 MiB more", "limit is 90.0 MiB").nothingChanged();
+        story.isRefused(Reason.NoEligibleReplica, "uses 64.0 MiB and needs up to 48.0 MiB more", "limit is 90.0 MiB")
+                .nothingChanged();
     }
 
     @Test
@@ -118,6 +125,7 @@ class MemoryStoryTest {
         story.cluster().memory("cache-0", 400 * MIB, 0);
         story.pods().memoryLimit("cache-0", 600 * MIB);
         story.cluster().bigKey("cache-0", 7, 200);
-        story.isRefused(Reason.InsufficientCapacity, "cache-0 uses 400.0 MiB and needs up to 512.0 MiB more").changedNothing();
+        story.isRefused(Reason.InsufficientCapacity, "cache-0 uses 400.0 MiB and needs up to 512.0 MiB more")
+                .changedNothing();
     }
 }

@@ -28,14 +28,25 @@ class ApiTest {
         assertEquals(asked.path("task_id"), asked.path("action_uid"));
         assertEquals("queued", ground.get(ON).path("status").asText());
         JsonNode spec = ground.server.maintenance(RESOURCE).path("spec");
-        assertEquals("cache-1 On true true", String.join(" ", spec.path("podName").asText(), spec.path("mode").asText(),
-                spec.path("overwriteSnapshot").asText(),
-                spec.path("giveUpWhenRefused").asText()));
+        assertEquals(
+                "cache-1 On true true",
+                String.join(
+                        " ",
+                        spec.path("podName").asText(),
+                        spec.path("mode").asText(),
+                        spec.path("overwriteSnapshot").asText(),
+                        spec.path("giveUpWhenRefused").asText()));
 
         ground.server.says(RESOURCE, "HandingOver", false, false);
-        assertEquals("running 50.0", ground.get(ON).path("status").asText() + " " + ground.get(ON).path("progress"));
+        assertEquals(
+                "running 50.0",
+                ground.get(ON).path("status").asText() + " " + ground.get(ON).path("progress"));
         ground.server.says(RESOURCE, "InMaintenance", true, false);
-        assertEquals("completed", ground.get("/v1/actions/" + asked.path("task_id").asText()).path("status").asText());
+        assertEquals(
+                "completed",
+                ground.get("/v1/actions/" + asked.path("task_id").asText())
+                        .path("status")
+                        .asText());
 
         assertEquals(200, ground.ask("POST", OFF, "").status());
         assertEquals("Off", ground.server.maintenance(RESOURCE).at("/spec/mode").asText());
@@ -52,12 +63,19 @@ class ApiTest {
         assertEquals(409, ground.ask("POST", ON, "{}").status());
         assertEquals(writes, ground.server.writes());
         ground.server.says(RESOURCE, "GivenUp", false, true);
-        long generation = ground.server.maintenance(RESOURCE).at("/metadata/generation").asLong();
-        assertEquals("failed internal_error because of GivenUp", String.join(" ", ground.get(ON).path("status").asText(), ground.get(ON)
-                .path("error_code").asText(),
-                ground.get(ON).path("error_message").asText()));
+        long generation =
+                ground.server.maintenance(RESOURCE).at("/metadata/generation").asLong();
+        assertEquals(
+                "failed internal_error because of GivenUp",
+                String.join(
+                        " ",
+                        ground.get(ON).path("status").asText(),
+                        ground.get(ON).path("error_code").asText(),
+                        ground.get(ON).path("error_message").asText()));
         assertEquals(200, ground.ask("POST", ON, "{}").status());
-        assertTrue(ground.server.maintenance(RESOURCE).at("/metadata/generation").asLong() > generation, "else it would stay given up");
+        assertTrue(
+                ground.server.maintenance(RESOURCE).at("/metadata/generation").asLong() > generation,
+                "else it would stay given up");
     }
 
     @Test
@@ -68,7 +86,9 @@ class ApiTest {
         assertEquals(409, answer.status());
         assertTrue(answer.body().contains("by the NodeMaintenance reboot-worker-2"), answer::body);
         assertEquals(writes, ground.server.writes());
-        assertEquals(200, ground.ask("POST", "/v1/nodes/3/actions/maintenance_off", "{}").status());
+        assertEquals(
+                200,
+                ground.ask("POST", "/v1/nodes/3/actions/maintenance_off", "{}").status());
     }
 
     @Test
@@ -92,23 +112,35 @@ class ApiTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"admin-token|GET|/v1/nodes/99/actions|404|",
-    "admin-token|POST|/v1/nodes/99/actions/maintenance_on|404|{}",
-            "admin-token|POST|/v1/nodes/other-1/actions/maintenance_on|404|{}", "admin-token|POST|/v1/nodes/2/actions/maintenance_on|400|{",
-            "admin-token|POST|/v1/nodes/2/actions/maintenance_on|400|[]",
-            "admin-token|POST|/v1/nodes/2/actions/maintenance_on|400|{\"evict_ha_replicas\":false}",
-            "admin-token|POST|/v1/nodes/2/actions/maintenance_on|400|{\"evict_dbs\":[\"2\"]}",
-            "admin-token|POST|/v1/nodes/2/actions/maintenance_off|400|{\"snapshot_name\":\"none\"}",
-            "admin-token|POST|/v1/nodes/2/actions/maintenance_on?dry_run=true|400|", "admin-token|POST|/v1/nodes/2/actions/remove|400|{}",
-            "admin-token|POST|/v1/nodes/2|400|{\"maintenance_mode\":true}", "admin-token|PUT|/v1/nodes/2|400|{\"accept_servers\":false}",
-            "admin-token|GET|/v1/license|404|",
-            "viewer-token|POST|/v1/nodes/2/actions/maintenance_on|403|{}", "stranger-token|GET|/v1/nodes|403|",
-            "wrong-token|GET|/v1/nodes|401|",
-            "wrong-token|POST|/v1/nodes/2/actions/maintenance_on|401|{}"})
-    void what_is_refused_changes_nothing_and_says_why(String token, String method, String path, int status, String body) {
-        Answer answer = ground.ask(token, method, path, Optional.ofNullable(body).orElse(""));
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "admin-token|GET|/v1/nodes/99/actions|404|",
+                "admin-token|POST|/v1/nodes/99/actions/maintenance_on|404|{}",
+                "admin-token|POST|/v1/nodes/other-1/actions/maintenance_on|404|{}",
+                "admin-token|POST|/v1/nodes/2/actions/maintenance_on|400|{",
+                "admin-token|POST|/v1/nodes/2/actions/maintenance_on|400|[]",
+                "admin-token|POST|/v1/nodes/2/actions/maintenance_on|400|{\"evict_ha_replicas\":false}",
+                "admin-token|POST|/v1/nodes/2/actions/maintenance_on|400|{\"evict_dbs\":[\"2\"]}",
+                "admin-token|POST|/v1/nodes/2/actions/maintenance_off|400|{\"snapshot_name\":\"none\"}",
+                "admin-token|POST|/v1/nodes/2/actions/maintenance_on?dry_run=true|400|",
+                "admin-token|POST|/v1/nodes/2/actions/remove|400|{}",
+                "admin-token|POST|/v1/nodes/2|400|{\"maintenance_mode\":true}",
+                "admin-token|PUT|/v1/nodes/2|400|{\"accept_servers\":false}",
+                "admin-token|GET|/v1/license|404|",
+                "viewer-token|POST|/v1/nodes/2/actions/maintenance_on|403|{}",
+                "stranger-token|GET|/v1/nodes|403|",
+                "wrong-token|GET|/v1/nodes|401|",
+                "wrong-token|POST|/v1/nodes/2/actions/maintenance_on|401|{}"
+            })
+    void what_is_refused_changes_nothing_and_says_why(
+            String token, String method, String path, int status, String body) {
+        Answer answer =
+                ground.ask(token, method, path, Optional.ofNullable(body).orElse(""));
         assertEquals(status, answer.status(), answer::body);
-        assertTrue(List.of("error_code", "message", "description").stream().allMatch(Ground.json(answer)::hasNonNull), answer::body);
+        assertTrue(
+                List.of("error_code", "message", "description").stream().allMatch(Ground.json(answer)::hasNonNull),
+                answer::body);
         assertEquals(401 == status, answer.headers().containsKey("WWW-Authenticate"));
         assertFalse(answer.body().contains("-token"), answer::body);
         // a right that is missing shows when the API server refuses the write
@@ -118,7 +150,10 @@ class ApiTest {
     @Test
     void a_reader_sees_everything() {
         for (Route route : ground.api.routes()) {
-            String path = route.template().replace("{uid}", "1").replace("{action}", "maintenance_on").replace("{action_uid}", "x");
+            String path = route.template()
+                    .replace("{uid}", "1")
+                    .replace("{action}", "maintenance_on")
+                    .replace("{action_uid}", "x");
             if (route.method().equals("GET")) {
                 int status = ground.ask(FakeApiServer.VIEWER, "GET", path, "").status();
                 assertEquals(path.contains("maintenance_on") || path.endsWith("/x") ? 404 : 200, status, path);
@@ -129,17 +164,30 @@ class ApiTest {
     @Test
     void nodes_are_told_as_scripts_read_them() {
         JsonNode node = ground.get("/v1/nodes").get(1);
-        assertEquals("2 active true 1 [2]", String.join(" ", node.path("uid").asText(), node.path("status").asText(),
-                node.path("accept_servers").asText(),
-                node.path("shard_count").asText(), node.path("shard_list").toString()));
-        assertEquals("[{\"uid\":1,\"name\":\"cache\"}]", ground.get("/v1/bdbs?fields=uid,name").toString());
+        assertEquals(
+                "2 active true 1 [2]",
+                String.join(
+                        " ",
+                        node.path("uid").asText(),
+                        node.path("status").asText(),
+                        node.path("accept_servers").asText(),
+                        node.path("shard_count").asText(),
+                        node.path("shard_list").toString()));
+        assertEquals(
+                "[{\"uid\":1,\"name\":\"cache\"}]",
+                ground.get("/v1/bdbs?fields=uid,name").toString());
         assertTrue(ground.get("/v1/cluster/check").path("cluster_test_result").asBoolean());
 
         ground.ask("POST", ON, "");
         ground.server.says(RESOURCE, "InMaintenance", true, false);
         JsonNode status = ground.get("/v1/nodes/status").path("2");
-        assertEquals("cache-1 true 0", String.join(" ", status.path("hostname").asText(), status.path("in_maintenance").asText(),
-                status.path("master_shards").asText()));
+        assertEquals(
+                "cache-1 true 0",
+                String.join(
+                        " ",
+                        status.path("hostname").asText(),
+                        status.path("in_maintenance").asText(),
+                        status.path("master_shards").asText()));
         assertFalse(ground.get("/v1/nodes/2").path("accept_servers").asBoolean());
 
         ground.cluster.kill("cache-5");
@@ -162,41 +210,77 @@ class ApiTest {
     @Test
     void who_is_refused_is_told_to_repeat_the_call_and_not_to_change_a_resource() {
         ground.ask("POST", ON, "{}");
-        ground.server.says(RESOURCE, "GivenUp. To try again, change this NodeMaintenance, for example its reason", false, true);
-        assertEquals("because of GivenUp. To try again, repeat the call", ground.get(ON).path("error_message").asText());
+        ground.server.says(
+                RESOURCE, "GivenUp. To try again, change this NodeMaintenance, for example its reason", false, true);
+        assertEquals(
+                "because of GivenUp. To try again, repeat the call",
+                ground.get(ON).path("error_message").asText());
     }
 
     @Test
     void snapshots_have_names_of_the_node_and_that_of_a_maintenance_stays() {
         ground.server.snapshot("maintenance-cache-1-0815", "maintenance", "cache-1");
-        assertEquals("nightly_1", Ground.json(ground.ask("POST", "/v1/nodes/2/snapshots/nightly_1", "")).path("name").asText());
-        assertEquals(409, ground.ask("POST", "/v1/nodes/2/snapshots/nightly_1", "").status());
-        assertEquals("[{\"name\":\"nightly_1\",\"node_uid\":\"2\",\"created_time\":\"2026-01-31 08:00:00\"}",
+        assertEquals(
+                "nightly_1",
+                Ground.json(ground.ask("POST", "/v1/nodes/2/snapshots/nightly_1", ""))
+                        .path("name")
+                        .asText());
+        assertEquals(
+                409, ground.ask("POST", "/v1/nodes/2/snapshots/nightly_1", "").status());
+        assertEquals(
+                "[{\"name\":\"nightly_1\",\"node_uid\":\"2\",\"created_time\":\"2026-01-31 08:00:00\"}",
                 ground.get("/v1/nodes/2/snapshots").toString().replaceFirst(",\\{.*", ""));
-        assertEquals(403, ground.ask("DELETE", "/v1/nodes/2/snapshots/maintenance-cache-1-0815", "").status());
+        assertEquals(
+                403,
+                ground.ask("DELETE", "/v1/nodes/2/snapshots/maintenance-cache-1-0815", "")
+                        .status());
         ground.ask("POST", ON, "");
         ground.server.says(RESOURCE, "InMaintenance", true, false);
-        assertEquals(200, ground.ask("POST", OFF, "{\"snapshot_name\":\"nightly_1\"}").status());
-        assertEquals("cache-1.nightly.1", ground.server.maintenance(RESOURCE).at("/spec/snapshotName").asText());
-        assertEquals(200, ground.ask("DELETE", "/v1/nodes/2/snapshots/nightly_1", "").status());
-        assertEquals(404, ground.ask("DELETE", "/v1/nodes/2/snapshots/nightly_1", "").status());
+        assertEquals(
+                200,
+                ground.ask("POST", OFF, "{\"snapshot_name\":\"nightly_1\"}").status());
+        assertEquals(
+                "cache-1.nightly.1",
+                ground.server.maintenance(RESOURCE).at("/spec/snapshotName").asText());
+        assertEquals(
+                200, ground.ask("DELETE", "/v1/nodes/2/snapshots/nightly_1", "").status());
+        assertEquals(
+                404, ground.ask("DELETE", "/v1/nodes/2/snapshots/nightly_1", "").status());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Basic YW55OmFkbWluLXRva2Vu", "bearer admin-token", "Bearer  admin-token"})
     void a_token_comes_as_the_password_of_any_user_or_as_bearer(String authorization) {
-        assertEquals("Bearer admin-token", Caller.of(Optional.of(authorization)).orElseThrow().authorization());
+        assertEquals(
+                "Bearer admin-token",
+                Caller.of(Optional.of(authorization)).orElseThrow().authorization());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "Basic", "Basic !", "Basic YW55", "Bearer", "Bearer a b", "Bearer a\r\nX: y", "Digest admin-token"})
+    @ValueSource(
+            strings = {
+                "",
+                "Basic",
+                "Basic !",
+                "Basic YW55",
+                "Bearer",
+                "Bearer a b",
+                "Bearer a\r\nX: y",
+                "Digest admin-token"
+            })
     void what_is_no_token_is_not_passed_on(String authorization) {
         assertTrue(Caller.of(Optional.of(authorization)).isEmpty());
     }
 
     @ParameterizedTest
-    @CsvSource({"cache, 1, cache-0", "cache, 1001, cache-1000", "shard-a+shard-b, 1, shard-a-0", "shard-a+shard-b, 1002, shard-b-1"})
-    void each_pod_has_a_number_of_its_own_also_where_a_cluster_has_several_stateful_sets(String sets, int uid, String pod) {
+    @CsvSource({
+        "cache, 1, cache-0",
+        "cache, 1001, cache-1000",
+        "shard-a+shard-b, 1, shard-a-0",
+        "shard-a+shard-b, 1002, shard-b-1"
+    })
+    void each_pod_has_a_number_of_its_own_also_where_a_cluster_has_several_stateful_sets(
+            String sets, int uid, String pod) {
         Cluster cluster = Cluster.read("api=redis/" + sets).get(0);
         assertEquals(Optional.of(pod), cluster.pod(String.valueOf(uid)));
         assertEquals(Optional.of(pod), cluster.pod(pod));
@@ -206,28 +290,47 @@ class ApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"2001", "0", "shard-c-0", "shard-a-1000", "shard-a-01", "shard-a", "shard"})
     void what_is_no_pod_of_the_stateful_sets_is_no_node(String id) {
-        assertEquals(Optional.empty(), Cluster.read("api=redis/shard-a+shard-b").get(0).pod(id));
+        assertEquals(
+                Optional.empty(),
+                Cluster.read("api=redis/shard-a+shard-b").get(0).pod(id));
     }
 
     @Test
     void a_cluster_with_a_stateful_set_for_each_shard_is_put_into_maintenance_by_its_numbers() {
         Ground sharded = Ground.of("api=redis/shard-a+shard-b", "shard-a-0", "shard-b-0");
-        assertEquals(200, sharded.ask("POST", "/v1/nodes/1001/actions/maintenance_on", "{\"evict_dbs\":[\"api\"]}").status());
-        assertEquals("shard-b-0", sharded.server.maintenance("rladmin-shard-b-0").at("/spec/podName").asText());
-        assertEquals("1001", sharded.get("/v1/actions").at("/actions/0/node_uid").asText());
-        assertEquals(404, sharded.ask("POST", "/v1/nodes/2/actions/maintenance_on", "{}").status());
+        assertEquals(
+                200,
+                sharded.ask("POST", "/v1/nodes/1001/actions/maintenance_on", "{\"evict_dbs\":[\"api\"]}")
+                        .status());
+        assertEquals(
+                "shard-b-0",
+                sharded.server
+                        .maintenance("rladmin-shard-b-0")
+                        .at("/spec/podName")
+                        .asText());
+        assertEquals(
+                "1001", sharded.get("/v1/actions").at("/actions/0/node_uid").asText());
+        assertEquals(
+                404,
+                sharded.ask("POST", "/v1/nodes/2/actions/maintenance_on", "{}").status());
     }
 
     @Test
     void a_field_that_there_is_none_of_is_named() {
-        assertTrue(ground.ask("POST", ON, "{\"evict_ha_replicas\":false}").body().contains("has no field evict_ha_replicas"));
+        assertTrue(ground.ask("POST", ON, "{\"evict_ha_replicas\":false}")
+                .body()
+                .contains("has no field evict_ha_replicas"));
     }
 
     @Test
     void of_several_clusters_the_one_is_meant_whose_service_is_called() {
         List<Cluster> all = Cluster.read("cache=redis/cache, orders=shop/orders-valkey");
-        assertEquals(Optional.of("shop"), Cluster.called(all, "orders.redis-maintenance.svc:9443").map(Cluster::namespace));
+        assertEquals(
+                Optional.of("shop"),
+                Cluster.called(all, "orders.redis-maintenance.svc:9443").map(Cluster::namespace));
         assertEquals(Optional.empty(), Cluster.called(all, "localhost:9443"));
-        assertEquals(Optional.of("redis"), Cluster.called(all.subList(0, 1), "localhost:9443").map(Cluster::namespace));
+        assertEquals(
+                Optional.of("redis"),
+                Cluster.called(all.subList(0, 1), "localhost:9443").map(Cluster::namespace));
     }
 }

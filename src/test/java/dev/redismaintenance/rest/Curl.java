@@ -34,13 +34,23 @@ public record Curl(int port, String token) {
 
     /** @param words the last one is a path */
     public Told run(String... words) {
-        List<String> command = new ArrayList<>(List.of("curl", "-s", "-k", "--max-time", "60", "-u", "admin@example.com:" + token, "-H",
+        List<String> command = new ArrayList<>(List.of(
+                "curl",
+                "-s",
+                "-k",
+                "--max-time",
+                "60",
+                "-u",
+                "admin@example.com:" + token,
+                "-H",
                 "Accept: application/json",
-                "-w", "\n%{http_code}"));
+                "-w",
+                "\n%{http_code}"));
         command.addAll(List.of(words).subList(0, words.length - 1));
         command.add("https://127.0.0.1:" + port + words[words.length - 1]);
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             process.waitFor(1, TimeUnit.MINUTES);

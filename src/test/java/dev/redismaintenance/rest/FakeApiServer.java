@@ -32,8 +32,9 @@ final class FakeApiServer implements ApiServer {
         if (!object.has("metadata")) {
             object.putObject("metadata");
         }
-        ((ObjectNode) object.get("metadata")).put("name", path.substring(path.lastIndexOf('/') + 1)).put("resourceVersion",
-                String.valueOf(++version));
+        ((ObjectNode) object.get("metadata"))
+                .put("name", path.substring(path.lastIndexOf('/') + 1))
+                .put("resourceVersion", String.valueOf(++version));
         objects.put(path, object);
     }
 
@@ -48,7 +49,8 @@ final class FakeApiServer implements ApiServer {
     /** What the operator would write into the status of the present generation. */
     synchronized void says(String name, String reason, boolean ready, boolean stalled) {
         ObjectNode resource = maintenance(name);
-        ObjectNode status = resource.putObject("status").put("observedGeneration", resource.at("/metadata/generation").asLong())
+        ObjectNode status = resource.putObject("status")
+                .put("observedGeneration", resource.at("/metadata/generation").asLong())
                 .put("progressPercent", 50);
         ArrayNode conditions = status.putArray("conditions");
         condition(conditions, "Ready", ready, reason);
@@ -58,22 +60,32 @@ final class FakeApiServer implements ApiServer {
     }
 
     private static void condition(ArrayNode conditions, String type, boolean holds, String reason) {
-        conditions.addObject().put("type", type).put("status", holds ? "True" : "False").put("reason", reason).put("message",
-                "because of " + reason)
+        conditions
+                .addObject()
+                .put("type", type)
+                .put("status", holds ? "True" : "False")
+                .put("reason", reason)
+                .put("message", "because of " + reason)
                 .put("lastTransitionTime", "2026-01-31T08:00:00Z");
     }
 
     /** Made by somebody with kubectl. */
     synchronized void foreign(String name, String pod) {
-        ObjectNode resource = Json.object().put("apiVersion", "redis-maintenance.dev/v1alpha1").put("kind", "NodeMaintenance");
-        resource.putObject("metadata").put("generation", 1).put("uid", UUID.randomUUID().toString());
+        ObjectNode resource = Json.object()
+                .put("apiVersion", "redis-maintenance.dev/v1alpha1")
+                .put("kind", "NodeMaintenance");
+        resource.putObject("metadata")
+                .put("generation", 1)
+                .put("uid", UUID.randomUUID().toString());
         resource.putObject("spec").put("podName", pod).put("mode", "On");
         put(MAINTENANCES + "/" + name, resource);
     }
 
     synchronized void snapshot(String name, String kind, String pod) {
         ObjectNode map = Json.object();
-        map.putObject("metadata").put("creationTimestamp", "2026-01-31T08:00:00Z").putObject("labels")
+        map.putObject("metadata")
+                .put("creationTimestamp", "2026-01-31T08:00:00Z")
+                .putObject("labels")
                 .put("redis-maintenance.dev/snapshot", kind)
                 .put("redis-maintenance.dev/pod", pod);
         put(CORE + "configmaps/" + name, map);
@@ -120,9 +132,16 @@ final class FakeApiServer implements ApiServer {
         }
         String pod = asked.replaceFirst(".*pod=", "");
         ObjectNode list = Json.object();
-        list.set("items", Json.list(objects.entrySet().stream().filter(e -> e.getKey().startsWith(path + "/")).map(Map.Entry::getValue)
-                .filter(o -> path.endsWith("nodemaintenances") || o.at("/metadata/labels/redis-maintenance.dev~1pod").asText()
-                .equals(pod)).toList()));
+        list.set(
+                "items",
+                Json.list(objects.entrySet().stream()
+                        .filter(e -> e.getKey().startsWith(path + "/"))
+                        .map(Map.Entry::getValue)
+                        .filter(o -> path.endsWith("nodemaintenances")
+                                || o.at("/metadata/labels/redis-maintenance.dev~1pod")
+                                        .asText()
+                                        .equals(pod))
+                        .toList()));
         return list;
     }
 
@@ -138,8 +157,10 @@ final class FakeApiServer implements ApiServer {
             throw Refusal.conflict("already there");
         }
         ObjectNode object = body.deepCopy();
-        ((ObjectNode) object.get("metadata")).put("uid", UUID.randomUUID().toString()).put("generation", 1).put("creationTimestamp",
-                "2026-01-31T08:00:00Z");
+        ((ObjectNode) object.get("metadata"))
+                .put("uid", UUID.randomUUID().toString())
+                .put("generation", 1)
+                .put("creationTimestamp", "2026-01-31T08:00:00Z");
         put(path, object);
         String wanted = object.at("/spec/takeSnapshot").asText();
         if (!wanted.isEmpty()) {
@@ -151,7 +172,8 @@ final class FakeApiServer implements ApiServer {
 
     private JsonNode patch(ObjectNode object, JsonNode patch) throws Refusal {
         JsonNode seen = patch.at("/metadata/resourceVersion");
-        if (!seen.isMissingNode() && !seen.asText().equals(object.at("/metadata/resourceVersion").asText())) {
+        if (!seen.isMissingNode()
+                && !seen.asText().equals(object.at("/metadata/resourceVersion").asText())) {
             throw Refusal.conflict("changed meanwhile");
         }
         JsonNode before = object.get("spec").deepCopy();

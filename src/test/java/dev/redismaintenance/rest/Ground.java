@@ -41,7 +41,11 @@ final class Ground {
 
     private Ground(String clusters, String... known) {
         server = new FakeApiServer(known);
-        api = new Api(server, which -> seen(), Cluster.read(clusters), Clock.fixed(Instant.parse("2026-01-31T09:00:00Z"), ZoneOffset.UTC));
+        api = new Api(
+                server,
+                which -> seen(),
+                Cluster.read(clusters),
+                Clock.fixed(Instant.parse("2026-01-31T09:00:00Z"), ZoneOffset.UTC));
     }
 
     /** With these clusters and pods in the API server; the servers stay as they are. */
@@ -51,12 +55,14 @@ final class Ground {
 
     private Overview.Seen seen() {
         List<PodFacts> all = pods.all();
-        return new Overview.Seen(all, ViewBuilder.build(all.stream().map(this::probe).toList(), Map.of()), Optional.empty());
+        return new Overview.Seen(
+                all, ViewBuilder.build(all.stream().map(this::probe).toList(), Map.of()), Optional.empty());
     }
 
     private Probe probe(PodFacts pod) {
         try {
-            return Probe.answered(pod, cluster.report(new Endpoint(pod.ip().orElse(""), PORT, ConnectionSettings.PLAIN)));
+            return Probe.answered(
+                    pod, cluster.report(new Endpoint(pod.ip().orElse(""), PORT, ConnectionSettings.PLAIN)));
         } catch (ServerException e) {
             return Probe.silent(pod, e.getMessage());
         }
@@ -69,8 +75,14 @@ final class Ground {
 
     Answer ask(String token, String method, String path, String body) {
         String[] parts = path.split("\\?", 2);
-        return api.answer(new Request(method, parts[0], parts.length > 1 ? parts[1] : "", "localhost:9443", Optional.of(BEARER + token),
-                Optional.empty(), body));
+        return api.answer(new Request(
+                method,
+                parts[0],
+                parts.length > 1 ? parts[1] : "",
+                "localhost:9443",
+                Optional.of(BEARER + token),
+                Optional.empty(),
+                body));
     }
 
     JsonNode get(String path) {

@@ -10,8 +10,7 @@ import java.util.Map;
 
 /** A certificate and its key as files, as a Secret of type kubernetes.io/tls is mounted. */
 public final class KeyPairFiles {
-    private KeyPairFiles() {
-    }
+    private KeyPairFiles() {}
 
     /** A new one, in place of one that may be there. */
     public static Path in(Path directory) {

@@ -21,15 +21,22 @@ class OpenApiTest {
     void it_has_every_call_and_no_other() throws IOException {
         JsonNode described = new ObjectMapper().readTree(Api.description()).path("paths");
         TreeSet<String> calls = new TreeSet<>();
-        described.properties().forEach(path -> path.getValue().fieldNames()
-                .forEachRemaining(method -> calls.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
-        assertEquals(ground.api.routes().stream().map(r -> r.method() + " " + r.template()).collect(Collectors.toCollection(TreeSet::new)),
+        described
+                .properties()
+                .forEach(path -> path.getValue()
+                        .fieldNames()
+                        .forEachRemaining(method -> calls.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+        assertEquals(
+                ground.api.routes().stream()
+                        .map(r -> r.method() + " " + r.template())
+                        .collect(Collectors.toCollection(TreeSet::new)),
                 calls);
     }
 
     @Test
     void it_is_served_to_everybody() {
-        Answer answer = ground.api.answer(new Request("GET", Api.DESCRIPTION, "", "localhost", Optional.empty(), Optional.empty(), ""));
+        Answer answer = ground.api.answer(
+                new Request("GET", Api.DESCRIPTION, "", "localhost", Optional.empty(), Optional.empty(), ""));
         assertEquals(200, answer.status());
         assertEquals("3.0.3", Ground.json(answer).path("openapi").asText());
     }

@@ -31,10 +31,17 @@ class PublicClientIT {
         Path python = ToolCache.optional("rest-tools/bin/python", "rest-tools");
         Ground ground = new Ground();
         Vertx vertx = Vertx.vertx();
-        try (RestServer server = new RestServer(vertx, ground.api, new RestServer.Settings("", KeyPairFiles.in(files), "127.0.0.1", 0))) {
-            String printed = Program.run(STORY, List.of(python.toString(), "-", "https://127.0.0.1:" + server.port(), FakeApiServer.ADMIN));
+        try (RestServer server = new RestServer(
+                vertx, ground.api, new RestServer.Settings("", KeyPairFiles.in(files), "127.0.0.1", 0))) {
+            String printed = Program.run(
+                    STORY, List.of(python.toString(), "-", "https://127.0.0.1:" + server.port(), FakeApiServer.ADMIN));
             assertEquals("6 active cache\nqueued\nmaintenance_on\n", printed);
-            assertEquals("Off", ground.server.maintenance("rladmin-cache-0").at("/spec/mode").asText());
+            assertEquals(
+                    "Off",
+                    ground.server
+                            .maintenance("rladmin-cache-0")
+                            .at("/spec/mode")
+                            .asText());
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().join();
         }

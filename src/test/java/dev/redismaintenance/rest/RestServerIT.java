@@ -50,12 +50,26 @@ class RestServerIT {
     /** The bodies are those of the original's pages. */
     @Test
     void the_documented_calls_work_unchanged() {
-        assertEquals(200, curl.post("/v1/nodes/1/actions/maintenance_on",
-                "{\"overwrite_snapshot\": true, \"evict_ha_replica\": true, \"evict_active_active_replica\": true}").status());
-        assertEquals("maintenance_on", curl.get("/v1/nodes/1/actions/maintenance_on").json().path("name").asText());
+        assertEquals(
+                200,
+                curl.post(
+                                "/v1/nodes/1/actions/maintenance_on",
+                                "{\"overwrite_snapshot\": true, \"evict_ha_replica\": true, \"evict_active_active_replica\": true}")
+                        .status());
+        assertEquals(
+                "maintenance_on",
+                curl.get("/v1/nodes/1/actions/maintenance_on")
+                        .json()
+                        .path("name")
+                        .asText());
         ground.server.says("rladmin-cache-0", "InMaintenance", true, false);
-        assertEquals(200, curl.post("/v1/nodes/1/actions/maintenance_off", "{\"skip_shards_restore\": false}").status());
-        assertEquals(200, curl.run("-X", "DELETE", "/v1/nodes/1/actions/maintenance_on").status());
+        assertEquals(
+                200,
+                curl.post("/v1/nodes/1/actions/maintenance_off", "{\"skip_shards_restore\": false}")
+                        .status());
+        assertEquals(
+                200,
+                curl.run("-X", "DELETE", "/v1/nodes/1/actions/maintenance_on").status());
         assertEquals(6, curl.get("/v1/nodes").json().size());
     }
 
@@ -63,8 +77,20 @@ class RestServerIT {
     void a_body_that_is_too_large_is_refused_and_changes_nothing(@TempDir Path files) throws IOException {
         Path large = Files.writeString(files.resolve("large"), "{\"reason\": \"" + "x".repeat(300_000) + "\"}");
         for (String header : List.of("X: y", "Transfer-Encoding: chunked")) {
-            assertEquals(413, curl.run("-X", "POST", "-H", "Expect:", "-H", header, "--data-binary", "@" + large,
-                    "/v1/nodes/1/actions/maintenance_on").status(), header);
+            assertEquals(
+                    413,
+                    curl.run(
+                                    "-X",
+                                    "POST",
+                                    "-H",
+                                    "Expect:",
+                                    "-H",
+                                    header,
+                                    "--data-binary",
+                                    "@" + large,
+                                    "/v1/nodes/1/actions/maintenance_on")
+                            .status(),
+                    header);
         }
         assertEquals(List.of(), ground.server.writes());
         assertEquals(200, curl.get("/v1/nodes").status());
@@ -76,7 +102,9 @@ class RestServerIT {
         KeyPairFiles.in(directory);
         server.renewCertificate();
         // on a machine that has much else to do a handshake may take longer than the server waits for it
-        Awaitility.await("the new certificate").atMost(Duration.ofSeconds(60)).ignoreExceptionsInstanceOf(SSLException.class)
+        Awaitility.await("the new certificate")
+                .atMost(Duration.ofSeconds(60))
+                .ignoreExceptionsInstanceOf(SSLException.class)
                 .until(() -> !shown().equals(before));
     }
 
@@ -99,7 +127,9 @@ class RestServerIT {
                 // nothing to close
             }
         };
-        List<Logger> loggers = Stream.of("dev.redismaintenance", "io.vertx", "io.netty", "jdk").map(Logger::getLogger).toList();
+        List<Logger> loggers = Stream.of("dev.redismaintenance", "io.vertx", "io.netty", "jdk")
+                .map(Logger::getLogger)
+                .toList();
         loggers.forEach(logger -> {
             logger.setLevel(Level.ALL);
             logger.addHandler(tape);
@@ -110,8 +140,12 @@ class RestServerIT {
             new Curl(server.port(), "sesame-42").get("/v1/nodes");
             ground.server.breakDown();
             assertEquals(500, curl.get("/v1/nodes").status());
-            assertTrue(lines.stream().anyMatch(line -> line.contains("GET /v1/nodes could not be answered")), lines::toString);
-            assertTrue(lines.stream().noneMatch(line -> line.contains("sesame") || line.contains(FakeApiServer.ADMIN)), lines::toString);
+            assertTrue(
+                    lines.stream().anyMatch(line -> line.contains("GET /v1/nodes could not be answered")),
+                    lines::toString);
+            assertTrue(
+                    lines.stream().noneMatch(line -> line.contains("sesame") || line.contains(FakeApiServer.ADMIN)),
+                    lines::toString);
         } finally {
             loggers.forEach(logger -> {
                 logger.removeHandler(tape);
@@ -122,22 +156,27 @@ class RestServerIT {
 
     private Certificate shown() throws Exception {
         SSLContext everybody = SSLContext.getInstance("TLS");
-        everybody.init(null, new TrustManager[] {new X509TrustManager() {
-            @Override
-            public void checkClientTrusted(java.security.cert.X509Certificate[] chain, String type) {
-                // this test only looks
-            }
+        everybody.init(
+                null,
+                new TrustManager[] {
+                    new X509TrustManager() {
+                        @Override
+                        public void checkClientTrusted(java.security.cert.X509Certificate[] chain, String type) {
+                            // this test only looks
+                        }
 
-            @Override
-            public void checkServerTrusted(java.security.cert.X509Certificate[] chain, String type) {
-                // this test only looks
-            }
+                        @Override
+                        public void checkServerTrusted(java.security.cert.X509Certificate[] chain, String type) {
+                            // this test only looks
+                        }
 
-            @Override
-            public java.security.cert.X509Certificate[] getAcceptedIssuers() {
-                return new java.security.cert.X509Certificate[0];
-            }
-        }}, null);
+                        @Override
+                        public java.security.cert.X509Certificate[] getAcceptedIssuers() {
+                            return new java.security.cert.X509Certificate[0];
+                        }
+                    }
+                },
+                null);
         try (SSLSocket socket = (SSLSocket) everybody.getSocketFactory().createSocket("127.0.0.1", server.port())) {
             socket.startHandshake();
             return socket.getSession().getPeerCertificates()[0];

@@ -21,20 +21,40 @@ class SchemathesisIT {
     private static final long MINUTES = 5;
 
     @Test
-    void random_requests_get_no_server_error_and_answers_are_as_described(@TempDir Path files) throws IOException, InterruptedException {
+    void random_requests_get_no_server_error_and_answers_are_as_described(@TempDir Path files)
+            throws IOException, InterruptedException {
         Path program = ToolCache.optional("rest-tools/bin/schemathesis", "rest-tools");
         Path description = Files.writeString(files.resolve("openapi.json"), Api.description());
         Path log = Files.createDirectories(Path.of("target")).resolve("schemathesis.log");
         Ground ground = new Ground();
         Vertx vertx = Vertx.vertx();
-        try (RestServer server = new RestServer(vertx, ground.api, new RestServer.Settings("", KeyPairFiles.in(files), "127.0.0.1", 0))) {
-            Process process = new ProcessBuilder(List.of(program.toString(), "run", description.toString(), "--url", "https://127.0.0.1:"
-                    + server.port(), "--tls-verify", "false",
-                    "--header", "Authorization: Bearer " + FakeApiServer.ADMIN, "--phases", "examples,coverage,fuzzing", "--max-examples",
-                    "20", "--seed", "20261224",
-                    "--checks", "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance",
-                    "--workers", "1", "--no-color"))
-                    .directory(files.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        try (RestServer server = new RestServer(
+                vertx, ground.api, new RestServer.Settings("", KeyPairFiles.in(files), "127.0.0.1", 0))) {
+            Process process = new ProcessBuilder(List.of(
+                            program.toString(),
+                            "run",
+                            description.toString(),
+                            "--url",
+                            "https://127.0.0.1:" + server.port(),
+                            "--tls-verify",
+                            "false",
+                            "--header",
+                            "Authorization: Bearer " + FakeApiServer.ADMIN,
+                            "--phases",
+                            "examples,coverage,fuzzing",
+                            "--max-examples",
+                            "20",
+                            "--seed",
+                            "20261224",
+                            "--checks",
+                            "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance",
+                            "--workers",
+                            "1",
+                            "--no-color"))
+                    .directory(files.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                    .start();
             try {
                 assertEquals(true, process.waitFor(MINUTES, TimeUnit.MINUTES), "it takes too long");
                 assertEquals(0, process.exitValue(), () -> text(log));

@@ -36,6 +36,7 @@ class ModulesIT {
                 return 0;
             }
             """;
+
     @TempDir
     private static Path directory;
 
@@ -43,8 +44,16 @@ class ModulesIT {
     static void build() throws Exception {
         Files.writeString(directory.resolve("plain.c"), SOURCE);
         try {
-            Program.run("", List.of("cc", "-shared", "-fPIC", "-nostdlib", "-o", directory.resolve("plain.so").toString(),
-                    directory.resolve("plain.c").toString()));
+            Program.run(
+                    "",
+                    List.of(
+                            "cc",
+                            "-shared",
+                            "-fPIC",
+                            "-nostdlib",
+                            "-o",
+                            directory.resolve("plain.so").toString(),
+                            directory.resolve("plain.c").toString()));
         } catch (IOException none) {
             Assumptions.abort("a module cannot be built: " + none.getMessage());
         }
@@ -52,15 +61,20 @@ class ModulesIT {
 
     @Test
     void slots_move_key_by_key() throws Exception {
-        try (ThreePrimaries cluster = new ThreePrimaries(Flavour.VALKEY_91, "--loadmodule", directory.resolve("plain.so").toString())) {
+        try (ThreePrimaries cluster = new ThreePrimaries(
+                Flavour.VALKEY_91, "--loadmodule", directory.resolve("plain.so").toString())) {
             SlotRanges slots = SlotRanges.of(0, 20);
             cluster.fill(slots, 5, 10);
-            assertEquals(MoveWay.KEY_BY_KEY, new JedisServers().report(cluster.source.endpoint()).way());
+            assertEquals(
+                    MoveWay.KEY_BY_KEY,
+                    new JedisServers().report(cluster.source.endpoint()).way());
             // what is decided by without that: the server's refusal
             try (Line source = Line.open(cluster.source.endpoint(), Line.CONNECT, Line.ANSWER);
                     Line target = Line.open(cluster.target.endpoint(), Line.CONNECT, Line.ANSWER)) {
-                ServerException refusal = Refused.as(Kind.Refused, () -> new ValkeyJobs(source, target)
-                        .issue(slots, cluster.id(cluster.target)), "plain");
+                ServerException refusal = Refused.as(
+                        Kind.Refused,
+                        () -> new ValkeyJobs(source, target).issue(slots, cluster.id(cluster.target)),
+                        "plain");
                 assertTrue(ValkeyJobs.refusedForModule(refusal.getMessage()), refusal::getMessage);
             }
             new JedisSlotWork().move(cluster.order(slots), new Steps());
@@ -75,15 +89,17 @@ class ModulesIT {
             SlotRanges slots = SlotRanges.of(0, 20);
             cluster.fill(slots, 5, 10);
             cluster.target.restart("--loadmodule", directory.resolve("plain.so").toString());
-            ThreePrimaries.eventually("back", () -> cluster.tell(cluster.target, "CLUSTER", "INFO").contains("cluster_state:ok"));
+            ThreePrimaries.eventually(
+                    "back",
+                    () -> cluster.tell(cluster.target, "CLUSTER", "INFO").contains("cluster_state:ok"));
             cluster.awaitAgreement();
             SlotWork.Order order = cluster.order(slots);
             UnderWay underWay = new UnderWay();
             underWay.begins(order);
             try (Line source = Line.open(order.source(), Line.CONNECT, Line.ANSWER);
                     Line target = Line.open(order.target(), Line.CONNECT, Line.ANSWER)) {
-                ServerException refusal = Refused.as(Kind.Refused, () -> new AtomicMove(source, target, order, new Steps(), underWay)
-                        .run());
+                ServerException refusal = Refused.as(
+                        Kind.Refused, () -> new AtomicMove(source, target, order, new Steps(), underWay).run());
                 assertTrue(ValkeyJobs.refusedForModule(refusal.getMessage()), refusal::getMessage);
             }
             new JedisSlotWork().move(cluster.order(slots), new Steps());

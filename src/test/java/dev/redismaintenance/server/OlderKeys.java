@@ -8,8 +8,7 @@ public final class OlderKeys {
     private static final int SEQUENCE = 0x30;
     private static final int LONG_FORM = 0x80;
 
-    private OlderKeys() {
-    }
+    private OlderKeys() {}
 
     /** Of the PEM of a PKCS#8 key as Java writes it. An EC key does not name its curve then. */
     public static String of(String pkcs8Pem) {

@@ -46,7 +46,9 @@ public record Seeds(long first, int cases, List<Long> failedOnce) {
         AtomicInteger reached = new AtomicInteger();
         forAll(seed -> reached.addAndGet(property.test(seed) ? 1 : 0));
         int all = selected().size();
-        assertTrue(all < SAMPLE || reached.get() >= leastShare * all, "only " + reached + " of " + all + " cases reached the state");
+        assertTrue(
+                all < SAMPLE || reached.get() >= leastShare * all,
+                "only " + reached + " of " + all + " cases reached the state");
     }
 
     private List<Long> selected() {
@@ -61,7 +63,11 @@ public record Seeds(long first, int cases, List<Long> failedOnce) {
         long start = number(properties, "properties.first").orElse(first);
         long usual = tier == Tier.ALL ? cases : Math.max(1, cases / SHORT_TIER_DIVISOR);
         long count = number(properties, "properties.cases").orElse(usual);
-        return Stream.concat(failedOnce.stream(), LongStream.range(start, start + count).boxed()).distinct().toList();
+        return Stream.concat(
+                        failedOnce.stream(),
+                        LongStream.range(start, start + count).boxed())
+                .distinct()
+                .toList();
     }
 
     private static Optional<Long> number(UnaryOperator<String> properties, String name) {

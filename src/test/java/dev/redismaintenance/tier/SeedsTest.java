@@ -20,7 +20,9 @@ class SeedsTest {
     @Test
     void one_seed_or_another_start_can_be_chosen() {
         assertEquals(List.of(5L), seeds.selected(Tier.ALL, Map.of("properties.seed", "5")::get));
-        assertEquals(List.of(7L, 500L), seeds.selected(Tier.ALL, Map.of("properties.first", "500", "properties.cases", "1")::get));
+        assertEquals(
+                List.of(7L, 500L),
+                seeds.selected(Tier.ALL, Map.of("properties.first", "500", "properties.cases", "1")::get));
     }
 
     @Test

@@ -25,7 +25,8 @@ public @interface Variants {
 
     final class Provider extends AnnotationBasedArgumentsProvider<Variants> {
         @Override
-        protected Stream<Arguments> provideArguments(ParameterDeclarations parameters, ExtensionContext context, Variants variants) {
+        protected Stream<Arguments> provideArguments(
+                ParameterDeclarations parameters, ExtensionContext context, Variants variants) {
             return Tier.current().select(List.of(variants.value()), variants.inShortTier()).stream()
                     .map(variant -> Arguments.of((Object[]) variant.split(", ")));
         }

@@ -16,13 +16,13 @@ import java.util.Optional;
 public final class Diagnosis {
     private static final String USUAL_KEY = new AuthSpec().getPasswordKey();
 
-    private Diagnosis() {
-    }
+    private Diagnosis() {}
 
     /** Of a pod in which nothing runs. */
     public static Trouble notRunning(String pod, PodHints hints) {
         String waiting = hints.pending().map(why -> ": " + why).orElse("");
-        return hints.failing().map(why -> new Trouble(Reason.PodFailing, why))
+        return hints.failing()
+                .map(why -> new Trouble(Reason.PodFailing, why))
                 .orElseGet(() -> new Trouble(Reason.PodNotRunning, "pod " + pod + " is not running" + waiting));
     }
 
@@ -36,25 +36,33 @@ public final class Diagnosis {
             // how to connect is not the question then
             return new Trouble(trouble.reason(), e.getMessage() + mesh(tried.port(), hints.mesh()));
         }
-        Optional<String> secret = hints.password().filter(its -> e.kind() == Kind.AuthenticationFailed)
+        Optional<String> secret = hints.password()
+                .filter(its -> e.kind() == Kind.AuthenticationFailed)
                 .map(its -> password(its, Optional.ofNullable(tried.spec().getAuth())));
         return new Trouble(trouble.reason(), trouble.message() + secret.orElse(""));
     }
 
     private static String mesh(int port, Optional<String> container) {
-        return container.map(name -> ". The pod belongs to a service mesh (container " + name + "), which refuses connections from outside")
-                .orElse(". A service mesh does this with connections from outside") + ": add the operator's pod to the mesh, or exclude "
-                        + "port " + port
+        return container
+                        .map(name -> ". The pod belongs to a service mesh (container " + name
+                                + "), which refuses connections from outside")
+                        .orElse(". A service mesh does this with connections from outside")
+                + ": add the operator's pod to the mesh, or exclude "
+                + "port " + port
                 + " from it (Istio: traffic.sidecar.istio.io/excludeInboundPorts; Linkerd: config.linkerd.io/skip-inbound-ports)";
     }
 
     private static String password(Login its, Optional<AuthSpec> named) {
         String key = its.key().orElse(USUAL_KEY);
-        if (named.filter(auth -> auth.getSecretName().equals(its.secret()) && auth.getPasswordKey().equals(key)).isPresent()) {
-            return ". The pod reads " + its.variable() + " from the same Secret, but only when its container starts. If the Secret has "
+        if (named.filter(auth -> auth.getSecretName().equals(its.secret())
+                        && auth.getPasswordKey().equals(key))
+                .isPresent()) {
+            return ". The pod reads " + its.variable()
+                    + " from the same Secret, but only when its container starts. If the Secret has "
                     + "changed since, restart the pod, or set the new password on its server";
         }
-        return ". The pod reads " + its.variable() + " from the Secret " + its.secret() + its.key().map(k -> ", key '" + k + "'").orElse("")
-                + ". To use it, set auth: {secretName: " + its.secret() + (key.equals(USUAL_KEY) ? "" : ", passwordKey: " + key) + "}";
+        return ". The pod reads " + its.variable() + " from the Secret " + its.secret()
+                + its.key().map(k -> ", key '" + k + "'").orElse("") + ". To use it, set auth: {secretName: "
+                + its.secret() + (key.equals(USUAL_KEY) ? "" : ", passwordKey: " + key) + "}";
     }
 }

@@ -29,7 +29,9 @@ final class Departures {
 
     /** @return the names of those that may be about to go */
     Set<String> see(List<Machine> machines) {
-        Set<String> leaving = machines.stream().filter(m -> m.cordoned() || m.removal().isPresent()).map(Machine::name)
+        Set<String> leaving = machines.stream()
+                .filter(m -> m.cordoned() || m.removal().isPresent())
+                .map(Machine::name)
                 .collect(Collectors.toSet());
         since.keySet().retainAll(leaving);
         leaving.forEach(name -> since.putIfAbsent(name, clock.instant()));
@@ -46,7 +48,8 @@ final class Departures {
             return m.removal().map(r -> "Kubernetes Node " + m.name() + " " + r);
         }
         return triggers.contains(DrainSettings.Trigger.Cordon) && m.cordoned() && byOthers(m, namespace)
-                ? Optional.of("Kubernetes Node " + m.name() + " was cordoned") : Optional.empty();
+                ? Optional.of("Kubernetes Node " + m.name() + " was cordoned")
+                : Optional.empty();
     }
 
     /**
@@ -68,7 +71,8 @@ final class Departures {
 
     private boolean wanted(String namespace, String name) throws KubernetesException {
         try {
-            return kubernetes.maintenances(namespace).stream().filter(m -> m.getMetadata().getName().equals(name))
+            return kubernetes.maintenances(namespace).stream()
+                    .filter(m -> m.getMetadata().getName().equals(name))
                     .anyMatch(m -> !Automatic.is(m));
         } catch (KubernetesException e) {
             e.unlessForbidden();

@@ -56,11 +56,11 @@ public final class DrainLoop {
     private final Map<Place, Instant> turns = new HashMap<>();
     /** Since when all pods of one have been gone from their machine. */
     private final Map<Place, Instant> away = new HashMap<>();
+
     private final Map<Place, Duration> waiting = new HashMap<>();
 
     /** A Kubernetes Node, as far as a namespace has to do with it. */
-    public record Place(String namespace, String machine) {
-    }
+    public record Place(String namespace, String machine) {}
 
     /**
      * Who asks for automatic maintenance in a namespace.
@@ -70,13 +70,20 @@ public final class DrainLoop {
      */
     public record Asking(Set<String> pods, Set<String> statefulSets) {
         PodQuery query() {
-            return PodQuery.named(pods).and(PodQuery.ownedBy(statefulSets.stream()
-                    .map(name -> new Reach.Controller("StatefulSet", name, true)).toList()));
+            return PodQuery.named(pods)
+                    .and(PodQuery.ownedBy(statefulSets.stream()
+                            .map(name -> new Reach.Controller("StatefulSet", name, true))
+                            .toList()));
         }
 
         boolean asks(PodFacts pod) {
-            return pods.contains(pod.name()) || pod.reach().controller().filter(Reach.Controller::statefulSet).map(Reach.Controller::name)
-                    .filter(statefulSets::contains).isPresent();
+            return pods.contains(pod.name())
+                    || pod.reach()
+                            .controller()
+                            .filter(Reach.Controller::statefulSet)
+                            .map(Reach.Controller::name)
+                            .filter(statefulSets::contains)
+                            .isPresent();
         }
     }
 
@@ -118,9 +125,13 @@ public final class DrainLoop {
         for (Machine m : machines) {
             departures.why(m, namespace).ifPresent(reason -> why.put(m, reason));
         }
-        List<NodeMaintenance> all = kubernetes.maintenances(namespace).stream().filter(Intent::hasNodeName).toList();
+        List<NodeMaintenance> all = kubernetes.maintenances(namespace).stream()
+                .filter(Intent::hasNodeName)
+                .toList();
         List<NodeMaintenance> automatic = all.stream().filter(Automatic::is).toList();
-        Set<String> declined = machines.stream().filter(m -> m.declined().contains(namespace)).map(Machine::name)
+        Set<String> declined = machines.stream()
+                .filter(m -> m.declined().contains(namespace))
+                .map(Machine::name)
                 .collect(Collectors.toSet());
         if (automatic.isEmpty() && why.isEmpty() && declined.isEmpty()) {
             return Optional.empty();
@@ -128,18 +139,26 @@ public final class DrainLoop {
         List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
         List<PodFacts> its = pods.stream().filter(asking::asks).toList();
         // one that is over, was given up or is a dry run drains nothing
-        Set<String> taken = all.stream().filter(m -> !Automatic.is(m) && Reported.holds(m)).map(m -> m.getSpec().getNodeName())
+        Set<String> taken = all.stream()
+                .filter(m -> !Automatic.is(m) && Reported.holds(m))
+                .map(m -> m.getSpec().getNodeName())
                 .collect(Collectors.toSet());
         automatic.forEach(m -> turns.put(new Place(namespace, m.getSpec().getNodeName()), clock.instant()));
         List<DrainPlanner.Leaving> leaving = new ArrayList<>();
         why.forEach((m, reason) -> {
             Place place = new Place(namespace, m.name());
             tellWaiting(place, m, its);
-            leaving.add(new DrainPlanner.Leaving(m.name(), reason, m.removal().isPresent(), departures.since(m),
-                    on(m.name(), its).findAny().isPresent(), taken.contains(m.name()),
+            leaving.add(new DrainPlanner.Leaving(
+                    m.name(),
+                    reason,
+                    m.removal().isPresent(),
+                    departures.since(m),
+                    on(m.name(), its).findAny().isPresent(),
+                    taken.contains(m.name()),
                     Optional.ofNullable(turns.get(place)).map(this::since).orElse(NEVER)));
         });
-        return DrainPlanner.next(leaving, automatic.stream().map(m -> running(m, pods)).toList(), declined, settings.cordonFor());
+        return DrainPlanner.next(
+                leaving, automatic.stream().map(m -> running(m, pods)).toList(), declined, settings.cordonFor());
     }
 
     private void tellWaiting(Place place, Machine m, List<PodFacts> asking) {
@@ -149,7 +168,8 @@ public final class DrainLoop {
     }
 
     private static Stream<PodFacts> on(String machine, List<PodFacts> pods) {
-        return pods.stream().filter(p -> p.kubernetesNode().filter(machine::equals).isPresent());
+        return pods.stream()
+                .filter(p -> p.kubernetesNode().filter(machine::equals).isPresent());
     }
 
     private Duration since(Instant then) {
@@ -166,17 +186,27 @@ public final class DrainLoop {
             away.putIfAbsent(place, clock.instant());
         }
         boolean ending = m.getMetadata().getDeletionTimestamp() != null;
-        return new DrainPlanner.Running(m.getMetadata().getName(), machine, quiet(m), where,
-                Optional.ofNullable(away.get(place)).map(this::since).orElse(Duration.ZERO), ending);
+        return new DrainPlanner.Running(
+                m.getMetadata().getName(),
+                machine,
+                quiet(m),
+                where,
+                Optional.ofNullable(away.get(place)).map(this::since).orElse(Duration.ZERO),
+                ending);
     }
 
     private static DrainPlanner.Pods where(NodeMaintenance m, List<PodFacts> pods) {
-        List<NodeStatus> its = Optional.ofNullable(m.getStatus()).map(NodeMaintenanceStatus::getNodes).orElse(List.of());
-        List<PodFacts> there = its.stream().flatMap(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods).stream()).toList();
+        List<NodeStatus> its = Optional.ofNullable(m.getStatus())
+                .map(NodeMaintenanceStatus::getNodes)
+                .orElse(List.of());
+        List<PodFacts> there = its.stream()
+                .flatMap(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods).stream())
+                .toList();
         if (its.isEmpty() || on(m.getSpec().getNodeName(), there).findAny().isPresent()) {
             return DrainPlanner.Pods.HERE;
         }
-        if (there.size() < its.size() || there.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
+        if (there.size() < its.size()
+                || there.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
             return DrainPlanner.Pods.UNPLACED;
         }
         return there.stream().allMatch(PodFacts::ready) ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
@@ -184,9 +214,13 @@ public final class DrainLoop {
 
     /** Since when it has been in maintenance, or has waited for a person, as its conditions say. */
     private Duration quiet(NodeMaintenance m) {
-        return ConditionList.find(m, ConditionType.Ready).filter(c -> c.getStatus() == ConditionStatus.True)
-                .or(() -> ConditionList.find(m, ConditionType.Stalled)).map(Condition::getLastTransitionTime).map(Instant::parse)
-                .map(this::since).orElse(Duration.ZERO);
+        return ConditionList.find(m, ConditionType.Ready)
+                .filter(c -> c.getStatus() == ConditionStatus.True)
+                .or(() -> ConditionList.find(m, ConditionType.Stalled))
+                .map(Condition::getLastTransitionTime)
+                .map(Instant::parse)
+                .map(this::since)
+                .orElse(Duration.ZERO);
     }
 
     private void act(String namespace, Drain drain) throws KubernetesException {
@@ -195,7 +229,9 @@ public final class DrainLoop {
             kubernetes.createMaintenance(maintenance(namespace, begin));
         } else if (drain instanceof Drain.End end) {
             NodeMaintenance m = kubernetes.maintenances(namespace).stream()
-                    .filter(one -> one.getMetadata().getName().equals(end.maintenance())).findFirst().orElseThrow();
+                    .filter(one -> one.getMetadata().getName().equals(end.maintenance()))
+                    .findFirst()
+                    .orElseThrow();
             if (end.stay()) {
                 m.getSpec().setEvictPods(EvictPods.Never);
                 kubernetes.changeMaintenance(m);
@@ -212,8 +248,11 @@ public final class DrainLoop {
     /** Its pods are moved only where their shards cannot leave otherwise: the drain itself evicts them. */
     private NodeMaintenance maintenance(String namespace, Drain.Begin begin) throws KubernetesException {
         NodeMaintenance m = new NodeMaintenance();
-        m.setMetadata(new ObjectMetaBuilder().withNamespace(namespace).withName(freeName(namespace, begin.machine()))
-                .withLabels(Map.of(Automatic.LABEL, "true")).build());
+        m.setMetadata(new ObjectMetaBuilder()
+                .withNamespace(namespace)
+                .withName(freeName(namespace, begin.machine()))
+                .withLabels(Map.of(Automatic.LABEL, "true"))
+                .build());
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(begin.machine());
         spec.setReason(begin.why());
@@ -227,9 +266,16 @@ public final class DrainLoop {
      */
     private String freeName(String namespace, String machine) throws KubernetesException {
         Set<String> names = kubernetes.maintenances(namespace).stream()
-                .filter(m -> !(Automatic.is(m) && Intent.hasNodeName(m) && machine.equals(m.getSpec().getNodeName())))
-                .map(m -> m.getMetadata().getName()).collect(Collectors.toSet());
-        return Stream.concat(Stream.of(machine, machine + "-automatic"), IntStream.iterate(2, i -> i + 1)
-                .mapToObj(i -> machine + "-automatic-" + i)).filter(name -> !names.contains(name)).findFirst().orElseThrow();
+                .filter(m -> !(Automatic.is(m)
+                        && Intent.hasNodeName(m)
+                        && machine.equals(m.getSpec().getNodeName())))
+                .map(m -> m.getMetadata().getName())
+                .collect(Collectors.toSet());
+        return Stream.concat(
+                        Stream.of(machine, machine + "-automatic"),
+                        IntStream.iterate(2, i -> i + 1).mapToObj(i -> machine + "-automatic-" + i))
+                .filter(name -> !names.contains(name))
+                .findFirst()
+                .orElseThrow();
     }
 }

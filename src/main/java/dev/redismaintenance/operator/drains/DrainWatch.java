@@ -29,10 +29,15 @@ public final class DrainWatch {
     private final Consumer<Map<DrainLoop.Place, Duration>> waiting;
     /** The asking StatefulSets whose pods have been read, by each namespace in which anybody has ever asked or that was included. */
     private final Map<String, Set<String>> known = new ConcurrentSkipListMap<>();
+
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(Daemons.named("drains"));
 
     /** @param waiting is told after each look how long drains have waited */
-    public DrainWatch(Kubernetes kubernetes, DrainSource source, DrainLoop loop, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
+    public DrainWatch(
+            Kubernetes kubernetes,
+            DrainSource source,
+            DrainLoop loop,
+            Consumer<Map<DrainLoop.Place, Duration>> waiting) {
         this.kubernetes = kubernetes;
         this.source = source;
         this.loop = loop;
@@ -56,8 +61,11 @@ public final class DrainWatch {
     public void look() {
         try {
             // taken before who asks, so that a list which ends in between is not mistaken for a complete one
-            List<String> namespaces = Stream.of(known, source.askingPods(), source.askingSets()).flatMap(by -> by.keySet().stream())
-                    .distinct().filter(source::knows).toList();
+            List<String> namespaces = Stream.of(known, source.askingPods(), source.askingSets())
+                    .flatMap(by -> by.keySet().stream())
+                    .distinct()
+                    .filter(source::knows)
+                    .toList();
             Map<String, Set<String>> pods = source.askingPods();
             Map<String, Set<String>> sets = source.askingSets();
             // whoever does not ask any more may have one that is still to end
@@ -65,7 +73,9 @@ public final class DrainWatch {
             Optional<List<Machine>> machines = known.isEmpty() ? Optional.empty() : source.machines();
             if (machines.isPresent()) {
                 loop.see(machines.get());
-                namespaces.forEach(ns -> turn(ns, new DrainLoop.Asking(pods.getOrDefault(ns, Set.of()), sets.getOrDefault(ns, Set.of())),
+                namespaces.forEach(ns -> turn(
+                        ns,
+                        new DrainLoop.Asking(pods.getOrDefault(ns, Set.of()), sets.getOrDefault(ns, Set.of())),
                         machines.get()));
                 waiting.accept(loop.waiting());
             }

@@ -45,8 +45,16 @@ final class ChangedBack {
     private record Past(List<Object> of, Set<String> kept, Map<String, List<Instant>> lost) {
         Past seen(Set<String> present, Instant now) {
             Map<String, List<Instant>> all = new TreeMap<>(lost);
-            kept.stream().filter(name -> !present.contains(name)).forEach(name -> all.put(name, Stream.concat(
-                    lost.getOrDefault(name, List.of()).stream().filter(at -> at.plus(WITHIN).isAfter(now)), Stream.of(now)).toList()));
+            kept.stream()
+                    .filter(name -> !present.contains(name))
+                    .forEach(name -> all.put(
+                            name,
+                            Stream.concat(
+                                            lost.getOrDefault(name, List.of()).stream()
+                                                    .filter(at ->
+                                                            at.plus(WITHIN).isAfter(now)),
+                                            Stream.of(now))
+                                    .toList()));
             return new Past(of, present, all);
         }
     }
@@ -59,11 +67,18 @@ final class ChangedBack {
     Finding look(NodeMaintenance resource, Situation s, Instant now) {
         String uid = resource.getMetadata().getUid();
         Optional<NodeReport> report = s.target().filter(Member::reachable).flatMap(Member::report);
-        if (!Intent.wants(resource) || Intent.dryRun(resource) || !s.begun() || report.isEmpty() || s.pod().isEmpty()) {
+        if (!Intent.wants(resource)
+                || Intent.dryRun(resource)
+                || !s.begun()
+                || report.isEmpty()
+                || s.pod().isEmpty()) {
             pasts.remove(uid);
             return Finding.NONE;
         }
-        List<Object> of = List.of(resource.getMetadata().getGeneration(), report.get().runId(), s.pod().get().uid());
+        List<Object> of = List.of(
+                resource.getMetadata().getGeneration(),
+                report.get().runId(),
+                s.pod().get().uid());
         Set<String> present = present(report.get(), s.pod().get());
         Past past = pasts.compute(uid, (same, p) -> {
             Past known = p != null && p.of().equals(of) ? p : new Past(of, Set.of(), Map.of());
@@ -77,7 +92,8 @@ final class ChangedBack {
 
     private static Set<String> present(NodeReport report, PodFacts pod) {
         Set<String> present = new TreeSet<>(GUARDS);
-        present.removeIf(name -> report.setting(name).filter(Setting.given(name)::equals).isEmpty());
+        present.removeIf(
+                name -> report.setting(name).filter(Setting.given(name)::equals).isEmpty());
         if (pod.closed()) {
             present.add(LABEL);
         }

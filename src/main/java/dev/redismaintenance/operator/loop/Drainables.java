@@ -37,7 +37,8 @@ final class Drainables {
                 .filter(may -> may != m.drainable()));
         String namespace = resource.getMetadata().getNamespace();
         // whoever else holds the Lease may be giving the node its shard back; it says the same at its own next look
-        if (wanted.isPresent() && lease.take(namespace, resource.getMetadata().getName()).isEmpty()) {
+        if (wanted.isPresent()
+                && lease.take(namespace, resource.getMetadata().getName()).isEmpty()) {
             // it may have another name by now than the one that was asked for
             kubernetes.sayDrainable(namespace, seen.pod().orElseThrow().name(), wanted.get());
         }
@@ -48,7 +49,9 @@ final class Drainables {
      * goes by itself.
      */
     private static Decision alone(Situation seen, Decision decision, Request request) {
-        return decision.reason() == Reason.WaitingForRelease ? EnterPlanner.decide(seen, request.in(Scope.MOVE)) : decision;
+        return decision.reason() == Reason.WaitingForRelease
+                ? EnterPlanner.decide(seen, request.in(Scope.MOVE))
+                : decision;
     }
 
     /** Empty while that is not known, as when the nodes do not agree: then what was found last stands. */

@@ -29,7 +29,8 @@ final class EndedServers {
         ClusterView view = s.view();
         for (Map.Entry<NodeId, Endpoint> node : endpoints.entrySet()) {
             if (ended.containsKey(node.getValue())) {
-                view = view.withReport(node.getKey(), r -> r.with(r.persistence().thatEnded()));
+                view = view.withReport(
+                        node.getKey(), r -> r.with(r.persistence().thatEnded()));
             }
         }
         return s.with(view);

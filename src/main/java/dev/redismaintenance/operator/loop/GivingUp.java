@@ -12,8 +12,7 @@ import java.util.Optional;
  * against it has passed. Once something was changed there is no giving up, only the way on and the way back.
  */
 final class GivingUp {
-    private GivingUp() {
-    }
+    private GivingUp() {}
 
     /**
      * What is decided in place of a refusal.
@@ -25,9 +24,12 @@ final class GivingUp {
         boolean refused = stuck || told instanceof Decision.Refuse;
         boolean asked = resource.getSpec().isGiveUpWhenRefused() && Intent.wants(resource) && !Intent.dryRun(resource);
         boolean touched = begun || Reported.notedBegun(resource) || Reported.closed(resource);
-        return refused && asked && !touched && told.reason() != Reason.GivenUp ? Optional.of(new Decision.Refuse(Reason.GivenUp,
-                "given up before anything was changed: " + told.message() + " (" + told.reason()
-                + "). To try again, change this NodeMaintenance, for example its reason",
-                told.gates())) : Optional.empty();
+        return refused && asked && !touched && told.reason() != Reason.GivenUp
+                ? Optional.of(new Decision.Refuse(
+                        Reason.GivenUp,
+                        "given up before anything was changed: " + told.message() + " (" + told.reason()
+                                + "). To try again, change this NodeMaintenance, for example its reason",
+                        told.gates()))
+                : Optional.empty();
     }
 }

@@ -40,20 +40,28 @@ final class Glances {
         long now = System.nanoTime();
         glances.values().removeIf(g -> now - g.asked() > UNUSED.toNanos());
         Map<Endpoint, CompletableFuture<String>> asked = new HashMap<>();
-        endpoints.forEach(e -> asked.put(e, glances.compute(e, (same, g) -> g != null && g.good(now) ? g : ask(e, now)).answer()
-                .copy().completeOnTimeout(SILENT, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)));
+        endpoints.forEach(e -> asked.put(
+                e,
+                glances.compute(e, (same, g) -> g != null && g.good(now) ? g : ask(e, now))
+                        .answer()
+                        .copy()
+                        .completeOnTimeout(SILENT, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)));
         Map<Endpoint, String> answers = new HashMap<>();
         asked.forEach((endpoint, answer) -> answers.put(endpoint, answer.join()));
         return answers;
     }
 
     private Glance ask(Endpoint endpoint, long now) {
-        return new Glance(now, CompletableFuture.supplyAsync(() -> {
-            try {
-                return servers.glance(endpoint);
-            } catch (ServerException e) {
-                return e.kind().name();
-            }
-        }, executor));
+        return new Glance(
+                now,
+                CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return servers.glance(endpoint);
+                            } catch (ServerException e) {
+                                return e.kind().name();
+                            }
+                        },
+                        executor));
     }
 }

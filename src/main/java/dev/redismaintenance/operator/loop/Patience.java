@@ -26,13 +26,18 @@ record Patience(Duration tooLong) {
 
     /** Another maintenance goes on, or the others on the machine have to follow. */
     static boolean waitsForMaintenanceOnly(Decision decision, Situation situation) {
-        boolean foreign = !situation.rollouts().isEmpty() || !situation.takeovers().isEmpty() || situation.slots().failure().isPresent();
-        return decision.reason() == Reason.WaitingForRelease || (decision.reason() == Reason.WaitingForTurn && !foreign);
+        boolean foreign = !situation.rollouts().isEmpty()
+                || !situation.takeovers().isEmpty()
+                || situation.slots().failure().isPresent();
+        return decision.reason() == Reason.WaitingForRelease
+                || (decision.reason() == Reason.WaitingForTurn && !foreign);
     }
 
     /** Its status says so of this very generation: another process may have waited for longer than this one. */
     private static boolean stalledBy(Decision decision, NodeMaintenance m) {
-        return Reported.answered(m) && ConditionList.find(m, ConditionType.Stalled).filter(c -> c.getReason().equals(decision.reason()
-                .name())).isPresent();
+        return Reported.answered(m)
+                && ConditionList.find(m, ConditionType.Stalled)
+                        .filter(c -> c.getReason().equals(decision.reason().name()))
+                        .isPresent();
     }
 }

@@ -51,30 +51,44 @@ final class Removals {
      * @param all   NodeMaintenances of the namespace
      * @return what has to be waited for instead; a refusal where a pod stays where it is at the end of the maintenance
      */
-    Optional<Decision> evict(Step.EvictPod step, NodeMaintenance owner, NodeMaintenance child, List<NodeMaintenance> all, Instant now)
+    Optional<Decision> evict(
+            Step.EvictPod step, NodeMaintenance owner, NodeMaintenance child, List<NodeMaintenance> all, Instant now)
             throws KubernetesException {
         Observation seen = observer.look(child, all, false, now);
-        Decision left = seen.blocked().map(Trouble::refusal)
-                .orElseGet(() -> EnterPlanner.decide(seen.situation(), seen.request(child, now).in(Scope.MOVE)));
+        Decision left = seen.blocked()
+                .map(Trouble::refusal)
+                .orElseGet(() -> EnterPlanner.decide(
+                        seen.situation(), seen.request(child, now).in(Scope.MOVE)));
         if (left.reason() != Reason.WaitingForRelease) {
             String told = "pod " + step.pod() + " is not evicted yet: " + left.message();
             boolean never = left instanceof Decision.Refuse && !Intent.wants(owner);
-            return Optional.of(never ? new Decision.Refuse(Reason.EvictingPods, told, left.gates())
-                    : new Decision.Wait(Reason.EvictingPods, told, left.gates()));
+            return Optional.of(
+                    never
+                            ? new Decision.Refuse(Reason.EvictingPods, told, left.gates())
+                            : new Decision.Wait(Reason.EvictingPods, told, left.gates()));
         }
         String namespace = owner.getMetadata().getNamespace();
         String pod = seen.situation().pod().map(PodFacts::name).orElse(step.pod());
-        kubernetes.annotateMaintenance(owner, EvictionNotes.ANNOTATION,
+        kubernetes.annotateMaintenance(
+                owner,
+                EvictionNotes.ANNOTATION,
                 EvictionNotes.with(owner, step.pod(), step.uid(), step.purpose(), now));
         Eviction eviction = kubernetes.evict(namespace, pod, step.uid());
         if (eviction.answer() != Eviction.Answer.REFUSED_BY_BUDGET) {
             return Optional.empty();
         }
-        Duration refused = EvictionNotes.read(owner, now).stream().filter(e -> e.purpose() == step.purpose()).map(Evicted::age)
-                .max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+        Duration refused = EvictionNotes.read(owner, now).stream()
+                .filter(e -> e.purpose() == step.purpose())
+                .map(Evicted::age)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
         if (refused.compareTo(PATIENCE) < 0) {
-            return Optional.of(new Decision.Wait(Reason.BudgetRefuses, "pod " + step.pod() + " cannot be evicted: " + eviction.message()
-                    + ". It serves nothing. If this lasts for " + PATIENCE.toSeconds() + " s, the operator deletes it", List.of()));
+            return Optional.of(new Decision.Wait(
+                    Reason.BudgetRefuses,
+                    "pod " + step.pod() + " cannot be evicted: " + eviction.message()
+                            + ". It serves nothing. If this lasts for " + PATIENCE.toSeconds()
+                            + " s, the operator deletes it",
+                    List.of()));
         }
         LOG.info("pod {} is deleted, since a budget goes on refusing its eviction: {}", step.pod(), eviction.message());
         kubernetes.deletePod(namespace, pod, step.uid());

@@ -19,9 +19,13 @@ final class Traces {
         if (Intent.hasNodeName(resource)) {
             String self = namespace + "/" + resource.getMetadata().getName();
             return !Children.of(resource, kubernetes.maintenances(namespace)).isEmpty()
-                    || kubernetes.cordon(resource.getSpec().getNodeName()).filter(c -> c.heldFor(self)).isPresent();
+                    || kubernetes
+                            .cordon(resource.getSpec().getNodeName())
+                            .filter(c -> c.heldFor(self))
+                            .isPresent();
         }
-        return kubernetes.snapshots(namespace).stream().flatMap(s -> s.placement().stream())
+        return kubernetes.snapshots(namespace).stream()
+                .flatMap(s -> s.placement().stream())
                 .anyMatch(p -> p.podName().equals(resource.getSpec().getPodName()));
     }
 }

@@ -32,9 +32,10 @@ final class Troubles {
     private static final Logger LOG = LoggerFactory.getLogger(Troubles.class);
     /** An API server that is away for a moment says nothing of the cluster. */
     private static final Duration PASSING = Duration.ofSeconds(10);
+
     private static final int LONGEST = 500;
-    private static final Set<String> SUMMARY = Set.of(ConditionType.Ready.name(), ConditionType.Stalled.name(),
-            ConditionType.Reconciling.name());
+    private static final Set<String> SUMMARY =
+            Set.of(ConditionType.Ready.name(), ConditionType.Stalled.name(), ConditionType.Reconciling.name());
 
     private final StatusWriter writer;
     private final NamespaceLease lease;
@@ -73,15 +74,22 @@ final class Troubles {
     }
 
     /** What was found before stands, but for what it came to. */
-    private NodeMaintenanceStatus status(NodeMaintenance resource, Exception why, Instant now) throws KubernetesException {
-        NodeMaintenanceStatus status = Optional.ofNullable(resource.getStatus()).map(Serialization::clone)
+    private NodeMaintenanceStatus status(NodeMaintenance resource, Exception why, Instant now)
+            throws KubernetesException {
+        NodeMaintenanceStatus status = Optional.ofNullable(resource.getStatus())
+                .map(Serialization::clone)
                 .orElseGet(NodeMaintenanceStatus::new);
         Long generation = resource.getMetadata().getGeneration();
         ConditionList conditions = new ConditionList(status.getConditions(), generation, TimeText.of(now));
-        Decision told = told(resource, "the operator could not process this NodeMaintenance", words(why) + ". Its log has the details");
+        Decision told = told(
+                resource,
+                "the operator could not process this NodeMaintenance",
+                words(why) + ". Its log has the details");
         conditions.add(ConditionType.Ready, ConditionStatus.False, told.reason(), told.message());
         conditions.add(ConditionType.Stalled, ConditionStatus.True, told.reason(), told.message());
-        status.getConditions().stream().filter((Condition c) -> !SUMMARY.contains(c.getType())).forEach(conditions::keep);
+        status.getConditions().stream()
+                .filter((Condition c) -> !SUMMARY.contains(c.getType()))
+                .forEach(conditions::keep);
         status.setConditions(conditions.list());
         status.setObservedGeneration(generation);
         return status;
@@ -95,7 +103,9 @@ final class Troubles {
     }
 
     private static String words(Exception why) {
-        String words = why instanceof KubernetesException ? why.getMessage() : why.getClass().getSimpleName() + ": " + why.getMessage();
+        String words = why instanceof KubernetesException
+                ? why.getMessage()
+                : why.getClass().getSimpleName() + ": " + why.getMessage();
         return words.length() <= LONGEST ? words : words.substring(0, LONGEST) + "...";
     }
 }

@@ -8,5 +8,4 @@ import java.time.Duration;
  * @param again    when to come again
  * @param released the resource is being deleted, and nothing of it is left to undo
  */
-public record Turn(Duration again, boolean released) {
-}
+public record Turn(Duration again, boolean released) {}

@@ -49,13 +49,25 @@ final class Undone {
      * @param refilled when it was given slots again
      * @param attached when it was made a replica again
      */
-    private record Past(Long generation, Optional<NodeId> node, SlotRanges owned, SlotRanges left, boolean free, List<Instant> refilled,
-                        List<Instant> attached) {
+    private record Past(
+            Long generation,
+            Optional<NodeId> node,
+            SlotRanges owned,
+            SlotRanges left,
+            boolean free,
+            List<Instant> refilled,
+            List<Instant> attached) {
         Past seen(Member target, Instant now) {
             boolean follows = target.role() == Role.REPLICA;
             SlotRanges given = target.slots().minus(owned).plus(target.slots().common(left));
-            return new Past(generation, node, target.slots(), left.minus(given), !follows && !target.isolated(),
-                    given.isEmpty() ? refilled : with(refilled, now), free && follows ? with(attached, now) : attached);
+            return new Past(
+                    generation,
+                    node,
+                    target.slots(),
+                    left.minus(given),
+                    !follows && !target.isolated(),
+                    given.isEmpty() ? refilled : with(refilled, now),
+                    free && follows ? with(attached, now) : attached);
         }
 
         Past leaving(SlotRanges slots) {
@@ -63,7 +75,8 @@ final class Undone {
         }
 
         private static List<Instant> with(List<Instant> before, Instant now) {
-            return Stream.concat(before.stream().filter(at -> at.plus(WITHIN).isAfter(now)), Stream.of(now)).toList();
+            return Stream.concat(before.stream().filter(at -> at.plus(WITHIN).isAfter(now)), Stream.of(now))
+                    .toList();
         }
     }
 
@@ -78,8 +91,12 @@ final class Undone {
 
     /** Nothing is done any more until a person has acted. */
     Decision refusedSlots(NodeMaintenance resource, boolean promoted) {
-        return refusal(resource, "was given slots again twice after they had moved away",
-                promoted ? ". If it was promoted because the other node of its shard failed each time, repair that node instead" : "");
+        return refusal(
+                resource,
+                "was given slots again twice after they had moved away",
+                promoted
+                        ? ". If it was promoted because the other node of its shard failed each time, repair that node instead"
+                        : "");
     }
 
     /** The same. */
@@ -90,12 +107,17 @@ final class Undone {
     private Decision refusal(NodeMaintenance resource, String what, String otherCause) {
         String pod = resource.getSpec().getPodName();
         Optional<Keeper> keeper = keeper(resource.getMetadata().getNamespace(), pod);
-        return new Decision.Refuse(Reason.UndoneByOthers, "pod " + pod + " " + what + ", "
-                + keeper.map(k -> "most likely by the operator that manages " + k.name())
-                .orElse("most likely by an operator of the cluster")
-                + ". Pause that operator until this maintenance is over, "
-                + keeper.flatMap(Keeper::pause).map(command -> "with: " + command).orElse("for example by scaling its Deployment to 0")
-                + "; then change this NodeMaintenance, for example its reason, and it continues" + otherCause, List.of());
+        return new Decision.Refuse(
+                Reason.UndoneByOthers,
+                "pod " + pod + " " + what + ", "
+                        + keeper.map(k -> "most likely by the operator that manages " + k.name())
+                                .orElse("most likely by an operator of the cluster")
+                        + ". Pause that operator until this maintenance is over, "
+                        + keeper.flatMap(Keeper::pause)
+                                .map(command -> "with: " + command)
+                                .orElse("for example by scaling its Deployment to 0")
+                        + "; then change this NodeMaintenance, for example its reason, and it continues" + otherCause,
+                List.of());
     }
 
     private Optional<Keeper> keeper(String namespace, String pod) {
@@ -116,24 +138,38 @@ final class Undone {
             return Finding.NONE;
         }
         Past past = pasts.compute(uid, (same, p) -> {
-            Past known = p != null && p.generation().equals(generation) && p.node().equals(s.node()) ? p : first(resource, s, now);
+            Past known =
+                    p != null && p.generation().equals(generation) && p.node().equals(s.node())
+                            ? p
+                            : first(resource, s, now);
             return target.map(t -> known.seen(t, now)).orElse(known);
         });
-        return new Finding(past.refilled().size() >= ROUNDS && target.filter(Member::voter).isPresent(), past.attached().size() >= ROUNDS);
+        return new Finding(
+                past.refilled().size() >= ROUNDS && target.filter(Member::voter).isPresent(),
+                past.attached().size() >= ROUNDS);
     }
 
     private static Past first(NodeMaintenance resource, Situation s, Instant now) {
-        boolean given = Reported.answered(resource) && ConditionList.find(resource, ConditionType.Stalled)
-                .filter(c -> c.getReason().equals(Reason.UndoneByOthers.name())).isPresent();
-        return new Past(resource.getMetadata().getGeneration(), s.node(), s.target().map(Member::slots).orElse(SlotRanges.NONE),
-                SlotRanges.NONE, false,
-                given ? List.of(now, now) : List.of(), List.of());
+        boolean given = Reported.answered(resource)
+                && ConditionList.find(resource, ConditionType.Stalled)
+                        .filter(c -> c.getReason().equals(Reason.UndoneByOthers.name()))
+                        .isPresent();
+        return new Past(
+                resource.getMetadata().getGeneration(),
+                s.node(),
+                s.target().map(Member::slots).orElse(SlotRanges.NONE),
+                SlotRanges.NONE,
+                false,
+                given ? List.of(now, now) : List.of(),
+                List.of());
     }
 
     /** A worker of this process has moved these. */
     void left(NodeMaintenance resource, Transfer moved) {
-        pasts.computeIfPresent(resource.getMetadata().getUid(), (uid, past) -> past.node().filter(moved.from()::equals).isPresent()
-                ? past.leaving(moved.slots()) : past);
+        pasts.computeIfPresent(
+                resource.getMetadata().getUid(),
+                (uid, past) ->
+                        past.node().filter(moved.from()::equals).isPresent() ? past.leaving(moved.slots()) : past);
     }
 
     void forget(String uid) {

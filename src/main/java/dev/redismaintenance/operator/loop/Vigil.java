@@ -31,6 +31,7 @@ final class Vigil {
     private static final Duration LONGEST = Duration.ofSeconds(60);
     /** While a server does not answer, only a full look shows when it is back; and only that finds new pods of a Kubernetes Node. */
     private static final Duration DOUBTFUL = Duration.ofSeconds(10);
+
     private static final int SERVERS = 8;
 
     private final Glances glances;
@@ -39,16 +40,18 @@ final class Vigil {
     private final Map<String, Before> before = new ConcurrentHashMap<>();
 
     /** @param seen what the servers said right before the look; of the first look that is not known */
-    private record Watch(ResourceID id, Object version, Set<Endpoint> servers, Optional<Map<Endpoint, String>> seen, Instant until) {
+    private record Watch(
+            ResourceID id, Object version, Set<Endpoint> servers, Optional<Map<Endpoint, String>> seen, Instant until) {
         boolean stands(Optional<Object> now, Map<Endpoint, String> answers) {
             return now.filter(version::equals).isPresent()
-                    && seen.filter(all -> all.entrySet().stream().allMatch(e -> e.getValue().equals(answers.get(e.getKey())))).isPresent();
+                    && seen.filter(all -> all.entrySet().stream()
+                                    .allMatch(e -> e.getValue().equals(answers.get(e.getKey()))))
+                            .isPresent();
         }
     }
 
     /** As it was right before the look that is going on: what changes during that look brings another one. */
-    private record Before(Optional<Object> version, Map<Endpoint, String> seen) {
-    }
+    private record Before(Optional<Object> version, Map<Endpoint, String> seen) {}
 
     /** @param version of everything in a namespace, the same while nothing changes there */
     Vigil(Glances glances, Function<String, Optional<Object>> version) {
@@ -58,12 +61,14 @@ final class Vigil {
 
     /** Of which resources may something have changed that they rest on? Asked once a second, for all together. */
     List<ResourceID> disturbed() {
-        Map<Endpoint, String> answers = glances.of(watches.values().stream().flatMap(w -> w.servers().stream())
-                .collect(Collectors.toSet()));
+        Map<Endpoint, String> answers = glances.of(
+                watches.values().stream().flatMap(w -> w.servers().stream()).collect(Collectors.toSet()));
         Map<String, Optional<Object>> versions = new HashMap<>();
-        return watches.values().stream().filter(w -> !w.stands(versions.computeIfAbsent(w.id().getNamespace().orElse(""), version),
-                answers))
-                .map(Watch::id).toList();
+        return watches.values().stream()
+                .filter(w ->
+                        !w.stands(versions.computeIfAbsent(w.id().getNamespace().orElse(""), version), answers))
+                .map(Watch::id)
+                .toList();
     }
 
     /**
@@ -89,7 +94,11 @@ final class Vigil {
      * @return when to look again, unless it is disturbed before; empty where that could not be noticed
      */
     Optional<Duration> settled(NodeMaintenance m, Situation s, Map<NodeId, Endpoint> endpoints, Instant now) {
-        Set<Endpoint> servers = mattering(s).map(endpoints::get).filter(Objects::nonNull).limit(SERVERS).collect(Collectors.toSet());
+        Set<Endpoint> servers = mattering(s)
+                .map(endpoints::get)
+                .filter(Objects::nonNull)
+                .limit(SERVERS)
+                .collect(Collectors.toSet());
         return settled(m, servers, s.view().all().stream().allMatch(Member::reachable) ? LONGEST : DOUBTFUL, now);
     }
 
@@ -101,9 +110,11 @@ final class Vigil {
     private Optional<Duration> settled(NodeMaintenance m, Set<Endpoint> servers, Duration longest, Instant now) {
         String uid = m.getMetadata().getUid();
         Optional<Before> was = Optional.ofNullable(before.remove(uid));
-        Optional<Map<Endpoint, String>> seen = was.map(Before::seen).filter(answers -> answers.keySet().equals(servers));
+        Optional<Map<Endpoint, String>> seen =
+                was.map(Before::seen).filter(answers -> answers.keySet().equals(servers));
         Optional<Object> then = was.flatMap(Before::version);
-        then.ifPresent(v -> watches.put(uid, new Watch(ResourceID.fromResource(m), v, servers, seen, now.plus(longest))));
+        then.ifPresent(
+                v -> watches.put(uid, new Watch(ResourceID.fromResource(m), v, servers, seen, now.plus(longest))));
         return then.map(v -> longest);
     }
 
@@ -115,9 +126,16 @@ final class Vigil {
     /** The node itself, and those that have the shard now. All see slots that change their owner, and nodes that fail. */
     private static Stream<NodeId> mattering(Situation s) {
         Set<NodeId> owners = new HashSet<>();
-        s.recorded().ifPresent(r -> s.view().ownersOf(r.placement().shardSlots(r.placement().node())).forEach(o -> owners.add(o.id())));
-        Stream<NodeId> copies = s.view().all().stream().filter(m -> m.primary().filter(owners::contains).isPresent()).map(Member::id)
+        s.recorded()
+                .ifPresent(r -> s.view()
+                        .ownersOf(r.placement().shardSlots(r.placement().node()))
+                        .forEach(o -> owners.add(o.id())));
+        Stream<NodeId> copies = s.view().all().stream()
+                .filter(m -> m.primary().filter(owners::contains).isPresent())
+                .map(Member::id)
                 .sorted();
-        return Stream.of(s.node().stream(), owners.stream().sorted(), copies).flatMap(ids -> ids).distinct();
+        return Stream.of(s.node().stream(), owners.stream().sorted(), copies)
+                .flatMap(ids -> ids)
+                .distinct();
     }
 }

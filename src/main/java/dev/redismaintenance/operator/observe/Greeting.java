@@ -10,8 +10,7 @@ import java.util.Optional;
 
 /** Asks who is there, of a pod that may be anybody's: a login is shown only to what asks for one as a Redis server does. */
 final class Greeting {
-    private Greeting() {
-    }
+    private Greeting() {}
 
     static NodeReport of(Servers servers, Endpoint server) throws ServerException {
         ConnectionSettings settings = server.settings();

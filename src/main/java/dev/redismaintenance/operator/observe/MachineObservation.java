@@ -11,8 +11,11 @@ import java.util.Map;
  * @param all   NodeMaintenances of the namespace
  * @param ahead by pod, the look at each whose turn has not come
  */
-public record MachineObservation(MachineSituation situation, List<NodeMaintenance> all, List<NodeMaintenance> children,
-                          Map<String, Ahead.Look> ahead) {
+public record MachineObservation(
+        MachineSituation situation,
+        List<NodeMaintenance> all,
+        List<NodeMaintenance> children,
+        Map<String, Ahead.Look> ahead) {
     public MachineObservation with(MachineSituation other) {
         return new MachineObservation(other, all, children, ahead);
     }

@@ -37,7 +37,8 @@ final class MoversChoice {
     }
 
     /** @param asked evictions so far: no pod moves twice */
-    Choice of(String namespace, String machine, Collection<Situation> situations, List<Evicted> asked) throws KubernetesException {
+    Choice of(String namespace, String machine, Collection<Situation> situations, List<Evicted> asked)
+            throws KubernetesException {
         Choice choice = new Choice(new TreeSet<>(), new LinkedHashMap<>());
         Set<NodeId> seen = new HashSet<>();
         // the pods may be of several clusters
@@ -52,18 +53,24 @@ final class MoversChoice {
         return choice;
     }
 
-    private void choose(String namespace, String machine, Movers.Need need, List<Evicted> asked, Choice choice) throws KubernetesException {
+    private void choose(String namespace, String machine, Movers.Need need, List<Evicted> asked, Choice choice)
+            throws KubernetesException {
         int left = need.count();
         Map<String, Trouble> troubles = new LinkedHashMap<>();
         for (String pod : need.anyOf()) {
             if (left == 0) {
                 return;
             }
-            String shard = "the shard of " + need.name() + " has no copy outside Kubernetes Node " + machine + ", and pod " + pod;
+            String shard = "the shard of " + need.name() + " has no copy outside Kubernetes Node " + machine
+                    + ", and pod " + pod;
             if (asked.stream().anyMatch(e -> e.pod().equals(pod) && e.purpose() == Evicted.Purpose.MOVE)) {
-                troubles.put(pod, new Trouble(Reason.NotReadyElsewhere,
-                        shard + " was already evicted for that and has returned. The events of this NodeMaintenance say why it did not "
-                                + "become ready elsewhere. To try again, delete this NodeMaintenance and create it again"));
+                troubles.put(
+                        pod,
+                        new Trouble(
+                                Reason.NotReadyElsewhere,
+                                shard
+                                        + " was already evicted for that and has returned. The events of this NodeMaintenance say why it did not "
+                                        + "become ready elsewhere. To try again, delete this NodeMaintenance and create it again"));
                 continue;
             }
             Elsewhere elsewhere = kubernetes.elsewhere(namespace, pod);
@@ -71,8 +78,13 @@ final class MoversChoice {
                 choice.pods().add(pod);
                 left--;
             } else {
-                troubles.put(pod, new Trouble(elsewhere.kind() == Elsewhere.Kind.VOLUME_BOUND ? Reason.VolumeBound : Reason.NoOtherMachine,
-                        shard + " cannot run elsewhere: " + elsewhere.message()));
+                troubles.put(
+                        pod,
+                        new Trouble(
+                                elsewhere.kind() == Elsewhere.Kind.VOLUME_BOUND
+                                        ? Reason.VolumeBound
+                                        : Reason.NoOtherMachine,
+                                shard + " cannot run elsewhere: " + elsewhere.message()));
             }
         }
         if (left > 0) {

@@ -29,9 +29,15 @@ import java.util.Optional;
  * @param copies    how far replicas are with what they receive
  * @param blocked   why nothing can be decided at all: unusable snapshot or connection settings
  */
-public record Observation(Situation situation, Map<NodeId, Endpoint> endpoints, List<Placement> others, List<Placement> going,
+public record Observation(
+        Situation situation,
+        Map<NodeId, Endpoint> endpoints,
+        List<Placement> others,
+        List<Placement> going,
         List<Transfer> guests,
-                   Optional<WantedSnapshot> wanted, Copies copies, Optional<Trouble> blocked) {
+        Optional<WantedSnapshot> wanted,
+        Copies copies,
+        Optional<Trouble> blocked) {
 
     /** What is asked for, of the pod as it is called now. */
     public Request request(NodeMaintenance resource, Instant now) {
@@ -41,12 +47,16 @@ public record Observation(Situation situation, Map<NodeId, Endpoint> endpoints, 
 
     /** What keeps anything from being done for the resource, where it needs what could not be had. */
     public Optional<Decision> hindrance(NodeMaintenance resource, Request request, boolean outOfPatience) {
-        return blocked.filter(b -> !escapes(request, b, outOfPatience) && !neverBegun(resource)).map(Trouble::refusal);
+        return blocked.filter(b -> !escapes(request, b, outOfPatience) && !neverBegun(resource))
+                .map(Trouble::refusal);
     }
 
     /** A request that is withdrawn before anything was done for it needs no server to be asked. */
     private boolean neverBegun(NodeMaintenance resource) {
-        return !Intent.wants(resource) && situation.recorded().isEmpty() && situation.mark().isEmpty() && !Reported.notedBegun(resource);
+        return !Intent.wants(resource)
+                && situation.recorded().isEmpty()
+                && situation.mark().isEmpty()
+                && !Reported.notedBegun(resource);
     }
 
     /**

@@ -30,8 +30,7 @@ public final class Overview {
      * @param pods    that were asked for, by name
      * @param problem why the servers could not be asked
      */
-    public record Seen(List<PodFacts> pods, ClusterView view, Optional<String> problem) {
-    }
+    public record Seen(List<PodFacts> pods, ClusterView view, Optional<String> problem) {}
 
     /** @param executor runs the questions to the servers side by side */
     public Overview(Kubernetes kubernetes, Servers servers, Executor executor) {
@@ -46,11 +45,15 @@ public final class Overview {
         List<PodFacts> cached = kubernetes.pods(namespace);
         // pods that do not look like servers are in no cache before they were asked for
         boolean unknown = kubernetes.selectsPods() && cached.stream().noneMatch(nodes);
-        List<PodFacts> some = (unknown ? kubernetes.pods(namespace, PodQuery.ALL) : cached).stream().filter(nodes).toList();
+        List<PodFacts> some = (unknown ? kubernetes.pods(namespace, PodQuery.ALL) : cached)
+                .stream().filter(nodes).toList();
         try {
             ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, Optional.empty(), some);
             ConnectionSettings settings = connections.read(namespace, chosen);
-            PodSearch search = new PodSearch(kubernetes, namespace, PodQuery.named(some.stream().map(PodFacts::name).toList()));
+            PodSearch search = new PodSearch(
+                    kubernetes,
+                    namespace,
+                    PodQuery.named(some.stream().map(PodFacts::name).toList()));
             Survey survey;
             do {
                 some = search.pods().stream().filter(nodes).toList();

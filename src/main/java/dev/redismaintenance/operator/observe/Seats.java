@@ -42,8 +42,16 @@ public final class Seats {
             Optional<PodFacts> found = podOf(child, pods);
             if (found.isPresent()) {
                 PodFacts pod = found.get();
-                seats.put(child.getSpec().getPodName(), new Seat(pod.uid(), pod.kubernetesNode(), pod.ready(), pod.terminating(),
-                        pod.ready() || pod.terminating() ? Optional.empty() : kubernetes.standstill(namespace, pod.name())));
+                seats.put(
+                        child.getSpec().getPodName(),
+                        new Seat(
+                                pod.uid(),
+                                pod.kubernetesNode(),
+                                pod.ready(),
+                                pod.terminating(),
+                                pod.ready() || pod.terminating()
+                                        ? Optional.empty()
+                                        : kubernetes.standstill(namespace, pod.name())));
             }
         }
         return seats;
@@ -52,31 +60,52 @@ public final class Seats {
     /** A pod that was recreated under another name is known only by its mark, so it is read in a second step. */
     private List<PodFacts> podsOf(String namespace, List<NodeMaintenance> children) throws KubernetesException {
         PodSearch search = new PodSearch(kubernetes, namespace, named(children));
-        search.widen(PodQuery.named(children.stream().flatMap(c -> podOf(c, search.pods()).stream()).map(PodFacts::name).toList()));
+        search.widen(PodQuery.named(children.stream()
+                .flatMap(c -> podOf(c, search.pods()).stream())
+                .map(PodFacts::name)
+                .toList()));
         return search.pods();
     }
 
     private static PodQuery named(List<NodeMaintenance> children) {
-        return PodQuery.named(children.stream().map(child -> child.getSpec().getPodName()).toList());
+        return PodQuery.named(
+                children.stream().map(child -> child.getSpec().getPodName()).toList());
     }
 
     private static Optional<PodFacts> podOf(NodeMaintenance child, List<PodFacts> pods) {
         return Children.podOf(child.getMetadata().getName(), child.getSpec().getPodName(), pods);
     }
 
-    public Evicting evicting(NodeMaintenance resource, List<NodeMaintenance> children, Map<String, Seat> seats, Instant now)
+    public Evicting evicting(
+            NodeMaintenance resource, List<NodeMaintenance> children, Map<String, Seat> seats, Instant now)
             throws KubernetesException {
-        EvictPods asked = resource.getSpec().getEvictPods() == null ? EvictPods.WhenNeeded : resource.getSpec().getEvictPods();
-        boolean leaving = !Intent.wants(resource) && !resource.getSpec().isSkipShardsRestore() && asked != EvictPods.Never;
-        Set<String> unowned = asked == EvictPods.Always || leaving ? unowned(resource.getMetadata().getNamespace(),
-                leaving ? named(children) : PodQuery.on(resource.getSpec().getNodeName())) : Set.of();
-        Map<String, String> homeward = leaving ? homeward(resource.getSpec().getNodeName(), children, seats) : new HashMap<>();
+        EvictPods asked = resource.getSpec().getEvictPods() == null
+                ? EvictPods.WhenNeeded
+                : resource.getSpec().getEvictPods();
+        boolean leaving =
+                !Intent.wants(resource) && !resource.getSpec().isSkipShardsRestore() && asked != EvictPods.Never;
+        Set<String> unowned = asked == EvictPods.Always || leaving
+                ? unowned(
+                        resource.getMetadata().getNamespace(),
+                        leaving
+                                ? named(children)
+                                : PodQuery.on(resource.getSpec().getNodeName()))
+                : Set.of();
+        Map<String, String> homeward =
+                leaving ? homeward(resource.getSpec().getNodeName(), children, seats) : new HashMap<>();
         homeward.keySet().removeAll(unowned);
-        return new Evicting(asked != EvictPods.Never, asked == EvictPods.Always, unowned, EvictionNotes.read(resource, now), homeward);
+        return new Evicting(
+                asked != EvictPods.Never,
+                asked == EvictPods.Always,
+                unowned,
+                EvictionNotes.read(resource, now),
+                homeward);
     }
 
     private Set<String> unowned(String namespace, PodQuery query) throws KubernetesException {
-        return kubernetes.pods(namespace, query).stream().filter(p -> p.reach().controller().isEmpty()).map(PodFacts::name)
+        return kubernetes.pods(namespace, query).stream()
+                .filter(p -> p.reach().controller().isEmpty())
+                .map(PodFacts::name)
                 .collect(Collectors.toSet());
     }
 
@@ -87,7 +116,8 @@ public final class Seats {
     private Map<String, String> homeward(String machine, List<NodeMaintenance> children, Map<String, Seat> seats)
             throws KubernetesException {
         Map<String, String> homeward = new HashMap<>();
-        if (seats.values().stream().allMatch(seat -> seat.machine().filter(m -> !m.equals(machine)).isEmpty())) {
+        if (seats.values().stream()
+                .allMatch(seat -> seat.machine().filter(m -> !m.equals(machine)).isEmpty())) {
             return homeward;
         }
         String namespace = children.get(0).getMetadata().getNamespace();
@@ -104,7 +134,8 @@ public final class Seats {
         }
         Set<String> uids = children.stream().map(c -> c.getMetadata().getUid()).collect(Collectors.toSet());
         for (Snapshot snapshot : kubernetes.snapshots(namespace)) {
-            snapshot.placement().filter((Placement p) -> uids.contains(p.activation()))
+            snapshot.placement()
+                    .filter((Placement p) -> uids.contains(p.activation()))
                     .ifPresent(p -> Layout.worse(p, machines).ifPresent(why -> homeward.put(p.podName(), why)));
         }
         return homeward;

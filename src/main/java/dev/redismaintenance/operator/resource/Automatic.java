@@ -14,8 +14,7 @@ public final class Automatic {
     /** Why this operator deletes it; without that, a person does. */
     public static final String ENDED = "redis-maintenance.dev/ended";
 
-    private Automatic() {
-    }
+    private Automatic() {}
 
     public static boolean is(NodeMaintenance m) {
         return !labels(m).isEmpty();
@@ -23,13 +22,18 @@ public final class Automatic {
 
     /** A person has deleted it. */
     public static boolean declined(NodeMaintenance m) {
-        boolean byOperator = Optional.ofNullable(m.getMetadata().getAnnotations()).filter(a -> a.containsKey(ENDED)).isPresent();
+        boolean byOperator = Optional.ofNullable(m.getMetadata().getAnnotations())
+                .filter(a -> a.containsKey(ENDED))
+                .isPresent();
         return is(m) && m.getMetadata().getDeletionTimestamp() != null && !byOperator;
     }
 
     /** What one that is made for it has of it. */
     static Map<String, String> labels(NodeMaintenance owner) {
-        return Optional.ofNullable(owner.getMetadata().getLabels()).filter(labels -> "true".equals(labels.get(LABEL))).isPresent()
-                ? Map.of(LABEL, "true") : Map.of();
+        return Optional.ofNullable(owner.getMetadata().getLabels())
+                        .filter(labels -> "true".equals(labels.get(LABEL)))
+                        .isPresent()
+                ? Map.of(LABEL, "true")
+                : Map.of();
     }
 }

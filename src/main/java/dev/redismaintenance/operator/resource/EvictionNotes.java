@@ -21,23 +21,29 @@ public final class EvictionNotes {
     public static final String ANNOTATION = "redis-maintenance.dev/evicted";
     private static final int PARTS = 4;
 
-    private EvictionNotes() {
-    }
+    private EvictionNotes() {}
 
     public static List<Evicted> read(NodeMaintenance resource, Instant now) {
-        return Arrays.stream(text(resource).split(",")).flatMap(one -> read(one.strip().split("/"), now).stream()).toList();
+        return Arrays.stream(text(resource).split(","))
+                .flatMap(one -> read(one.strip().split("/"), now).stream())
+                .toList();
     }
 
     /** The first time counts: who asks again for the same pod goes on. */
     public static String with(NodeMaintenance resource, String pod, String uid, Purpose purpose, Instant now) {
         String asked = purpose + "/" + pod + "/" + uid + "/";
         String before = text(resource);
-        return Arrays.stream(before.split(",")).anyMatch(one -> one.startsWith(asked)) ? before
-                : Stream.of(before, asked + TimeText.of(now)).filter(one -> !one.isEmpty()).collect(Collectors.joining(","));
+        return Arrays.stream(before.split(",")).anyMatch(one -> one.startsWith(asked))
+                ? before
+                : Stream.of(before, asked + TimeText.of(now))
+                        .filter(one -> !one.isEmpty())
+                        .collect(Collectors.joining(","));
     }
 
     private static String text(NodeMaintenance resource) {
-        return Optional.ofNullable(resource.getMetadata().getAnnotations()).map(a -> a.get(ANNOTATION)).orElse("");
+        return Optional.ofNullable(resource.getMetadata().getAnnotations())
+                .map(a -> a.get(ANNOTATION))
+                .orElse("");
     }
 
     /** What a person has garbled is nothing that was asked for. */
@@ -46,7 +52,8 @@ public final class EvictionNotes {
             return Optional.empty();
         }
         try {
-            return Optional.of(new Evicted(parts[1], Purpose.valueOf(parts[0]), parts[2], Duration.between(Instant.parse(parts[3]), now)));
+            return Optional.of(new Evicted(
+                    parts[1], Purpose.valueOf(parts[0]), parts[2], Duration.between(Instant.parse(parts[3]), now)));
         } catch (IllegalArgumentException | DateTimeException e) {
             return Optional.empty();
         }

@@ -12,12 +12,12 @@ public final class Intent {
     /** On the copy that a turn works with; never written. */
     private static final String NAMESPACE_ENDS = "redis-maintenance.dev/namespace-ends";
 
-    private Intent() {
-    }
+    private Intent() {}
 
     /** Maintenance is wanted: its mode is On, and it is not being deleted. */
     public static boolean wants(NodeMaintenance m) {
-        return m.getMetadata().getDeletionTimestamp() == null && m.getSpec().getMode().enters();
+        return m.getMetadata().getDeletionTimestamp() == null
+                && m.getSpec().getMode().enters();
     }
 
     /** Only the plan is wanted. What is being deleted is let go in truth, whatever it says. */
@@ -52,13 +52,16 @@ public final class Intent {
     /** Asks, on the copy of one turn, for what a person would ask for whose namespace is being deleted. */
     public static void letGoWithNamespace(NodeMaintenance m) {
         m.getSpec().setSkipShardsRestore(true);
-        Map<String, String> annotations = new HashMap<>(Optional.ofNullable(m.getMetadata().getAnnotations()).orElse(Map.of()));
+        Map<String, String> annotations = new HashMap<>(
+                Optional.ofNullable(m.getMetadata().getAnnotations()).orElse(Map.of()));
         annotations.put(NAMESPACE_ENDS, "true");
         m.getMetadata().setAnnotations(annotations);
     }
 
     /** Nobody asked for skipShardsRestore: the namespace is being deleted. */
     public static boolean endsWithNamespace(NodeMaintenance m) {
-        return Optional.ofNullable(m.getMetadata().getAnnotations()).filter(a -> a.containsKey(NAMESPACE_ENDS)).isPresent();
+        return Optional.ofNullable(m.getMetadata().getAnnotations())
+                .filter(a -> a.containsKey(NAMESPACE_ENDS))
+                .isPresent();
     }
 }

@@ -26,7 +26,8 @@ final class InServiceQueue {
     private static final Duration LONGEST_RETRY = Duration.ofSeconds(30);
 
     private final Work work;
-    private final ScheduledExecutorService executor = Executors.newScheduledThreadPool(THREADS, Daemons.named("in-service"));
+    private final ScheduledExecutorService executor =
+            Executors.newScheduledThreadPool(THREADS, Daemons.named("in-service"));
     private final Map<PodName, State> states = new HashMap<>();
     /** The pause before the retry that is scheduled for each pod whose last call failed. */
     private final Map<PodName, Duration> retries = new HashMap<>();
@@ -35,10 +36,13 @@ final class InServiceQueue {
         void keep(String namespace, String pod) throws KubernetesException;
     }
 
-    private record PodName(String namespace, String name) {
-    }
+    private record PodName(String namespace, String name) {}
 
-    private enum State { QUEUED, RUNNING, CHANGED_WHILE_RUNNING }
+    private enum State {
+        QUEUED,
+        RUNNING,
+        CHANGED_WHILE_RUNNING
+    }
 
     InServiceQueue(Work work) {
         this.work = work;
@@ -55,8 +59,11 @@ final class InServiceQueue {
 
     /** Adds all given pods again at every interval, in case a change was lost. */
     void repeat(Supplier<Map<String, Set<String>>> byNamespace, Duration interval) {
-        executor.scheduleWithFixedDelay(() -> byNamespace.get().forEach((namespace, pods) -> pods.forEach(pod -> add(namespace, pod))),
-                interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+        executor.scheduleWithFixedDelay(
+                () -> byNamespace.get().forEach((namespace, pods) -> pods.forEach(pod -> add(namespace, pod))),
+                interval.toMillis(),
+                interval.toMillis(),
+                TimeUnit.MILLISECONDS);
     }
 
     synchronized void stop() {
@@ -88,8 +95,8 @@ final class InServiceQueue {
         } else if (!failed) {
             retries.remove(pod);
         } else if (!executor.isShutdown()) {
-            Duration pause = retries.merge(pod, FIRST_RETRY,
-                    (last, first) -> Collections.min(List.of(last.multipliedBy(2), LONGEST_RETRY)));
+            Duration pause = retries.merge(
+                    pod, FIRST_RETRY, (last, first) -> Collections.min(List.of(last.multipliedBy(2), LONGEST_RETRY)));
             states.put(pod, State.QUEUED);
             executor.schedule(() -> run(pod), pause.toMillis(), TimeUnit.MILLISECONDS);
         }

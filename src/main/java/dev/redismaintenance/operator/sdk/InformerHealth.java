@@ -13,18 +13,23 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 public final class InformerHealth {
     private static final String NAME = "informers";
 
-    private InformerHealth() {
-    }
+    private InformerHealth() {}
 
     /**
      * The operator is ready when every informer is watching, or is refused and not needed. A deleted namespace takes its Role with it, so
      * a namespace whose pods are forbidden is left out: it must not keep the operator from serving the others.
      */
     public static HealthCheckResponse readiness(List<InformerState> states) {
-        Set<String> lost = states.stream().filter(state -> state.resource().equals("pods") && forbidden(state))
-                .flatMap(state -> state.namespace().stream()).collect(Collectors.toSet());
-        return response(states, states.stream().allMatch(state -> state.phase() == InformerState.Phase.WATCHING
-                || (forbidden(state) && state.optional()) || state.namespace().filter(lost::contains).isPresent()));
+        Set<String> lost = states.stream()
+                .filter(state -> state.resource().equals("pods") && forbidden(state))
+                .flatMap(state -> state.namespace().stream())
+                .collect(Collectors.toSet());
+        return response(
+                states,
+                states.stream()
+                        .allMatch(state -> state.phase() == InformerState.Phase.WATCHING
+                                || (forbidden(state) && state.optional())
+                                || state.namespace().filter(lost::contains).isPresent()));
     }
 
     /** The operator is alive unless an informer has stopped for good. A restart would not help one that is still trying. */
@@ -39,6 +44,7 @@ public final class InformerHealth {
     private static HealthCheckResponse response(List<InformerState> states, boolean up) {
         Map<String, Object> data = new TreeMap<>();
         states.forEach(state -> data.put(state.name(), state.phase().name()));
-        return new HealthCheckResponse(NAME, up ? HealthCheckResponse.Status.UP : HealthCheckResponse.Status.DOWN, Optional.of(data));
+        return new HealthCheckResponse(
+                NAME, up ? HealthCheckResponse.Status.UP : HealthCheckResponse.Status.DOWN, Optional.of(data));
     }
 }

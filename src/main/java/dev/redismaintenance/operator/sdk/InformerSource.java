@@ -21,9 +21,11 @@ import java.util.Set;
  * Starts and stops the {@link Informers} with the operator, together with what they drive: the readiness gates and automatic maintenance.
  * It passes on what the SDK's informer reports of NodeMaintenances, so that they need no second one. It triggers no reconciliation.
  */
-public final class InformerSource extends AbstractEventSource<Void, NodeMaintenance> implements ResourceEventAware<NodeMaintenance> {
+public final class InformerSource extends AbstractEventSource<Void, NodeMaintenance>
+        implements ResourceEventAware<NodeMaintenance> {
     /** The start waits this long for the first lists. Until they are complete, reconciliations list for themselves. */
     private static final Duration FIRST_LISTS = Duration.ofSeconds(5);
+
     private static final Duration ALL_GATES_AGAIN = Duration.ofMinutes(10);
 
     private final Informers informers;
@@ -66,17 +68,24 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
     }
 
     private List<InformerState> maintenanceInformers() {
-        return maintenances.stream().flatMap(source -> source.informerHealthIndicators().values().stream())
-                .map(informer -> new InformerState("nodemaintenances",
-                        Optional.of(informer.getTargetNamespace()).filter(name -> !name.equals(Constants.WATCH_ALL_NAMESPACES)), false,
-                        phase(informer))).toList();
+        return maintenances.stream()
+                .flatMap(source -> source.informerHealthIndicators().values().stream())
+                .map(informer -> new InformerState(
+                        "nodemaintenances",
+                        Optional.of(informer.getTargetNamespace())
+                                .filter(name -> !name.equals(Constants.WATCH_ALL_NAMESPACES)),
+                        false,
+                        phase(informer)))
+                .toList();
     }
 
     private static InformerState.Phase phase(InformerHealthIndicator informer) {
         if (!informer.isRunning()) {
             return InformerState.Phase.STOPPED;
         }
-        return informer.hasSynced() && informer.isWatching() ? InformerState.Phase.WATCHING : InformerState.Phase.CONNECTING;
+        return informer.hasSynced() && informer.isWatching()
+                ? InformerState.Phase.WATCHING
+                : InformerState.Phase.CONNECTING;
     }
 
     @Override
@@ -101,7 +110,9 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
             // the resource may be older than this process, and has to end even if the last annotation is gone
             drains.ifPresent(watch -> watch.include(namespace));
         }
-        Optional.ofNullable(resource.getSpec()).map(NodeMaintenanceSpec::getPodName).filter(pod -> informers.isGated(namespace, pod))
+        Optional.ofNullable(resource.getSpec())
+                .map(NodeMaintenanceSpec::getPodName)
+                .filter(pod -> informers.isGated(namespace, pod))
                 .ifPresent(pod -> gates.add(namespace, pod));
     }
 

@@ -22,7 +22,8 @@ final class Watchman extends AbstractEventSource<Void, NodeMaintenance> {
     private static final Logger LOG = LoggerFactory.getLogger(Watchman.class);
 
     private final Supplier<List<ResourceID>> disturbed;
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(Daemons.named("watchman"));
+    private final ScheduledExecutorService clock =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("watchman"));
 
     Watchman(Supplier<List<ResourceID>> disturbed) {
         super(Void.class, "watchman");

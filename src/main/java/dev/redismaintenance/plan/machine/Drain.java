@@ -4,18 +4,15 @@ package dev.redismaintenance.plan.machine;
 public sealed interface Drain {
 
     /** A NodeMaintenance is made for the Kubernetes Node. */
-    record Begin(String machine, String why) implements Drain {
-    }
+    record Begin(String machine, String why) implements Drain {}
 
     /**
      * The automatic NodeMaintenance is deleted, which restores all.
      *
      * @param stay pods that run on other machines by now stay there
      */
-    record End(String maintenance, String why, boolean stay) implements Drain {
-    }
+    record End(String maintenance, String why, boolean stay) implements Drain {}
 
     /** The cordon is over, and with it that a person did not want the maintenance. */
-    record Forget(String machine) implements Drain {
-    }
+    record Forget(String machine) implements Drain {}
 }

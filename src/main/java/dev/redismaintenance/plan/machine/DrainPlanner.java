@@ -52,8 +52,14 @@ public final class DrainPlanner {
      * @param taken   a person's NodeMaintenance names it
      * @param waited  since its last turn
      */
-    public record Leaving(String machine, String why, boolean certain, Duration since, boolean pods, boolean taken, Duration waited) {
-    }
+    public record Leaving(
+            String machine,
+            String why,
+            boolean certain,
+            Duration since,
+            boolean pods,
+            boolean taken,
+            Duration waited) {}
 
     /** Where are the pods of an automatic maintenance? */
     public enum Pods {
@@ -74,15 +80,17 @@ public final class DrainPlanner {
      * @param away   since the last pod has left the machine
      * @param ending it is being deleted
      */
-    public record Running(String maintenance, String machine, Duration quiet, Pods pods, Duration away, boolean ending) {
+    public record Running(
+            String maintenance, String machine, Duration quiet, Pods pods, Duration away, boolean ending) {
         /** Nobody else's pods leave before. */
         boolean holdsUp() {
-            return ending || switch (pods) {
-                case HERE -> true;
-                case UNPLACED -> away.compareTo(PLACED) < 0;
-                case ARRIVING -> away.compareTo(AWAY) < 0;
-                case ELSEWHERE -> false;
-            };
+            return ending
+                    || switch (pods) {
+                        case HERE -> true;
+                        case UNPLACED -> away.compareTo(PLACED) < 0;
+                        case ARRIVING -> away.compareTo(AWAY) < 0;
+                        case ELSEWHERE -> false;
+                    };
         }
     }
 
@@ -96,20 +104,34 @@ public final class DrainPlanner {
      * @param declined  Kubernetes Nodes for which a person does not want it
      * @param cordonFor how long a cordon has to last
      */
-    public static Optional<Drain> next(List<Leaving> leaving, List<Running> running, Set<String> declined, Duration cordonFor) {
+    public static Optional<Drain> next(
+            List<Leaving> leaving, List<Running> running, Set<String> declined, Duration cordonFor) {
         DrainPlanner p = new DrainPlanner(leaving, running, declined);
         return Stream.<Supplier<Optional<Drain>>>of(p::forget, p::end, () -> p.takeTurns(cordonFor))
-                .flatMap(step -> step.get().stream()).findFirst();
+                .flatMap(step -> step.get().stream())
+                .findFirst();
     }
 
     private Optional<Drain> forget() {
-        return declined.stream().filter(machine -> leaves(machine).isEmpty()).sorted().findFirst().map(Drain.Forget::new);
+        return declined.stream()
+                .filter(machine -> leaves(machine).isEmpty())
+                .sorted()
+                .findFirst()
+                .map(Drain.Forget::new);
     }
 
     private Optional<Drain> end() {
-        return running.stream().filter(r -> !r.ending()).flatMap(r -> over(r)
-                .map(why -> new Drain.End(r.maintenance(), why, leaves(r.machine()).isPresent())).stream())
-                .map(Drain.class::cast).findFirst();
+        return running.stream()
+                .filter(r -> !r.ending())
+                .flatMap(r ->
+                        over(r)
+                                .map(why -> new Drain.End(
+                                        r.maintenance(),
+                                        why,
+                                        leaves(r.machine()).isPresent()))
+                                .stream())
+                .map(Drain.class::cast)
+                .findFirst();
     }
 
     private Optional<String> over(Running r) {
@@ -118,15 +140,22 @@ public final class DrainPlanner {
             return Optional.of("Kubernetes Node " + r.machine() + " is schedulable again, or gone");
         }
         boolean forGood = machine.get().certain() || r.away().compareTo(AWAY) >= 0;
-        return r.pods() == Pods.ELSEWHERE && forGood ? Optional.of("all its pods run on other Kubernetes Nodes") : Optional.empty();
+        return r.pods() == Pods.ELSEWHERE && forGood
+                ? Optional.of("all its pods run on other Kubernetes Nodes")
+                : Optional.empty();
     }
 
     private Optional<Drain> takeTurns(Duration cordonFor) {
-        Optional<Leaving> next = leaving.stream().filter(l -> l.pods() && !l.taken() && !declined.contains(l.machine()))
-                .filter(l -> l.certain() || l.since().compareTo(cordonFor) >= 0).filter(l -> l.waited().compareTo(PAUSE) >= 0)
+        Optional<Leaving> next = leaving.stream()
+                .filter(l -> l.pods() && !l.taken() && !declined.contains(l.machine()))
+                .filter(l -> l.certain() || l.since().compareTo(cordonFor) >= 0)
+                .filter(l -> l.waited().compareTo(PAUSE) >= 0)
                 .filter(l -> running.stream().noneMatch(r -> r.machine().equals(l.machine())))
-                .min(Comparator.comparing(Leaving::waited).reversed().thenComparing(l -> !l.certain())
-                        .thenComparing(Comparator.comparing(Leaving::since).reversed()).thenComparing(Leaving::machine));
+                .min(Comparator.comparing(Leaving::waited)
+                        .reversed()
+                        .thenComparing(l -> !l.certain())
+                        .thenComparing(Comparator.comparing(Leaving::since).reversed())
+                        .thenComparing(Leaving::machine));
         if (next.isEmpty()) {
             return Optional.empty();
         }
@@ -135,12 +164,18 @@ public final class DrainPlanner {
             return next.map(l -> new Drain.Begin(l.machine(), l.why()));
         }
         return end(r -> r.pods() == Pods.ELSEWHERE, "all its pods run on other Kubernetes Nodes, and " + waiting, true)
-                .or(() -> end(r -> r.pods() == Pods.HERE && r.quiet().compareTo(TURN) >= 0,
-                        "no pod was evicted from it, and " + waiting + ". This one gets another turn later", false));
+                .or(() -> end(
+                        r -> r.pods() == Pods.HERE && r.quiet().compareTo(TURN) >= 0,
+                        "no pod was evicted from it, and " + waiting + ". This one gets another turn later",
+                        false));
     }
 
     private Optional<Drain> end(Predicate<Running> which, String why, boolean stay) {
-        return running.stream().filter(r -> !r.ending()).filter(which).findFirst().map(r -> new Drain.End(r.maintenance(), why, stay));
+        return running.stream()
+                .filter(r -> !r.ending())
+                .filter(which)
+                .findFirst()
+                .map(r -> new Drain.End(r.maintenance(), why, stay));
     }
 
     private Optional<Leaving> leaves(String machine) {

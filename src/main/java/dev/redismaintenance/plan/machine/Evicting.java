@@ -14,7 +14,8 @@ import java.util.Set;
  * @param asked      evictions that were asked for
  * @param homeward   by pod that runs elsewhere than it was recorded, why it is to return
  */
-public record Evicting(boolean whenNeeded, boolean always, Set<String> unowned, List<Evicted> asked, Map<String, String> homeward) {
+public record Evicting(
+        boolean whenNeeded, boolean always, Set<String> unowned, List<Evicted> asked, Map<String, String> homeward) {
     public static final Evicting NEVER = new Evicting(false, false, Set.of(), List.of(), Map.of());
 
     public Evicting {

@@ -33,7 +33,10 @@ final class Evictions {
     }
 
     Optional<Decision> move() {
-        return s.parts().stream().filter(p -> p.moves() && !p.state().ending()).findFirst().flatMap(this::move);
+        return s.parts().stream()
+                .filter(p -> p.moves() && !p.state().ending())
+                .findFirst()
+                .flatMap(this::move);
     }
 
     private Optional<Decision> move(Part p) {
@@ -41,90 +44,145 @@ final class Evictions {
         // a drain may have evicted it before
         boolean moved = asked.isPresent() ? !isStill(p, asked.get()) : p.seat().isPresent() && !isHere(p);
         if (!moved) {
-            return p.state() == State.LEFT ? evict(p, Purpose.MOVE,
-                    "it serves nothing and must move to another Kubernetes Node, because its shard has no copy outside "
-                    + s.kubernetesNode()) : Optional.empty();
+            return p.state() == State.LEFT
+                    ? evict(
+                            p,
+                            Purpose.MOVE,
+                            "it serves nothing and must move to another Kubernetes Node, because its shard has no copy outside "
+                                    + s.kubernetesNode())
+                    : Optional.empty();
         }
         if (p.seat().filter(Seat::ready).isPresent()) {
-            return Optional.of(Decisions.act(new Step.EndPod(p.pod()), Reason.EvictingPods, "pod " + p.pod()
-                    + " now runs on Kubernetes Node "
-                    + p.seat().flatMap(Seat::machine).orElse("?") + " and returns to service there"));
+            return Optional.of(Decisions.act(
+                    new Step.EndPod(p.pod()),
+                    Reason.EvictingPods,
+                    "pod " + p.pod()
+                            + " now runs on Kubernetes Node "
+                            + p.seat().flatMap(Seat::machine).orElse("?") + " and returns to service there"));
         }
         Optional<String> wrong = p.seat().flatMap(Seat::standstill);
-        String told = "pod " + p.pod() + " was evicted and is not ready on another Kubernetes Node yet" + wrong.map(w -> ": " + w)
-                .orElse("");
-        return Optional.of(wrong.isPresent() && asked.filter(e -> e.age().compareTo(PATIENCE) >= 0).isPresent()
-                ? Decisions.act(new Step.GiveUp(p.pod(), asked.get().uid()), Reason.NotReadyElsewhere,
-                told + "; the maintenance is given up")
-                : Decisions.wait(Reason.EvictingPods, told));
+        String told = "pod " + p.pod() + " was evicted and is not ready on another Kubernetes Node yet"
+                + wrong.map(w -> ": " + w).orElse("");
+        return Optional.of(
+                wrong.isPresent()
+                                && asked.filter(e -> e.age().compareTo(PATIENCE) >= 0)
+                                        .isPresent()
+                        ? Decisions.act(
+                                new Step.GiveUp(p.pod(), asked.get().uid()),
+                                Reason.NotReadyElsewhere,
+                                told + "; the maintenance is given up")
+                        : Decisions.wait(Reason.EvictingPods, told));
     }
 
     /** A pod has not become ready elsewhere: the cluster is to be no worse off than before, so it may return, and all serve again. */
     Optional<Decision> takeBack() {
-        Optional<Evicted> givenUp = s.evicting().asked().stream().filter(e -> e.purpose() == Purpose.GIVEN_UP).findFirst();
-        return givenUp.map(e -> takeBack("pod " + e.pod() + " had to move to another Kubernetes Node, because its shard has no copy "
-                + "outside "
-                + s.kubernetesNode()
-                + ", but did not become ready there"));
+        Optional<Evicted> givenUp = s.evicting().asked().stream()
+                .filter(e -> e.purpose() == Purpose.GIVEN_UP)
+                .findFirst();
+        return givenUp.map(e ->
+                takeBack("pod " + e.pod() + " had to move to another Kubernetes Node, because its shard has no copy "
+                        + "outside "
+                        + s.kubernetesNode()
+                        + ", but did not become ready there"));
     }
 
     private Decision takeBack(String why) {
         if (s.ours() && s.cordon().filter(Cordon::unschedulable).isPresent()) {
-            return Decisions.act(new Step.UncordonNode(), Reason.NotReadyElsewhere,
+            return Decisions.act(
+                    new Step.UncordonNode(),
+                    Reason.NotReadyElsewhere,
                     why + "; uncordoning Kubernetes Node " + s.kubernetesNode() + ", so that it can return");
         }
         for (Part p : MachineReturn.lastFirst(s.parts())) {
             if (!p.state().ending() && p.seat().filter(Seat::ready).isPresent()) {
-                return Decisions.act(new Step.EndPod(p.pod()), Reason.NotReadyElsewhere,
+                return Decisions.act(
+                        new Step.EndPod(p.pod()),
+                        Reason.NotReadyElsewhere,
                         why + "; pod " + p.pod() + " returns to service");
             }
-            boolean elsewhere = p.seat().flatMap(Seat::machine).filter(m -> !m.equals(s.kubernetesNode())).isPresent();
-            if (!p.state().ending() && elsewhere && asked(p, Purpose.RETURN).filter(e -> !isStill(p, e)).isEmpty()) {
-                return evict(p, Purpose.RETURN, "it does not become ready on its Kubernetes Node, and may return").orElseThrow();
+            boolean elsewhere = p.seat()
+                    .flatMap(Seat::machine)
+                    .filter(m -> !m.equals(s.kubernetesNode()))
+                    .isPresent();
+            if (!p.state().ending()
+                    && elsewhere
+                    && asked(p, Purpose.RETURN).filter(e -> !isStill(p, e)).isEmpty()) {
+                return evict(p, Purpose.RETURN, "it does not become ready on its Kubernetes Node, and may return")
+                        .orElseThrow();
             }
         }
         List<String> away = s.parts().stream().map(Part::pod).toList();
         String foreign = s.cordon().filter(Cordon::foreign).isPresent()
-                ? "; uncordon Kubernetes Node " + s.kubernetesNode() + ", so that it can return" : "";
-        return Decisions.refuse(Reason.NotReadyElsewhere,
-                why + (away.isEmpty() ? ". All pods serve as before. The events of this NodeMaintenance have the cause. Fix it, then "
-                + "delete this NodeMaintenance and create it again" : "; not back yet: " + String.join(", ", away)
-                + s.parts().stream().flatMap(p -> p.seat().stream()).flatMap(seat -> seat.standstill().stream()).findFirst()
-                .map(w -> " (" + w + ")").orElse("") + foreign));
+                ? "; uncordon Kubernetes Node " + s.kubernetesNode() + ", so that it can return"
+                : "";
+        return Decisions.refuse(
+                Reason.NotReadyElsewhere,
+                why
+                        + (away.isEmpty()
+                                ? ". All pods serve as before. The events of this NodeMaintenance have the cause. Fix it, then "
+                                        + "delete this NodeMaintenance and create it again"
+                                : "; not back yet: " + String.join(", ", away)
+                                        + s.parts().stream()
+                                                .flatMap(p -> p.seat().stream())
+                                                .flatMap(seat -> seat.standstill().stream())
+                                                .findFirst()
+                                                .map(w -> " (" + w + ")")
+                                                .orElse("")
+                                        + foreign));
     }
 
     Optional<Decision> empty() {
-        return s.parts().stream().filter(p -> isHere(p) && s.evicting().empties(p.pod()))
-                .filter(p -> asked(p, Purpose.EMPTY).filter(e -> !isStill(p, e)).isEmpty()).findFirst()
-                .flatMap(p -> evict(p, Purpose.EMPTY, "it is in maintenance, and all pods must leave Kubernetes Node "
-                + s.kubernetesNode()));
+        return s.parts().stream()
+                .filter(p -> isHere(p) && s.evicting().empties(p.pod()))
+                .filter(p -> asked(p, Purpose.EMPTY).filter(e -> !isStill(p, e)).isEmpty())
+                .findFirst()
+                .flatMap(p -> evict(
+                        p,
+                        Purpose.EMPTY,
+                        "it is in maintenance, and all pods must leave Kubernetes Node " + s.kubernetesNode()));
     }
 
     /** Before it comes back: it is closed still. Where it does not become ready it comes back all the same, which tells of it. */
     Optional<Decision> sendHome(Part p) {
         Optional<Evicted> asked = asked(p, Purpose.RETURN);
         if (asked.isPresent() && !isStill(p, asked.get())) {
-            return p.seat().filter(Seat::ready).isPresent() || asked.get().age().compareTo(PATIENCE) >= 0 ? Optional.empty()
-                    : Optional.of(Decisions.wait(Reason.EvictingPods,
-                    "pod " + p.pod() + " was evicted, so that it can return to Kubernetes Node " + s.kubernetesNode()
-                            + ", and is not ready yet" + p.seat().flatMap(Seat::standstill).map(w -> ": " + w).orElse("")));
+            return p.seat().filter(Seat::ready).isPresent() || asked.get().age().compareTo(PATIENCE) >= 0
+                    ? Optional.empty()
+                    : Optional.of(Decisions.wait(
+                            Reason.EvictingPods,
+                            "pod " + p.pod() + " was evicted, so that it can return to Kubernetes Node "
+                                    + s.kubernetesNode() + ", and is not ready yet"
+                                    + p.seat()
+                                            .flatMap(Seat::standstill)
+                                            .map(w -> ": " + w)
+                                            .orElse("")));
         }
         boolean open = s.cordon().filter(c -> !c.unschedulable()).isPresent();
         // one that no machine has taken yet can be placed here as it is
-        boolean away = p.seat().flatMap(Seat::machine).filter(m -> !m.equals(s.kubernetesNode())).isPresent();
+        boolean away = p.seat()
+                .flatMap(Seat::machine)
+                .filter(m -> !m.equals(s.kubernetesNode()))
+                .isPresent();
         Optional<String> homeward = Optional.ofNullable(s.evicting().homeward().get(p.pod()))
                 .filter(why -> open && s.evicting().whenNeeded() && away);
-        return homeward.flatMap(why -> evict(p, Purpose.RETURN, "it can return to Kubernetes Node " + s.kubernetesNode() + "; " + why));
+        return homeward.flatMap(
+                why -> evict(p, Purpose.RETURN, "it can return to Kubernetes Node " + s.kubernetesNode() + "; " + why));
     }
 
     private Optional<Decision> evict(Part p, Purpose purpose, String why) {
-        return p.seat().map(seat -> seat.terminating() ? Decisions.wait(Reason.EvictingPods, "pod " + p.pod() + " is being deleted")
-                : Decisions.act(new Step.EvictPod(p.pod(), seat.uid(), purpose), Reason.EvictingPods,
-                "evicting pod " + p.pod() + ": " + why));
+        return p.seat()
+                .map(seat -> seat.terminating()
+                        ? Decisions.wait(Reason.EvictingPods, "pod " + p.pod() + " is being deleted")
+                        : Decisions.act(
+                                new Step.EvictPod(p.pod(), seat.uid(), purpose),
+                                Reason.EvictingPods,
+                                "evicting pod " + p.pod() + ": " + why));
     }
 
     private Optional<Evicted> asked(Part p, Purpose purpose) {
-        return s.evicting().asked().stream().filter(e -> e.pod().equals(p.pod()) && e.purpose() == purpose).findFirst();
+        return s.evicting().asked().stream()
+                .filter(e -> e.pod().equals(p.pod()) && e.purpose() == purpose)
+                .findFirst();
     }
 
     /** The very pod that was to go is still there. */
@@ -133,6 +191,9 @@ final class Evictions {
     }
 
     private boolean isHere(Part p) {
-        return p.seat().flatMap(Seat::machine).filter(s.kubernetesNode()::equals).isPresent();
+        return p.seat()
+                .flatMap(Seat::machine)
+                .filter(s.kubernetesNode()::equals)
+                .isPresent();
     }
 }

@@ -10,5 +10,4 @@ import java.util.List;
  * @param target the Kubernetes Node or the pod
  * @param within what comes of it at the pod, as far as that is foreseen
  */
-public record MachineStep(Step step, String target, String message, List<Rehearsal.Foreseen> within) {
-}
+public record MachineStep(Step step, String target, String message, List<Rehearsal.Foreseen> within) {}

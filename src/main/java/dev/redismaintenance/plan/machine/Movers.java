@@ -18,8 +18,7 @@ import java.util.stream.Stream;
  * replicas gives its slots to other primaries; only where all of these are on the machine too, one of them moves first.
  */
 public final class Movers {
-    private Movers() {
-    }
+    private Movers() {}
 
     /**
      * @param name  of the shard's primary
@@ -42,22 +41,38 @@ public final class Movers {
         boolean anotherTakes = false;
         for (Member primary : view.voters().toList()) {
             List<Member> shard = view.shardOf(primary.id()).toList();
-            long staying = shard.stream().filter(m -> !here.contains(m.id()) && !released.contains(m.id()) && m.available()).count();
+            long staying = shard.stream()
+                    .filter(m -> !here.contains(m.id()) && !released.contains(m.id()) && m.available())
+                    .count();
             anotherTakes |= staying > 0;
-            int demanded = primary.report().flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE)).map(Integer::parseInt).orElse(0);
+            int demanded = primary.report()
+                    .flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE))
+                    .map(Integer::parseInt)
+                    .orElse(0);
             int lacking = (int) (1 + demanded - staying);
-            List<String> replicas = shard.stream().filter(m -> here.contains(m.id()) && !m.id().equals(primary.id()) && m.available())
-                    .flatMap(m -> m.pod().stream()).map(PodFacts::name).sorted().toList();
+            List<String> replicas = shard.stream()
+                    .filter(m -> here.contains(m.id()) && !m.id().equals(primary.id()) && m.available())
+                    .flatMap(m -> m.pod().stream())
+                    .map(PodFacts::name)
+                    .sorted()
+                    .toList();
             if (shard.stream().anyMatch(m -> here.contains(m.id())) && lacking > 0 && !replicas.isEmpty()) {
-                needs.add(new Need(primary.name(), Stream.concat(replicas.stream(), here.contains(primary.id()) ? Stream.of(primary.name())
-                        : Stream.of()).toList(),
+                needs.add(new Need(
+                        primary.name(),
+                        Stream.concat(
+                                        replicas.stream(),
+                                        here.contains(primary.id()) ? Stream.of(primary.name()) : Stream.of())
+                                .toList(),
                         Math.min(lacking, replicas.size())));
             } else if (here.contains(primary.id()) && staying == 0 && primary.available()) {
                 alone.add(primary);
             }
         }
         if (needs.isEmpty() && !anotherTakes && !alone.isEmpty()) {
-            needs.add(new Need(alone.get(0).name(), alone.stream().map(Member::name).sorted().toList(), 1));
+            needs.add(new Need(
+                    alone.get(0).name(),
+                    alone.stream().map(Member::name).sorted().toList(),
+                    1));
         }
         return List.copyOf(needs);
     }

@@ -8,5 +8,5 @@ import java.util.Optional;
  * @param machine    the Kubernetes Node that it is bound to; empty while no one takes it
  * @param standstill why it does not become ready, where something is wrong
  */
-public record Seat(String uid, Optional<String> machine, boolean ready, boolean terminating, Optional<String> standstill) {
-}
+public record Seat(
+        String uid, Optional<String> machine, boolean ready, boolean terminating, Optional<String> standstill) {}

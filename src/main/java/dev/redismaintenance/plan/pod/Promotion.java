@@ -25,15 +25,15 @@ public final class Promotion {
     /** Kubernetes waits as long before it replaces the pods of an unreachable Node, and at most as long to restart a container. */
     static final Duration WAIT_FOR_FAILED_NODE = Duration.ofMinutes(5);
 
-    private Promotion() {
-    }
+    private Promotion() {}
 
     /** When the promotion was first seen; empty where the node owns no slot, or has not handed its shard over yet. */
     public static Optional<Instant> since(Situation s, Request request) {
         if (!s.begun() || s.target().filter(Member::voter).isEmpty()) {
             return Optional.empty();
         }
-        return request.replicaUntil().or(() -> elected(s) ? Optional.of(Instant.parse(request.now())) : Optional.empty());
+        return request.replicaUntil()
+                .or(() -> elected(s) ? Optional.of(Instant.parse(request.now())) : Optional.empty());
     }
 
     /** What has happened, for the status and the event. */
@@ -41,30 +41,44 @@ public final class Promotion {
         Member node = s.target().orElseThrow();
         List<String> failed = failed(s);
         return node.name() + " was promoted during its maintenance and owns the slots " + node.slots()
-                + (failed.isEmpty() ? "" : ", because " + String.join(" and ", failed) + " failed") + ". Do not shut its machine down";
+                + (failed.isEmpty() ? "" : ", because " + String.join(" and ", failed) + " failed")
+                + ". Do not shut its machine down";
     }
 
     /** Empty where the node was not promoted, or has waited for long enough. */
     static Optional<Decision> await(Situation s, Request request) {
-        return since(s, request).map(at -> at.plus(WAIT_FOR_FAILED_NODE)).filter(Instant.parse(request.now())::isBefore)
-                .map(until -> Decisions.wait(Reason.WaitingForFailedNode, text(s) + ". The operator hands the shard over again when it has "
-                        + "a replica. It waits for one until " + TimeText.of(until) + ", and then looks for another way"));
+        return since(s, request)
+                .map(at -> at.plus(WAIT_FOR_FAILED_NODE))
+                .filter(Instant.parse(request.now())::isBefore)
+                .map(until -> Decisions.wait(
+                        Reason.WaitingForFailedNode,
+                        text(s) + ". The operator hands the shard over again when it has "
+                                + "a replica. It waits for one until " + TimeText.of(until)
+                                + ", and then looks for another way"));
     }
 
     /** The cluster shows an election that the status has missed: each one raises the epoch of its winner (clusterHandleSlaveFailover). */
     private static boolean elected(Situation s) {
         Placement recorded = s.recorded().orElseThrow().placement();
         Member node = s.target().orElseThrow();
-        boolean newRole = recorded.own().role() == Role.REPLICA || node.configEpoch() > recorded.own().configEpoch();
-        return newRole && s.transfers().isEmpty() && node.slots().equals(recorded.shardSlots(recorded.node())) && !failed(s).isEmpty();
+        boolean newRole = recorded.own().role() == Role.REPLICA
+                || node.configEpoch() > recorded.own().configEpoch();
+        return newRole
+                && s.transfers().isEmpty()
+                && node.slots().equals(recorded.shardSlots(recorded.node()))
+                && !failed(s).isEmpty();
     }
 
     /** The names of those that belong to the node's shard, or were lent to it, and are down. */
     private static List<String> failed(Situation s) {
         Placement recorded = s.recorded().orElseThrow().placement();
         SlotRanges shard = recorded.shardSlots(recorded.node());
-        return s.view().all().stream().filter(m -> m.failing() && !m.id().equals(recorded.node()))
-                .filter(m -> recorded.shardSlots(m.id()).equals(shard) || s.loans().stream().anyMatch(loan -> loan.spare().equals(m.id())))
-                .map(Member::name).sorted().toList();
+        return s.view().all().stream()
+                .filter(m -> m.failing() && !m.id().equals(recorded.node()))
+                .filter(m -> recorded.shardSlots(m.id()).equals(shard)
+                        || s.loans().stream().anyMatch(loan -> loan.spare().equals(m.id())))
+                .map(Member::name)
+                .sorted()
+                .toList();
     }
 }

@@ -18,29 +18,36 @@ import java.util.Set;
  */
 public final class Unclosed {
     /** The server answers, and a person has to do something before it lets the operator in. */
-    private static final Set<Reason> REFUSES = Set.of(Reason.AuthenticationFailed, Reason.TlsMismatch, Reason.CommandNotPermitted,
-            Reason.ServerUnsupported);
+    private static final Set<Reason> REFUSES = Set.of(
+            Reason.AuthenticationFailed, Reason.TlsMismatch, Reason.CommandNotPermitted, Reason.ServerUnsupported);
 
-    private Unclosed() {
-    }
+    private Unclosed() {}
 
     /** Why it could not be closed; empty where it lets the operator in, or is down. */
     public static Optional<Trouble> of(Situation s) {
-        boolean runs = s.target().filter(t -> !t.reachable() && !t.failing()).isPresent() && s.pod().filter(PodFacts::running).isPresent();
-        return s.trouble().filter(why -> runs && s.begun() && REFUSES.contains(why.reason()))
-                .map(why -> new Trouble(why.reason(), "the operator cannot check or change the settings of the server in pod "
-                        + s.pod().orElseThrow().name() + ": " + explained(s, why)));
+        boolean runs = s.target().filter(t -> !t.reachable() && !t.failing()).isPresent()
+                && s.pod().filter(PodFacts::running).isPresent();
+        return s.trouble()
+                .filter(why -> runs && s.begun() && REFUSES.contains(why.reason()))
+                .map(why -> new Trouble(
+                        why.reason(),
+                        "the operator cannot check or change the settings of the server in pod "
+                                + s.pod().orElseThrow().name() + ": " + explained(s, why)));
     }
 
     /** A node that owns slots cannot give them up as long as its server refuses the operator. */
     static Optional<Decision> refuses(Situation s) {
-        return s.trouble().filter(t -> REFUSES.contains(t.reason()) && s.target().filter(Member::reachable).isEmpty())
+        return s.trouble()
+                .filter(t -> REFUSES.contains(t.reason())
+                        && s.target().filter(Member::reachable).isEmpty())
                 .map(t -> Decisions.refuse(t.reason(), explained(s, t)));
     }
 
     /** With what the others' answers add: where they take the same login, it was lost with this server's restart. */
     static String explained(Situation s, Trouble trouble) {
-        long others = s.view().all().stream().filter(m -> m.reachable() && !s.node().equals(Optional.of(m.id()))).count();
+        long others = s.view().all().stream()
+                .filter(m -> m.reachable() && !s.node().equals(Optional.of(m.id())))
+                .count();
         if (trouble.reason() != Reason.AuthenticationFailed || others == 0) {
             return trouble.message();
         }

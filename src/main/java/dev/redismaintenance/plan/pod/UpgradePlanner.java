@@ -11,12 +11,12 @@ import java.util.Optional;
  * their values, and a snapshot of today has none.
  */
 public final class UpgradePlanner {
-    private UpgradePlanner() {
-    }
+    private UpgradePlanner() {}
 
     /** A dry run restores only what it changed itself before it became one. Empty where nothing is left of an earlier version. */
     public static Optional<Decision> decide(Situation s, boolean dryRun) {
-        return s.recorded().filter(r -> r.thisActivation() && (!dryRun || r.by() == Recorded.By.ITSELF))
+        return s.recorded()
+                .filter(r -> r.thisActivation() && (!dryRun || r.by() == Recorded.By.ITSELF))
                 .flatMap(r -> new SettingsBack(s, r).ofEarlierVersions());
     }
 }

@@ -3,8 +3,8 @@ package dev.redismaintenance.plan.pod;
 import dev.redismaintenance.cluster.ClusterView;
 import dev.redismaintenance.cluster.Loan;
 import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Room;
@@ -44,7 +44,13 @@ import java.util.TreeSet;
  * clusterSaveConfigOrDie}).
  */
 final class WayOut {
-    private enum Way { HANDOVER, AWAIT, SPARE, SLOTS, NONE }
+    private enum Way {
+        HANDOVER,
+        AWAIT,
+        SPARE,
+        SLOTS,
+        NONE
+    }
 
     private final Situation s;
     private final Request request;
@@ -58,8 +64,13 @@ final class WayOut {
         this.request = request;
         this.target = target;
         this.departure = departure;
-        this.candidates = new Candidates(s, target, departure.steps().leaving(), request.demoteNode().orElse(false));
-        this.standIn = new StandIn(s, departure.steps(), target, target.id(),
+        this.candidates = new Candidates(
+                s, target, departure.steps().leaving(), request.demoteNode().orElse(false));
+        this.standIn = new StandIn(
+                s,
+                departure.steps(),
+                target,
+                target.id(),
                 "become a replica of " + target.name() + " and take over its shard");
     }
 
@@ -83,8 +94,10 @@ final class WayOut {
             case AWAIT, NONE -> {
                 List<Verdict> verdicts = Decisions.ask(s, s.view(), departure.steps(), departure.touched());
                 yield Decisions.blocked(Moment.WITHOUT_HEIR, verdicts, Reason.GateRefused)
-                        .or(() -> Optional.of(way == Way.AWAIT ? await()
-                        : new Decision.Refuse(Reason.NoEligibleReplica, nobody(), verdicts)));
+                        .or(() -> Optional.of(
+                                way == Way.AWAIT
+                                        ? await()
+                                        : new Decision.Refuse(Reason.NoEligibleReplica, nobody(), verdicts)));
             }
         };
     }
@@ -97,8 +110,11 @@ final class WayOut {
 
     /** Any way but a handover copies the whole shard from what may be its only copy. */
     private Optional<Decision> awaitFailedNode(Way way) {
-        boolean couldHandOver = request.demoteNode().orElse(true) && s.transfers().isEmpty();
-        return couldHandOver && way != Way.HANDOVER && way != Way.AWAIT ? Promotion.await(s, request) : Optional.empty();
+        boolean couldHandOver =
+                request.demoteNode().orElse(true) && s.transfers().isEmpty();
+        return couldHandOver && way != Way.HANDOVER && way != Way.AWAIT
+                ? Promotion.await(s, request)
+                : Optional.empty();
     }
 
     private Optional<Decision> next(Way way) {
@@ -119,32 +135,44 @@ final class WayOut {
         if (way == Way.HANDOVER || way == Way.AWAIT) {
             return Optional.empty();
         }
-        return Fitness.cannotWrite(target).map(why -> Decisions.refuse(Reason.DiskFull, target.name() + " " + why
-                + " and would stop at the next change of the cluster. Free disk space in this pod. Until then only an in-sync replica can "
-                + "take over: "
-                + candidates.whyNone()));
+        return Fitness.cannotWrite(target)
+                .map(why -> Decisions.refuse(
+                        Reason.DiskFull,
+                        target.name() + " " + why
+                                + " and would stop at the next change of the cluster. Free disk space in this pod. Until then only an in-sync replica can "
+                                + "take over: "
+                                + candidates.whyNone()));
     }
 
     /** With a replica more than it needs, the shard would be one that a replica leaves for another that has none. */
     private Optional<Decision> pinReplicas() {
-        return s.view().replicasOf(target.id()).stream().flatMap(r -> Pin.pin(r, s.recorded()).stream()).findFirst();
+        return s.view().replicasOf(target.id()).stream()
+                .flatMap(r -> Pin.pin(r, s.recorded()).stream())
+                .findFirst();
     }
 
     private Way way() {
         boolean mayGiveUpRole = request.demoteNode().orElse(true);
-        if (s.recorded().filter(r -> r.thisActivation() && !r.transfers().isEmpty()).isPresent() || !mayGiveUpRole) {
+        if (s.recorded()
+                        .filter(r -> r.thisActivation() && !r.transfers().isEmpty())
+                        .isPresent()
+                || !mayGiveUpRole) {
             return Way.SLOTS;
         }
         Optional<Member> heir = heir();
         if (heir.isPresent() && tooFewCopies(inSync(s.view()), heir.get()).isEmpty()) {
-            boolean copying = standIn.loading().isPresent() || standIn.lent().filter(spare -> !spare.inSync()).isPresent();
+            boolean copying = standIn.loading().isPresent()
+                    || standIn.lent().filter(spare -> !spare.inSync()).isPresent();
             return copying && tooFewCopies(s.view(), heir.get()).isPresent() ? Way.SPARE : Way.HANDOVER;
         }
         if (candidates.returning().isPresent()) {
             return Way.AWAIT;
         }
-        if (standIn.loading().isPresent() || standIn.candidate()
-                .filter(spare -> tooFewCopies(inSync(with(spare)), heir.orElse(spare)).isEmpty()).isPresent()) {
+        if (standIn.loading().isPresent()
+                || standIn.candidate()
+                        .filter(spare -> tooFewCopies(inSync(with(spare)), heir.orElse(spare))
+                                .isEmpty())
+                        .isPresent()) {
             return Way.SPARE;
         }
         if (request.demoteNode().isEmpty()) {
@@ -157,7 +185,8 @@ final class WayOut {
     /** Its own replica before a spare, which has to go home. */
     private Optional<Member> heir() {
         List<Loan> loans = s.loans();
-        return candidates.best(m -> loans.stream().noneMatch(loan -> loan.spare().equals(m.id())));
+        return candidates.best(
+                m -> loans.stream().noneMatch(loan -> loan.spare().equals(m.id())));
     }
 
     private ClusterView with(Member spare) {
@@ -175,29 +204,40 @@ final class WayOut {
 
     /** Why the shard would have too few when this one has taken over, where it would. */
     private Optional<String> tooFewCopies(ClusterView before, Member heir) {
-        return Decisions.ask(s, before.afterHandover(target.id(), heir.id()), departure.steps(), Set.of(target.id())).stream()
-                .filter(v -> v.gate() == GateName.RedundancyKept && v.answer() == Verdict.Answer.Refused).map(Verdict::message).findFirst();
+        return Decisions.ask(s, before.afterHandover(target.id(), heir.id()), departure.steps(), Set.of(target.id()))
+                .stream()
+                .filter(v -> v.gate() == GateName.RedundancyKept && v.answer() == Verdict.Answer.Refused)
+                .map(Verdict::message)
+                .findFirst();
     }
 
     private Optional<Decision> admitHandover(ClusterView before, Member heir, Set<NodeId> touched) {
-        return Decisions.blocked(Moment.STEP, Decisions.ask(s, before.afterHandover(target.id(), heir.id()),
-                departure.admission(request.scope()),
-                touched), Reason.GateRefused);
+        return Decisions.blocked(
+                Moment.STEP,
+                Decisions.ask(
+                        s, before.afterHandover(target.id(), heir.id()), departure.admission(request.scope()), touched),
+                Reason.GateRefused);
     }
 
     /** Where not even the slots can move, both has to be known. */
     private Decision afterHandover(Decision slots) {
-        Optional<String> why = slots instanceof Decision.Refuse && request.demoteNode().isEmpty()
-                ? whyNoHandover(slots.reason() != Reason.GateRefused) : Optional.empty();
-        return why.<Decision>map(w -> new Decision.Refuse(slots.reason(), w + ". The slots cannot move either: " + slots.message(),
-                slots.gates())).orElse(slots);
+        Optional<String> why =
+                slots instanceof Decision.Refuse && request.demoteNode().isEmpty()
+                        ? whyNoHandover(slots.reason() != Reason.GateRefused)
+                        : Optional.empty();
+        return why.<Decision>map(w -> new Decision.Refuse(
+                        slots.reason(), w + ". The slots cannot move either: " + slots.message(), slots.gates()))
+                .orElse(slots);
     }
 
     private Optional<String> whyNoHandover(boolean forLackOfTakers) {
         Optional<Member> heir = heir();
-        return heir.isPresent() ? tooFewCopies(inSync(s.view()), heir.get()).map(few -> heir.get().name() + " cannot take over: " + few)
+        return heir.isPresent()
+                ? tooFewCopies(inSync(s.view()), heir.get())
+                        .map(few -> heir.get().name() + " cannot take over: " + few)
                 : Optional.of("no replica can take over (" + candidates.whyNone() + ")")
-                        .filter(w -> forLackOfTakers && !s.view().replicasOf(target.id()).isEmpty());
+                        .filter(w -> forLackOfTakers
+                                && !s.view().replicasOf(target.id()).isEmpty());
     }
 
     private Decision await() {
@@ -205,16 +245,25 @@ final class WayOut {
     }
 
     private Decision handOver(Member to) {
-        return Candidates.notReady(s.view(), target, to).map(l -> Decisions.wait(Reason.WaitingForReplica, l))
-                .orElseGet(() -> Decisions.gated(s, s.view().afterHandover(target.id(), to.id()), departure.steps(), Set.of(target.id()),
-                        new Step.Handover(target.id(), to.id()), Reason.HandingOver,
+        return Candidates.notReady(s.view(), target, to)
+                .map(l -> Decisions.wait(Reason.WaitingForReplica, l))
+                .orElseGet(() -> Decisions.gated(
+                        s,
+                        s.view().afterHandover(target.id(), to.id()),
+                        departure.steps(),
+                        Set.of(target.id()),
+                        new Step.Handover(target.id(), to.id()),
+                        Reason.HandingOver,
                         "failing over the shard of " + target.name() + " (slots " + target.slots() + ") to " + to.name()
                                 + to.pod().map(PodFacts::besides).orElse("")));
     }
 
     private String nobody() {
         return "no node can take over from " + target.name() + ": no replica (" + candidates.whyNone()
-                + ") and no spare node" + Room.cannotFork(target).map(why -> " (" + target.name() + " " + why + ")").orElse("")
+                + ") and no spare node"
+                + Room.cannotFork(target)
+                        .map(why -> " (" + target.name() + " " + why + ")")
+                        .orElse("")
                 + ". Add a replica or an empty node on another machine, wait until one is available, or remove "
                 + "demoteNode so that the slots may move";
     }

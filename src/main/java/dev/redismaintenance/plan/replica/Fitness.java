@@ -13,8 +13,7 @@ import java.util.Optional;
  * known.
  */
 public final class Fitness {
-    private Fitness() {
-    }
+    private Fitness() {}
 
     /** Why it refuses writes, or would as a primary. */
     public static Optional<String> cannotWrite(Member m) {
@@ -27,17 +26,24 @@ public final class Fitness {
     }
 
     private static boolean neverPromoted(Member m) {
-        return m.report().flatMap(r -> r.setting(Setting.REPLICA_NO_FAILOVER)).filter("yes"::equals).isPresent();
+        return m.report()
+                .flatMap(r -> r.setting(Setting.REPLICA_NO_FAILOVER))
+                .filter("yes"::equals)
+                .isPresent();
     }
 
     /** Could it load a full copy of that one? */
     public static boolean follows(Member replica, Member primary) {
-        return replica.report().isEmpty() || primary.report().isEmpty() || format(replica).follows(format(primary));
+        return replica.report().isEmpty()
+                || primary.report().isEmpty()
+                || format(replica).follows(format(primary));
     }
 
     /** Could it take slots of that one? A Valkey's atomic migration sends commands, and no format. */
     public static boolean readsSlotsOf(Member taker, Member giver) {
-        return taker.report().isEmpty() || giver.report().isEmpty() || (atomic(taker) && atomic(giver) && Room.cannotFork(giver).isEmpty())
+        return taker.report().isEmpty()
+                || giver.report().isEmpty()
+                || (atomic(taker) && atomic(giver) && Room.cannotFork(giver).isEmpty())
                 || format(taker).readsKeysOf(format(giver));
     }
 
@@ -50,9 +56,11 @@ public final class Fitness {
         if (!readsSlotsOf(taker, giver)) {
             return Optional.of("runs " + version(taker) + ", which cannot read the keys of " + version(giver));
         }
-        return cannotWrite(taker).or(() -> forGood || readsSlotsOf(giver, taker) ? Optional.empty()
-                : Optional.of("runs " + version(taker) + ", and " + giver.name() + " with " + version(giver)
-                        + " could not take the slots back from it"));
+        return cannotWrite(taker)
+                .or(() -> forGood || readsSlotsOf(giver, taker)
+                        ? Optional.empty()
+                        : Optional.of("runs " + version(taker) + ", and " + giver.name() + " with " + version(giver)
+                                + " could not take the slots back from it"));
     }
 
     public static String version(Member m) {

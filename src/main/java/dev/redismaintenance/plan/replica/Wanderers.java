@@ -45,16 +45,22 @@ public final class Wanderers {
         others.addAll(s.lent());
         recorded.loans().forEach(l -> others.add(l.spare()));
         return placement.positions().values().stream()
-                .filter(was -> was.role() == Role.REPLICA && !was.id().equals(placement.node()) && !others.contains(was.id()))
-                .sorted(Comparator.comparing(Position::id)).flatMap(was -> goHome(was).stream()).findFirst();
+                .filter(was ->
+                        was.role() == Role.REPLICA && !was.id().equals(placement.node()) && !others.contains(was.id()))
+                .sorted(Comparator.comparing(Position::id))
+                .flatMap(was -> goHome(was).stream())
+                .findFirst();
     }
 
     private Optional<Decision> goHome(Position was) {
         Optional<Member> wanderer = s.view().member(was.id()).filter(m -> m.reachable() && m.role() == Role.REPLICA);
-        Optional<Member> host = wanderer.flatMap(m -> s.view().primaryOf(m.id())).filter(Member::voter);
+        Optional<Member> host =
+                wanderer.flatMap(m -> s.view().primaryOf(m.id())).filter(Member::voter);
         SlotRanges shard = placement.shardSlots(was.id());
         // of a big cluster nearly all are at home
-        if (shard.isEmpty() || host.filter(h -> !h.slots().intersects(shard) && wentByItself(was, h)).isEmpty()) {
+        if (shard.isEmpty()
+                || host.filter(h -> !h.slots().intersects(shard) && wentByItself(was, h))
+                        .isEmpty()) {
             return Optional.empty();
         }
         Optional<Member> home = s.ownerOfAll(shard);
@@ -64,25 +70,37 @@ public final class Wanderers {
         SlotRanges itsShard = placement.shardSlots(host.get().id());
         boolean hadReplicas = count(itsShard) > 1;
         List<Member> own = s.view().replicasOf(host.get().id()).stream()
-                .filter(m -> !m.id().equals(was.id()) && ofShard(m, itsShard)).toList();
+                .filter(m -> !m.id().equals(was.id()) && ofShard(m, itsShard))
+                .toList();
         if (hadReplicas && own.isEmpty()) {
             return Optional.empty();
         }
-        String what = wanderer.get().name() + " has moved from the shard of " + home.get().name() + " to that of " + host.get().name();
+        String what = wanderer.get().name() + " has moved from the shard of "
+                + home.get().name() + " to that of " + host.get().name();
         if (hadReplicas && own.stream().noneMatch(Member::receivesStream)) {
-            return Optional.of(Decisions.wait(Reason.WaitingForReplica, what + " and returns when " + own.get(0).name()
-                    + " replicates again"));
+            return Optional.of(Decisions.wait(
+                    Reason.WaitingForReplica,
+                    what + " and returns when " + own.get(0).name() + " replicates again"));
         }
-        Decision back = Decisions.gated(s, s.view().afterReplicate(was.id(), Optional.of(home.get().id())), s.awayWithoutTarget(),
-                Set.of(was.id(), host.get().id()), new Step.Replicate(was.id(), home.get().id()), Reason.RestoringShards,
+        Decision back = Decisions.gated(
+                s,
+                s.view().afterReplicate(was.id(), Optional.of(home.get().id())),
+                s.awayWithoutTarget(),
+                Set.of(was.id(), host.get().id()),
+                new Step.Replicate(was.id(), home.get().id()),
+                Reason.RestoringShards,
                 what + " and returns");
         // where it is needed it stays, which is told as a difference
         return back instanceof Decision.Refuse ? Optional.empty() : Optional.of(back);
     }
 
     private boolean wentByItself(Position was, Member host) {
-        boolean may = placement.setting(was.id(), Setting.ALLOW_REPLICA_MIGRATION).filter("no"::equals).isEmpty();
-        boolean toTheNodes = host.slots().intersects(placement.shardSlots(placement.node())) && count(placement.shardSlots(was.id())) > 2;
+        boolean may = placement
+                .setting(was.id(), Setting.ALLOW_REPLICA_MIGRATION)
+                .filter("no"::equals)
+                .isEmpty();
+        boolean toTheNodes = host.slots().intersects(placement.shardSlots(placement.node()))
+                && count(placement.shardSlots(was.id())) > 2;
         boolean withTheSlots = was.primary().filter(placement.node()::equals).isPresent()
                 && recorded.transfers().stream().anyMatch(t -> t.to().equals(host.id()));
         return may && (toTheNodes || withTheSlots);
@@ -90,7 +108,9 @@ public final class Wanderers {
 
     /** Nodes that the shard had. */
     private long count(SlotRanges shard) {
-        return placement.positions().keySet().stream().filter(id -> !shard.isEmpty() && placement.shardSlots(id).equals(shard)).count();
+        return placement.positions().keySet().stream()
+                .filter(id -> !shard.isEmpty() && placement.shardSlots(id).equals(shard))
+                .count();
     }
 
     private boolean ofShard(Member m, SlotRanges shard) {

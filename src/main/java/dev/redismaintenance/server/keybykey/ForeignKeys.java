@@ -57,7 +57,11 @@ public final class ForeignKeys {
         if (closed(SlotRanges.of(slot, slot)).isEmpty()) {
             return SlotCommands.keys(line, slot);
         }
-        return Answers.keys(line, SlotCommands.KEYS, whileOpen(List.of(slot), one -> SlotCommands.keys(one, Integer.MAX_VALUE)).get(0));
+        return Answers.keys(
+                line,
+                SlotCommands.KEYS,
+                whileOpen(List.of(slot), one -> SlotCommands.keys(one, Integer.MAX_VALUE))
+                        .get(0));
     }
 
     /** Those whose keys the server hides. One that somebody has open there is not to be closed. */
@@ -65,20 +69,30 @@ public final class ForeignKeys {
         if (!hidden) {
             return SlotRanges.NONE;
         }
-        NodeRow own = Answers.nodes(line).stream().filter(NodeRow::myself).findFirst()
-                .orElseThrow(() -> new ServerException(Kind.Refused, line.server() + " has no line of itself in CLUSTER NODES"));
-        List<Integer> open = own.openSlots().stream().map(text -> OpenSlot.parse(own.id(), text).slot()).toList();
+        NodeRow own = Answers.nodes(line).stream()
+                .filter(NodeRow::myself)
+                .findFirst()
+                .orElseThrow(() ->
+                        new ServerException(Kind.Refused, line.server() + " has no line of itself in CLUSTER NODES"));
+        List<Integer> open = own.openSlots().stream()
+                .map(text -> OpenSlot.parse(own.id(), text).slot())
+                .toList();
         return slots.minus(own.slots()).minus(SlotRanges.of(open));
     }
 
     /** @param question asked of each of the slots */
     private List<Object> whileOpen(List<Integer> slots, IntFunction<byte[][]> question) throws ServerException {
         // whom it is said to come from does not matter
-        NodeRow other = Answers.nodes(line).stream().filter(row -> !row.myself() && row.role() == Role.PRIMARY && !row.handshake())
-                .findFirst().orElseThrow(() -> new ServerException(Kind.Refused, line.server() + " knows no other primary"));
+        NodeRow other = Answers.nodes(line).stream()
+                .filter(row -> !row.myself() && row.role() == Role.PRIMARY && !row.handshake())
+                .findFirst()
+                .orElseThrow(() -> new ServerException(Kind.Refused, line.server() + " knows no other primary"));
         List<byte[][]> orders = new ArrayList<>();
         for (int slot : slots) {
-            orders.addAll(List.of(SlotCommands.setSlot(slot, "IMPORTING", other.id()), question.apply(slot), SlotCommands.stable(slot)));
+            orders.addAll(List.of(
+                    SlotCommands.setSlot(slot, "IMPORTING", other.id()),
+                    question.apply(slot),
+                    SlotCommands.stable(slot)));
         }
         List<Object> answers = line.askAll(orders);
         List<Object> told = new ArrayList<>();

@@ -29,7 +29,9 @@ final class KeyDropper {
         long dropped = 0;
         for (int slot : SlotCommands.count(source, open).keySet()) {
             for (List<byte[]> keys = some(slot); !keys.isEmpty(); keys = some(slot)) {
-                for (Object answer : source.askAll(keys.stream().map(key -> new byte[][] {SlotCommands.UNLINK, key}).toList())) {
+                for (Object answer : source.askAll(keys.stream()
+                        .map(key -> new byte[][] {SlotCommands.UNLINK, key})
+                        .toList())) {
                     dropped += hasExpired(answer) ? 0 : Answers.number(source, "UNLINK", answer);
                 }
             }
@@ -43,6 +45,7 @@ final class KeyDropper {
 
     /** Of an open slot the source sends everybody to the target for what it has no more. */
     private static boolean hasExpired(Object answer) {
-        return answer instanceof JedisDataException error && String.valueOf(error.getMessage()).startsWith("ASK ");
+        return answer instanceof JedisDataException error
+                && String.valueOf(error.getMessage()).startsWith("ASK ");
     }
 }

@@ -19,6 +19,7 @@ final class KnownLines {
     private static final int BEFORE_HEARD = 4;
     /** Ping sent, pong received. */
     private static final int HEARD = 2;
+
     private static final int DIGITS = 8;
 
     private final Known[] places = new Known[ROWS * IN_A_ROW];
@@ -30,8 +31,10 @@ final class KnownLines {
      */
     private record Known(String head, String tail, NodeRow row) {
         boolean is(String text, int begin, int heard, int rest, int end) {
-            return heard - begin == head.length() && end - rest == tail.length() && text.startsWith(head, begin) && text.startsWith(tail,
-                    rest);
+            return heard - begin == head.length()
+                    && end - rest == tail.length()
+                    && text.startsWith(head, begin)
+                    && text.startsWith(tail, rest);
         }
     }
 
@@ -54,7 +57,8 @@ final class KnownLines {
                 return known.row();
             }
         }
-        Known fresh = new Known(text.substring(begin, heard), text.substring(rest, end), reader.apply(text.substring(begin, end)));
+        Known fresh = new Known(
+                text.substring(begin, heard), text.substring(rest, end), reader.apply(text.substring(begin, end)));
         System.arraycopy(places, first, places, first + 1, IN_A_ROW - 1);
         places[first] = fresh;
         return fresh.row();

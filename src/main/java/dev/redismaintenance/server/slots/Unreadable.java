@@ -38,10 +38,16 @@ public final class Unreadable {
     public static Optional<Unreadable> between(Transfer transfer, Line source, Line target) throws ServerException {
         InfoText from = Answers.info(source, "server");
         InfoText to = Answers.info(target, "server");
-        boolean reads = DataFormat.of(to.flavour(), to.version()).readsKeysOf(DataFormat.of(from.flavour(), from.version()));
-        return reads ? Optional.empty()
-                : Optional.of(new Unreadable(transfer, source, target, target.server() + " runs " + to.flavour() + " " + to.version()
-                + " and cannot read the keys of " + source.server() + " with " + from.flavour() + " " + from.version()));
+        boolean reads =
+                DataFormat.of(to.flavour(), to.version()).readsKeysOf(DataFormat.of(from.flavour(), from.version()));
+        return reads
+                ? Optional.empty()
+                : Optional.of(new Unreadable(
+                        transfer,
+                        source,
+                        target,
+                        target.server() + " runs " + to.flavour() + " " + to.version() + " and cannot read the keys of "
+                                + source.server() + " with " + from.flavour() + " " + from.version()));
     }
 
     /** Closes what can be closed, and says what is left. */
@@ -52,8 +58,13 @@ public final class Unreadable {
                 left.add(slot);
             }
         }
-        return new ServerException(Kind.Refused, why + ": update it" + (left.isEmpty() ? "" : ". Until then slots " + SlotRanges.of(left)
-                + " stay open, because some of their keys are there already"));
+        return new ServerException(
+                Kind.Refused,
+                why + ": update it"
+                        + (left.isEmpty()
+                                ? ""
+                                : ". Until then slots " + SlotRanges.of(left)
+                                        + " stay open, because some of their keys are there already"));
     }
 
     private boolean closed(int slot) throws ServerException {
@@ -66,8 +77,12 @@ public final class Unreadable {
         if (Answers.number(target, SlotCommands.COUNT, answers.get(0)) == 0) {
             return true;
         }
-        target.requireOk("CLUSTER SETSLOT " + slot + " IMPORTING", target.ask(SlotCommands.setSlot(slot, "IMPORTING", transfer.from())));
-        source.requireOk("CLUSTER SETSLOT " + slot + " MIGRATING", source.ask(SlotCommands.setSlot(slot, "MIGRATING", transfer.to())));
+        target.requireOk(
+                "CLUSTER SETSLOT " + slot + " IMPORTING",
+                target.ask(SlotCommands.setSlot(slot, "IMPORTING", transfer.from())));
+        source.requireOk(
+                "CLUSTER SETSLOT " + slot + " MIGRATING",
+                source.ask(SlotCommands.setSlot(slot, "MIGRATING", transfer.to())));
         return false;
     }
 }

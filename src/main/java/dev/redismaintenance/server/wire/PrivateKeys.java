@@ -27,14 +27,14 @@ final class PrivateKeys {
 
     /** What PKCS#1 has before the numbers, and how many these are. */
     private static final int VERSION = 1;
+
     private static final int RSA_NUMBERS = 8;
 
     private static final int OCTETS = 0x04;
     private static final int CURVE = 0xA0;
     private static final int LONG_FORM = 0x80;
 
-    private PrivateKeys() {
-    }
+    private PrivateKeys() {}
 
     static PrivateKey ofPkcs8(byte[] der) {
         for (String algorithm : ALGORITHMS) {
@@ -44,13 +44,21 @@ final class PrivateKeys {
                 // the next one may fit: the encoding names its algorithm, and the factories check it
             }
         }
-        throw new IllegalArgumentException("is garbled, or a key of a kind other than RSA, EC (P-256, P-384, P-521) or Ed25519");
+        throw new IllegalArgumentException(
+                "is garbled, or a key of a kind other than RSA, EC (P-256, P-384, P-521) or Ed25519");
     }
 
     static PrivateKey ofPkcs1(byte[] der) {
         try {
-            List<BigInteger> n = parts(der).stream().skip(VERSION).limit(RSA_NUMBERS).map(part -> new BigInteger(part.content())).toList();
-            return key("RSA", new RSAPrivateCrtKeySpec(n.get(0), n.get(1), n.get(2), n.get(3), n.get(4), n.get(5), n.get(6), n.get(7)));
+            List<BigInteger> n = parts(der).stream()
+                    .skip(VERSION)
+                    .limit(RSA_NUMBERS)
+                    .map(part -> new BigInteger(part.content()))
+                    .toList();
+            return key(
+                    "RSA",
+                    new RSAPrivateCrtKeySpec(
+                            n.get(0), n.get(1), n.get(2), n.get(3), n.get(4), n.get(5), n.get(6), n.get(7)));
         } catch (GeneralSecurityException | IndexOutOfBoundsException | NumberFormatException e) {
             throw new IllegalArgumentException(GARBLED);
         }
@@ -60,9 +68,12 @@ final class PrivateKeys {
     static PrivateKey ofSec1(byte[] der, List<ECParameterSpec> curves) {
         List<Part> parts = parts(der);
         byte[] number = content(parts, OCTETS).orElseThrow(() -> new IllegalArgumentException(GARBLED));
-        ECParameterSpec curve = content(parts, CURVE).flatMap(PrivateKeys::curve).or(() -> curves.stream().findFirst())
-                .orElseThrow(() -> new IllegalArgumentException("is an EC key that names none of the curves P-256, P-384 and P-521:"
-                        + " make one with openssl ecparam -name prime256v1 -genkey, and a certificate for it"));
+        ECParameterSpec curve = content(parts, CURVE)
+                .flatMap(PrivateKeys::curve)
+                .or(() -> curves.stream().findFirst())
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "is an EC key that names none of the curves P-256, P-384 and P-521:"
+                                + " make one with openssl ecparam -name prime256v1 -genkey, and a certificate for it"));
         try {
             return key("EC", new ECPrivateKeySpec(new BigInteger(1, number), curve));
         } catch (GeneralSecurityException e) {
@@ -121,6 +132,9 @@ final class PrivateKeys {
     }
 
     private static Optional<byte[]> content(List<Part> parts, int tag) {
-        return parts.stream().filter(part -> part.tag() == tag).map(Part::content).findFirst();
+        return parts.stream()
+                .filter(part -> part.tag() == tag)
+                .map(Part::content)
+                .findFirst();
     }
 }

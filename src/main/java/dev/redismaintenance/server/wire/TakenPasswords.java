@@ -12,14 +12,16 @@ import java.util.concurrent.ConcurrentHashMap;
 final class TakenPasswords {
     /** Addresses of pods that are gone stay; they are few, and forgotten all at once. */
     private static final int MOST = 10_000;
+
     private static final Set<String> WITHOUT_BLANKS = ConcurrentHashMap.newKeySet();
 
-    private TakenPasswords() {
-    }
+    private TakenPasswords() {}
 
     static List<String> inOrder(Endpoint server) {
         List<String> passwords = server.settings().passwords();
-        return passwords.size() > 1 && WITHOUT_BLANKS.contains(server.toString()) ? List.of(passwords.get(1), passwords.get(0)) : passwords;
+        return passwords.size() > 1 && WITHOUT_BLANKS.contains(server.toString())
+                ? List.of(passwords.get(1), passwords.get(0))
+                : passwords;
     }
 
     static void note(Endpoint server, String taken) {

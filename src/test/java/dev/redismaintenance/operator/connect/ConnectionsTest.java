@@ -20,43 +20,54 @@ class ConnectionsTest {
     private static final String AUTH = "{auth: {secretName: cache-auth, usernameKey: user}}";
 
     private static ConnectionSettings read(String connection, Map<String, String> secret) throws Exception {
-        Kubernetes kubernetes = (Kubernetes) Proxy.newProxyInstance(Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class},
-                (proxy, method, args) -> {
-            assertEquals("secret", method.getName());
-            return Optional.of(secret);
-        });
-        return new Connections(kubernetes).read("ns", ConnectionChoice.of(kubernetes, "ns",
-                Optional.of(ConnectionText.read("the test", connection)), List.of()));
+        Kubernetes kubernetes = (Kubernetes) Proxy.newProxyInstance(
+                Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> {
+                    assertEquals("secret", method.getName());
+                    return Optional.of(secret);
+                });
+        return new Connections(kubernetes)
+                .read(
+                        "ns",
+                        ConnectionChoice.of(
+                                kubernetes, "ns", Optional.of(ConnectionText.read("the test", connection)), List.of()));
     }
 
     private static String refused(String connection, Map<String, String> secret) {
-        return assertThrows(InvalidConnection.class, () -> read(connection, secret)).getMessage();
+        return assertThrows(InvalidConnection.class, () -> read(connection, secret))
+                .getMessage();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"pw", "pw\n", "pw\r\n", " pw", "\uFEFFpw\r\n"})
     void a_password_keeps_its_blanks_and_may_be_meant_without_them(String saved) throws Exception {
-        List<String> passwords = read(AUTH, Map.of("user", "op\n", "password", saved)).passwords();
+        List<String> passwords =
+                read(AUTH, Map.of("user", "op\n", "password", saved)).passwords();
         assertEquals(saved.replace("\uFEFF", ""), passwords.get(0));
         assertEquals("pw", passwords.get(passwords.size() - 1));
-        assertEquals(Optional.of("op"), read(AUTH, Map.of("user", "op\n", "password", saved)).user());
+        assertEquals(
+                Optional.of("op"),
+                read(AUTH, Map.of("user", "op\n", "password", saved)).user());
     }
 
     @Test
     void a_key_that_is_missing_is_told_with_those_that_are_there() {
-        assertEquals("the Secret cache-auth has no key 'password' but 'redis-password', 'user'; set usernameKey and "
-                + "passwordKey to the names of its keys"
-                + " (named by spec.connection)", refused(AUTH, Map.of("user", "op", "redis-password", "pw")));
+        assertEquals(
+                "the Secret cache-auth has no key 'password' but 'redis-password', 'user'; set usernameKey and "
+                        + "passwordKey to the names of its keys"
+                        + " (named by spec.connection)",
+                refused(AUTH, Map.of("user", "op", "redis-password", "pw")));
         assertTrue(refused(AUTH, Map.of()).startsWith("the Secret cache-auth has no key 'password' but nothing;"));
-        assertTrue(refused("{tls: {certSecretName: web}}", Map.of("cert.pem", "x", "key.pem", "y")).startsWith(
-                "the Secret web has no key 'tls.crt' but 'cert.pem', 'key.pem'; create one with ca.crt, tls.crt and tls.key, as "
-                + "cert-manager does"));
+        assertTrue(refused("{tls: {certSecretName: web}}", Map.of("cert.pem", "x", "key.pem", "y"))
+                .startsWith(
+                        "the Secret web has no key 'tls.crt' but 'cert.pem', 'key.pem'; create one with ca.crt, tls.crt and tls.key, as "
+                                + "cert-manager does"));
     }
 
     @ParameterizedTest
     @CsvSource({"'',is empty", "' \n',is empty", "p\u0000w\u0000,UTF-16"})
     void a_value_that_cannot_be_meant_is_told(String saved, String words) {
         String message = refused(AUTH, Map.of("user", "op", "password", saved));
-        assertTrue(message.startsWith("the key 'password' of the Secret cache-auth ") && message.contains(words), message);
+        assertTrue(
+                message.startsWith("the key 'password' of the Secret cache-auth ") && message.contains(words), message);
     }
 }

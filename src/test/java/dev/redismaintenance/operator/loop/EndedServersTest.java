@@ -17,13 +17,15 @@ class EndedServersTest {
     private final MaintenanceLoop operator = world.operator();
 
     private long told() {
-        return world.cluster.calls().stream().filter(c -> c.what().equals("letGo")).count();
+        return world.cluster.calls().stream()
+                .filter(c -> c.what().equals("letGo"))
+                .count();
     }
 
     @Test
     void it_is_told_once_with_the_likely_cause_and_its_machine_may_be_serviced_all_the_same() {
         world.cluster.fillDisk("cache-1", false);
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
         for (int i = 0; i < 60; i++) {
             world.turn(operator);
             if (!world.cluster.up("cache-1")) {
@@ -41,7 +43,7 @@ class EndedServersTest {
             World spare = new World(Topology.of(3, 1, 1), Flavour.REDIS_8, Timing.PROMPT);
             MaintenanceLoop loop = spare.operator();
             spare.cluster.fillDisk("cache-4", noticed);
-            spare.kubernetes.apply("patch", "cache-4", spec -> { });
+            spare.kubernetes.apply("patch", "cache-4", spec -> {});
             int ends = 0;
             for (int i = 0; i < 60; i++) {
                 spare.turn(loop);
@@ -60,7 +62,7 @@ class EndedServersTest {
         World spare = new World(Topology.of(3, 1, 1), Flavour.REDIS_8, Timing.PROMPT);
         MaintenanceLoop loop = spare.operator();
         spare.cluster.fillDisk("cache-6", false);
-        spare.kubernetes.apply("patch", "cache-4", spec -> { });
+        spare.kubernetes.apply("patch", "cache-4", spec -> {});
         int ends = 0;
         for (int i = 0; i < 60; i++) {
             spare.turn(loop);
@@ -76,11 +78,14 @@ class EndedServersTest {
     @Test
     void made_anew_elsewhere_it_is_told_again() {
         world.cluster.fillDisk("cache-1", false);
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
         world.until(operator, "ended", () -> !world.cluster.up("cache-1"));
         world.cluster.freeDisk("cache-1");
         world.cluster.restartOnNewIp("cache-1");
-        world.until(operator, "no replica any more", () -> world.cluster.primaryOf("cache-1").isEmpty());
+        world.until(
+                operator,
+                "no replica any more",
+                () -> world.cluster.primaryOf("cache-1").isEmpty());
         assertEquals(2, told());
     }
 }

@@ -30,7 +30,7 @@ class UndoneTest {
             }
         });
         MaintenanceLoop operator = world.operator();
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
         world.until(operator, "told", () -> world.ready("patch").equals("False " + Reason.UndoneByOthers));
         assertTrue(world.message("patch").contains("Pause that operator"), world.message("patch"));
         MaintenanceLoop next = world.operator();
@@ -39,7 +39,7 @@ class UndoneTest {
         }
         assertEquals("False " + Reason.UndoneByOthers, world.ready("patch"));
         assertEquals(2, given[0], "no third round");
-        world.eachSecond(() -> { });
+        world.eachSecond(() -> {});
         world.kubernetes.apply("patch", "cache-1", spec -> spec.setReason("the other one is paused"));
         world.untilReady(next, "patch", Reason.InMaintenance);
         assertTrue(world.cluster.slots("cache-1").isEmpty());
@@ -51,19 +51,22 @@ class UndoneTest {
         int[] seconds = {0};
         int[] changed = {0};
         world.eachSecond(() -> {
-            if (++seconds[0] % 10 == 0 && "no".equals(world.cluster.setting("cache-1", Setting.ALLOW_REPLICA_MIGRATION))) {
+            if (++seconds[0] % 10 == 0
+                    && "no".equals(world.cluster.setting("cache-1", Setting.ALLOW_REPLICA_MIGRATION))) {
                 changed[0]++;
                 world.cluster.configure("cache-1", Setting.ALLOW_REPLICA_MIGRATION, "yes");
             }
         });
         MaintenanceLoop operator = world.operator();
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
         for (int i = 0; i < 60; i++) {
             world.turn(operator);
         }
         assertEquals(2, changed[0]);
         assertEquals("True " + Reason.InMaintenance, world.ready("patch"));
-        assertTrue(world.message("patch").contains("another program has changed cluster-allow-replica-migration back twice"),
+        assertTrue(
+                world.message("patch")
+                        .contains("another program has changed cluster-allow-replica-migration back twice"),
                 world.message("patch"));
     }
 
@@ -77,10 +80,10 @@ class UndoneTest {
             }
         });
         MaintenanceLoop operator = world.operator();
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
         world.until(operator, "told", () -> world.ready("patch").equals("False " + Reason.UndoneByOthers));
         assertTrue(world.message("patch").contains("lost its maintenance label twice"), world.message("patch"));
-        world.eachSecond(() -> { });
+        world.eachSecond(() -> {});
         world.kubernetes.apply("patch", "cache-1", spec -> spec.setReason("the other one is paused"));
         world.untilReady(operator, "patch", Reason.InMaintenance);
     }
@@ -92,21 +95,25 @@ class UndoneTest {
         int[] seconds = {0};
         int[] attached = {0};
         world.eachSecond(() -> {
-            if (++seconds[0] % 2 == 0 && world.cluster.role("cache-3") == Role.PRIMARY && world.cluster.slots("cache-3").isEmpty()) {
+            if (++seconds[0] % 2 == 0
+                    && world.cluster.role("cache-3") == Role.PRIMARY
+                    && world.cluster.slots("cache-3").isEmpty()) {
                 attached[0]++;
                 world.cluster.personReplicates("cache-3", "cache-0");
             }
         });
         MaintenanceLoop operator = world.operator();
-        world.kubernetes.apply("patch", "cache-3", spec -> { });
+        world.kubernetes.apply("patch", "cache-3", spec -> {});
         for (int i = 0; i < 300; i++) {
             world.turn(operator);
         }
         assertEquals("True " + Reason.InMaintenance, world.ready("patch"), world.message("patch"));
         assertEquals(2, attached[0]);
-        assertEquals(Finding.AttachedByOthers.name(), ConditionList.find(world.kubernetes.get("patch").orElseThrow(),
-                ConditionType.ReplicasEvicted)
-                .orElseThrow().getReason());
+        assertEquals(
+                Finding.AttachedByOthers.name(),
+                ConditionList.find(world.kubernetes.get("patch").orElseThrow(), ConditionType.ReplicasEvicted)
+                        .orElseThrow()
+                        .getReason());
         assertFalse(world.pods.closed().isEmpty());
     }
 }

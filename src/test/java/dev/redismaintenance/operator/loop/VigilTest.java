@@ -29,20 +29,20 @@ class VigilTest {
 
     /** Kubernetes with watches: what changes there is counted by the test. */
     private Kubernetes watched() {
-        return (Kubernetes) Proxy.newProxyInstance(Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method,
-                args) -> {
-            if (method.getName().equals("version")) {
-                return Optional.of(changes.get());
-            }
-            if (method.getName().equals("pods")) {
-                lists.incrementAndGet();
-            }
-            return method.invoke(world.kubernetes, args);
-        });
+        return (Kubernetes) Proxy.newProxyInstance(
+                Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> {
+                    if (method.getName().equals("version")) {
+                        return Optional.of(changes.get());
+                    }
+                    if (method.getName().equals("pods")) {
+                        lists.incrementAndGet();
+                    }
+                    return method.invoke(world.kubernetes, args);
+                });
     }
 
     private void settle() {
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
         for (int i = 0; i < 5; i++) {
             world.turn(operator);
@@ -66,7 +66,9 @@ class VigilTest {
         Thread.sleep(600);
         world.foreignHands();
         world.cluster.personMovesSlots("cache-0", "cache-1", SlotRanges.of(0, 9));
-        assertEquals(List.of("patch"), operator.disturbed().stream().map(ResourceID::getName).toList());
+        assertEquals(
+                List.of("patch"),
+                operator.disturbed().stream().map(ResourceID::getName).toList());
         operator.turn(InMemoryKubernetes.NAMESPACE, "patch");
         assertTrue(world.ready("patch").startsWith("False"), world.ready("patch"));
     }
@@ -83,8 +85,8 @@ class VigilTest {
     @Test
     void an_exception_of_the_operators_own_stands_in_the_status_until_it_is_over() {
         settle();
-        MaintenanceLoop broken = world.operator(new CallCounter(0), (Kubernetes) Proxy.newProxyInstance(Kubernetes.class.getClassLoader(),
-                new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> {
+        MaintenanceLoop broken = world.operator(new CallCounter(0), (Kubernetes) Proxy.newProxyInstance(
+                Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> {
                     if (method.getName().equals("snapshots")) {
                         throw new IllegalStateException("what nobody thought of");
                     }
@@ -97,8 +99,11 @@ class VigilTest {
         }
         assertEquals("False " + Reason.InternalError, world.ready("patch"));
         assertTrue(world.message("patch").contains("what nobody thought of"), world.message("patch"));
-        assertEquals(ConditionStatus.True, ConditionList.find(world.kubernetes.get("patch").orElseThrow(), ConditionType.Closed)
-                .orElseThrow().getStatus());
+        assertEquals(
+                ConditionStatus.True,
+                ConditionList.find(world.kubernetes.get("patch").orElseThrow(), ConditionType.Closed)
+                        .orElseThrow()
+                        .getStatus());
         world.untilReady(operator, "patch", Reason.InMaintenance);
     }
 }

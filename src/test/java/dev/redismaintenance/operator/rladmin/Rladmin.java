@@ -61,13 +61,15 @@ final class Rladmin {
 
     /** A line of somebody's script, in which it is called {@code rladmin}. */
     Result shell(String line) throws IOException, InterruptedException {
-        return launch(List.of("bash", "-c", "rladmin() { bash '" + PROGRAM + "' \"$@\"; }; " + line)).end();
+        return launch(List.of("bash", "-c", "rladmin() { bash '" + PROGRAM + "' \"$@\"; }; " + line))
+                .end();
     }
 
     private Running launch(List<String> command) throws IOException {
         Path out = Files.createTempFile("rladmin-", ".out");
         Path err = Files.createTempFile("rladmin-", ".err");
-        ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
         builder.environment().put("PATH", kubectl.getParent() + ":" + System.getenv("PATH"));
         builder.environment().putAll(environment);
         return new Running(builder.start(), out, err);

@@ -35,7 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RladminIT {
     /** As github.com/redis/lettuce reads shards and endpoints (RedisEnterpriseConfig), and StackExchange.Redis nodes (ClusterNodes). */
-    private static final Pattern SHARD = Pattern.compile("db:(\\d+)\\s+\\S+\\s+(\\S+)\\s+(node:\\d+)\\s+(master|slave)\\s+.*");
+    private static final Pattern SHARD =
+            Pattern.compile("db:(\\d+)\\s+\\S+\\s+(\\S+)\\s+(node:\\d+)\\s+(master|slave)\\s+.*");
+
     private static final Pattern ENDPOINT = Pattern.compile("db:(\\d+)\\s+\\S+\\s+(\\S+)\\s+(node:\\d+)\\s+\\S+\\s+.*");
     private static final Pattern NODE = Pattern.compile("^\\*?node:(\\d+)\\s+(\\S+)\\s+(\\S+)\\s+(\\S+)");
     /**
@@ -43,21 +45,44 @@ class RladminIT {
      * maintenance.
      */
     private static final Pattern NOT_OK = Pattern.compile("^((?!OK).)*$", Pattern.MULTILINE);
+
     private static final Pattern MASTER = Pattern.compile("(^node:\\d+\\s+master.*$)", Pattern.MULTILINE);
     private static final Pattern QUORUM_ONLY = Pattern.compile("^.*quorum only: (\\w+).*$", Pattern.DOTALL);
 
     @TempDir
     private static Path directory;
+
     private Scene scene;
     private Rladmin rladmin;
 
     @BeforeAll
     void start() throws IOException {
         scene = new Scene("valkey:8.1");
-        rladmin = user("runbook", rule("redis-maintenance.dev", "nodemaintenances", "get", "list", "watch", "create", "update", "patch",
-                "delete", "deletecollection"),
-                rule("", "pods", "get", "list", "watch"), rule("", "configmaps", "get", "list", "watch", "create", "update", "patch",
-                "delete", "deletecollection"));
+        rladmin = user(
+                "runbook",
+                rule(
+                        "redis-maintenance.dev",
+                        "nodemaintenances",
+                        "get",
+                        "list",
+                        "watch",
+                        "create",
+                        "update",
+                        "patch",
+                        "delete",
+                        "deletecollection"),
+                rule("", "pods", "get", "list", "watch"),
+                rule(
+                        "",
+                        "configmaps",
+                        "get",
+                        "list",
+                        "watch",
+                        "create",
+                        "update",
+                        "patch",
+                        "delete",
+                        "deletecollection"));
     }
 
     @AfterAll
@@ -69,25 +94,56 @@ class RladminIT {
     @AfterEach
     void nothing_is_left() {
         scene.assertRestored();
-        assertEquals(List.of(), scene.ground.client.resources(dev.redismaintenance.api.NodeMaintenance.class)
-                .inNamespace(scene.ground.namespace).list().getItems());
+        assertEquals(
+                List.of(),
+                scene.ground
+                        .client
+                        .resources(dev.redismaintenance.api.NodeMaintenance.class)
+                        .inNamespace(scene.ground.namespace)
+                        .list()
+                        .getItems());
     }
 
     private static PolicyRule rule(String group, String resource, String... verbs) {
-        return new PolicyRuleBuilder().withApiGroups(group).withResources(resource).withVerbs(verbs).build();
+        return new PolicyRuleBuilder()
+                .withApiGroups(group)
+                .withResources(resource)
+                .withVerbs(verbs)
+                .build();
     }
 
     /** Somebody with these rights in the namespace and no other, whose context is there. */
     private Rladmin user(String name, PolicyRule... rules) throws IOException {
         Ground ground = scene.ground;
-        ground.client.resource(new RoleBuilder().withNewMetadata().withNamespace(ground.namespace).withName(name).endMetadata()
-                .withRules(rules).build()).create();
-        ground.client.resource(new RoleBindingBuilder().withNewMetadata().withNamespace(ground.namespace).withName(name).endMetadata()
-                .withNewRoleRef("rbac.authorization.k8s.io", "Role", name)
-                .addNewSubject().withKind("User").withName(name).withApiGroup("rbac.authorization.k8s.io").endSubject().build()).create();
-        Path kubeconfig = Files.writeString(directory.resolve(name), ground.api.kubeconfig().replace("namespace: default", "namespace: "
-                + ground.namespace)
-                .replace("user: {token:", "user: {as: " + name + ", token:"));
+        ground.client
+                .resource(new RoleBuilder()
+                        .withNewMetadata()
+                        .withNamespace(ground.namespace)
+                        .withName(name)
+                        .endMetadata()
+                        .withRules(rules)
+                        .build())
+                .create();
+        ground.client
+                .resource(new RoleBindingBuilder()
+                        .withNewMetadata()
+                        .withNamespace(ground.namespace)
+                        .withName(name)
+                        .endMetadata()
+                        .withNewRoleRef("rbac.authorization.k8s.io", "Role", name)
+                        .addNewSubject()
+                        .withKind("User")
+                        .withName(name)
+                        .withApiGroup("rbac.authorization.k8s.io")
+                        .endSubject()
+                        .build())
+                .create();
+        Path kubeconfig = Files.writeString(
+                directory.resolve(name),
+                ground.api
+                        .kubeconfig()
+                        .replace("namespace: default", "namespace: " + ground.namespace)
+                        .replace("user: {token:", "user: {as: " + name + ", token:"));
         return new Rladmin(Path.of(Kubectl.program()), Map.of("KUBECONFIG", kubeconfig.toString()));
     }
 
@@ -105,12 +161,19 @@ class RladminIT {
     }
 
     private static List<MatchResult> found(Pattern pattern, Rladmin.Result result) {
-        return result.lines().stream().map(String::strip).map(pattern::matcher).filter(m -> pattern == NODE ? m.find() : m.matches())
-                .map(m -> (MatchResult) m.toMatchResult()).toList();
+        return result.lines().stream()
+                .map(String::strip)
+                .map(pattern::matcher)
+                .filter(m -> pattern == NODE ? m.find() : m.matches())
+                .map(m -> (MatchResult) m.toMatchResult())
+                .toList();
     }
 
     private String shardsOf(String node) throws Exception {
-        String[] words = ok("status nodes").lines().stream().filter(line -> line.startsWith(node + " ")).findFirst().orElseThrow()
+        String[] words = ok("status nodes").lines().stream()
+                .filter(line -> line.startsWith(node + " "))
+                .findFirst()
+                .orElseThrow()
                 .split("\\s+");
         assertEquals("OK", words[words.length - 1]);
         return words[5];
@@ -121,7 +184,8 @@ class RladminIT {
     void a_node_goes_into_maintenance_and_comes_back_as_a_runbook_has_it() throws Exception {
         assertEquals("1/1", shardsOf("node:2"));
         Rladmin.Result on = ok("node 2 maintenance_mode on demote_node");
-        assertEquals("Performing maintenance_on action on node:2: 0%", on.lines().get(0));
+        assertEquals(
+                "Performing maintenance_on action on node:2: 0%", on.lines().get(0));
         assertTrue(on.out().contains("\ncreated snapshot NodeSnapshot<name=maintenance-cache-1-"), on::out);
         assertTrue(on.out().contains("\nnode:2 will not accept any more shards\n"), on::out);
         assertTrue(on.out().endsWith("\nPerforming maintenance_on action on node:2: 100%\nOK\n"), on::out);
@@ -131,7 +195,9 @@ class RladminIT {
         assertEquals("1/1", shardsOf("node:5"));
         List<String> shards = ok("status shards db cache").lines();
         // a demonstration of github.com/redis-applied-ai/redis-sre-agent waits for this
-        assertTrue(shards.stream().noneMatch(line -> line.contains(" master ") && line.contains("node:2")), shards::toString);
+        assertTrue(
+                shards.stream().noneMatch(line -> line.contains(" master ") && line.contains("node:2")),
+                shards::toString);
         assertEquals("enabled", quorumOnly("2"));
         assertEquals("disabled", quorumOnly("1"));
         assertEquals("OK", ok("node cache-1 maintenance_mode on").lastLine());
@@ -141,43 +207,76 @@ class RladminIT {
         assertEquals("OK", off.lastLine());
         scene.assertRestored();
         assertEquals("1/1", shardsOf("node:2"));
-        assertEquals(List.of("node:2 is not in maintenance: nothing to restore", "OK"), ok("node 2 maintenance_mode off").lines());
+        assertEquals(
+                List.of("node:2 is not in maintenance: nothing to restore", "OK"),
+                ok("node 2 maintenance_mode off").lines());
     }
 
     private String quorumOnly(String id) throws Exception {
-        MatchResult found = QUORUM_ONLY.matcher(ok("info node " + id).out()).results().findFirst().orElseThrow();
+        MatchResult found = QUORUM_ONLY
+                .matcher(ok("info node " + id).out())
+                .results()
+                .findFirst()
+                .orElseThrow();
         return found.group(1);
     }
 
     @Test
     void status_is_read_by_the_patterns_of_public_scripts() throws Exception {
         Rladmin.Result status = ok("status");
-        assertEquals(List.of("CLUSTER NODES:", "DATABASES:", "ENDPOINTS:", "SHARDS:", "MACHINES:"), status.lines().stream()
-                .filter(line -> line.matches("[A-Z ]+:")).toList());
+        assertEquals(
+                List.of("CLUSTER NODES:", "DATABASES:", "ENDPOINTS:", "SHARDS:", "MACHINES:"),
+                status.lines().stream().filter(line -> line.matches("[A-Z ]+:")).toList());
         List<MatchResult> nodes = found(NODE, status);
-        assertEquals(List.of("1", "2", "3", "4", "5", "6"), nodes.stream().map(m -> m.group(1)).toList());
+        assertEquals(
+                List.of("1", "2", "3", "4", "5", "6"),
+                nodes.stream().map(m -> m.group(1)).toList());
         nodes.forEach(m -> assertEquals(scene.cluster.ip("cache-" + (Integer.parseInt(m.group(1)) - 1)), m.group(4)));
 
         List<MatchResult> shards = found(SHARD, ok("status shards"));
         assertEquals(6, shards.size());
-        assertEquals(List.of("node:1", "node:2", "node:3"), shards.stream().filter(m -> m.group(4).equals("master")).map(m -> m.group(3))
-                .toList());
+        assertEquals(
+                List.of("node:1", "node:2", "node:3"),
+                shards.stream()
+                        .filter(m -> m.group(4).equals("master"))
+                        .map(m -> m.group(3))
+                        .toList());
         assertEquals("redis:1", shards.get(0).group(2));
-        assertEquals(List.of("node:1", "node:2", "node:3"), found(ENDPOINT, ok("status endpoints")).stream().map(m -> m.group(3)).toList());
+        assertEquals(
+                List.of("node:1", "node:2", "node:3"),
+                found(ENDPOINT, ok("status endpoints")).stream()
+                        .map(m -> m.group(3))
+                        .toList());
 
-        String lines = rladmin.shell("rladmin status | grep -v endpoint | grep node").out().strip();
+        String lines = rladmin.shell("rladmin status | grep -v endpoint | grep node")
+                .out()
+                .strip();
         assertEquals(12, lines.lines().count(), lines);
         assertFalse(NOT_OK.matcher(lines).find(), lines);
-        String[] master = MASTER.matcher(status.out()).results().findFirst().orElseThrow().group(1).split("\\s+");
+        String[] master = MASTER.matcher(status.out())
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1)
+                .split("\\s+");
         assertEquals(scene.cluster.ip("cache-0"), master[3]);
         assertEquals("cache-0", master[4]);
-        assertEquals(1, rladmin.shell("rladmin status issues_only | grep " + scene.cluster.ip("cache-0")).status());
+        assertEquals(
+                1,
+                rladmin.shell("rladmin status issues_only | grep " + scene.cluster.ip("cache-0"))
+                        .status());
 
         // redis-py looks for a database by its name below this heading
-        String[] database = status.out().split("DATABASES:\n")[1].lines().skip(1).findFirst().orElseThrow().split("\\s+");
+        String[] database = status.out()
+                .split("DATABASES:\n")[1]
+                .lines()
+                .skip(1)
+                .findFirst()
+                .orElseThrow()
+                .split("\\s+");
         assertEquals(List.of("db:1", "cache"), List.of(database).subList(0, 2));
-        new ShownOutput("docs/rladmin.md", scene.ground.api, scene.ground.namespace).check("RladminIT status",
-                "k8s/rladmin/kubectl-rladmin status");
+        new ShownOutput("docs/rladmin.md", scene.ground.api, scene.ground.namespace)
+                .check("RladminIT status", "k8s/rladmin/kubectl-rladmin status");
     }
 
     @Test
@@ -200,7 +299,10 @@ class RladminIT {
         assertEquals(first, machine("it may be serviced now"));
         String second = machine(" best next");
         ok("machine " + second + " maintenance_mode on");
-        String last = machines.stream().filter(m -> !m.equals(first) && !m.equals(second)).findFirst().orElseThrow();
+        String last = machines.stream()
+                .filter(m -> !m.equals(first) && !m.equals(second))
+                .findFirst()
+                .orElseThrow();
         assertEquals(last, machine(" NOT_OK "));
         assertTrue(refused(1, "machine " + last + " maintenance_mode on").err().contains("Nothing was changed"));
         ok("machine " + second + " maintenance_mode off");
@@ -211,7 +313,10 @@ class RladminIT {
     /** The first with that in its line. */
     private String machine(String text) throws Exception {
         Rladmin.Result status = ok("status machines");
-        return status.lines().stream().filter(line -> line.contains(text)).findFirst().orElseThrow(() -> new AssertionError(status.out()))
+        return status.lines().stream()
+                .filter(line -> line.contains(text))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(status.out()))
                 .split(" ")[0];
     }
 
@@ -234,7 +339,8 @@ class RladminIT {
     void snapshots_are_made_listed_restored_from_and_deleted() throws Exception {
         assertEquals("Done.", ok("node 2 snapshot create nightly_snapshot_1").lastLine());
         refused(1, "node 2 snapshot create nightly_snapshot_1");
-        assertTrue(ok("node 2 snapshot list").out()
+        assertTrue(ok("node 2 snapshot list")
+                .out()
                 .matches("Name +Node +Time\nnightly_snapshot_1 +2 +\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d\n"));
         assertEquals("Name  Node  Time\n", ok("node 3 snapshot list").out());
         ok("node 2 maintenance_mode on");
@@ -247,8 +353,10 @@ class RladminIT {
 
     @Test
     void who_may_only_look_sees_the_nodes_and_is_told_what_is_missing() throws Exception {
-        Rladmin viewer = user("viewer", rule("redis-maintenance.dev", "nodemaintenances", "get", "list", "watch"), rule("", "pods", "get",
-                "list"));
+        Rladmin viewer = user(
+                "viewer",
+                rule("redis-maintenance.dev", "nodemaintenances", "get", "list", "watch"),
+                rule("", "pods", "get", "list"));
         Rladmin.Result status = viewer.run("status");
         assertEquals(0, status.status(), status::err);
         assertEquals(6, found(NODE, status).size());
@@ -264,7 +372,9 @@ class RladminIT {
         assertEquals("No active tasks", ok("cluster running_actions").lastLine());
         scene.stopOperator();
         scene.maintenances.on("waits", "cache-1");
-        assertTrue(ok("cluster running_actions").out().matches("1\\) Task: maintenance_on \\([-0-9a-f]{36}\\) Node: 2 Status: queued\n"));
+        assertTrue(ok("cluster running_actions")
+                .out()
+                .matches("1\\) Task: maintenance_on \\([-0-9a-f]{36}\\) Node: 2 Status: queued\n"));
         scene.maintenances.delete("waits");
         scene.startOperator();
         scene.maintenances.awaitGone("waits");

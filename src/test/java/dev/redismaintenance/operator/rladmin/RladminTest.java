@@ -41,6 +41,7 @@ class RladminTest {
             *) cat all ;;
             esac
             """;
+
     private static final String IN_MAINTENANCE = """
             M rladmin-cache-1 u-1 1 1 On real there cache-1 - - 100 maintenance-cache-1-aa 2026-01-01T00:00:00Z Taken
             C rladmin-cache-1 Ready True InMaintenance 1 "the machine may be serviced"
@@ -55,6 +56,7 @@ class RladminTest {
 
     @TempDir
     private Path directory;
+
     private Rladmin rladmin;
 
     @BeforeEach
@@ -69,10 +71,12 @@ class RladminTest {
     }
 
     private static String pods(String set, int count) {
-        return IntStream.range(0, count).mapToObj(i -> """
+        return IntStream.range(0, count)
+                .mapToObj(i -> """
                 P %s-%d here StatefulSet worker-%d 10.0.0.%d %s closed= ready=True
                 K 500m 2Gi "registry:5000/valkey:8.1" "--port" "6379"
-                """.formatted(set, i, i % 3, i, set)).collect(Collectors.joining());
+                """.formatted(set, i, i % 3, i, set))
+                .collect(Collectors.joining());
     }
 
     private void write(String name, String text) throws IOException {
@@ -86,7 +90,8 @@ class RladminTest {
 
     @SuppressWarnings("unchecked")
     private Map<String, Object> created() throws IOException {
-        return (Map<String, Object>) Serialization.unmarshal(read("created"), Map.class).get("spec");
+        return (Map<String, Object>)
+                Serialization.unmarshal(read("created"), Map.class).get("spec");
     }
 
     @ParameterizedTest
@@ -103,41 +108,52 @@ class RladminTest {
         "node 2 maintenance_mode on evict_dbs db:1 cache overwrite_snapshot, overwriteSnapshot, true",
         "node 2 maintenance_mode on demote_node, overwriteSnapshot, false",
         "node 2 maintenance_mode on max_concurrent_actions 08, maxConcurrentMoves, 8",
-        "-n there --reason=patch node 2 maintenance_mode on, reason, patch"})
+        "-n there --reason=patch node 2 maintenance_mode on, reason, patch"
+    })
     void options_become_fields(String line, String field, String value) throws Exception {
         Rladmin.Result result = rladmin.run(line.split(" "));
         assertEquals(0, result.status(), result::err);
         assertEquals("OK", result.lastLine());
         assertEquals(value, String.valueOf(created().get(field)));
-        assertFalse(created().containsKey("demoteNode"), "runbooks add demote_node always, also for a primary without a replica");
+        assertFalse(
+                created().containsKey("demoteNode"),
+                "runbooks add demote_node always, also for a primary without a replica");
     }
 
     @Test
     void it_prints_the_lines_that_the_original_prints() throws Exception {
-        assertEquals(List.of("Performing maintenance_on action on node:2: 0%",
-                "created snapshot NodeSnapshot<name=maintenance-cache-1-aa,time=2026-01-01T00:00:00Z,node_uid=2>",
-                "node:2 will not accept any more shards", "the machine may be serviced",
-                "Performing maintenance_on action on node:2: 100%", "OK"), rladmin.run("node", "2", "maintenance_mode", "on").lines());
+        assertEquals(
+                List.of(
+                        "Performing maintenance_on action on node:2: 0%",
+                        "created snapshot NodeSnapshot<name=maintenance-cache-1-aa,time=2026-01-01T00:00:00Z,node_uid=2>",
+                        "node:2 will not accept any more shards",
+                        "the machine may be serviced",
+                        "Performing maintenance_on action on node:2: 100%",
+                        "OK"),
+                rladmin.run("node", "2", "maintenance_mode", "on").lines());
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "node 2 maintenance_mode on evict_dbs other | leave evict_dbs out",
-        "node 2 maintenance_mode on evict_ha_replica | needs enabled or disabled",
-        "node 2 maintenance_mode on max_concurrent_actions 0 | needs a number",
-        "node 2 maintenance_mode on skip_shards_restore | has no option skip_shards_restore",
-        "node 2 maintenance_mode off snapshot_name a skip_shards_restore | leave one of them out",
-        "node 2 snapshot restore nightly | maintenance_mode off snapshot_name nightly",
-        "node 2 snapshot create a.b | is no name for a snapshot",
-        "node 2 remove | put the node into maintenance",
-        "node 2 enslave | hands its shard over",
-        "cluster master set 2 | there is no cluster manager",
-        "tune node 2 max_listeners 100 | is changed where it is declared",
-        "migrate node 2 all_shards | node ID maintenance_mode on",
-        "status nodes please | does not know please",
-        "nonsense | there is no command nonsense",
-        "--nonsense x status | there is no option --nonsense",
-        "status -n | needs a value"})
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "node 2 maintenance_mode on evict_dbs other | leave evict_dbs out",
+                "node 2 maintenance_mode on evict_ha_replica | needs enabled or disabled",
+                "node 2 maintenance_mode on max_concurrent_actions 0 | needs a number",
+                "node 2 maintenance_mode on skip_shards_restore | has no option skip_shards_restore",
+                "node 2 maintenance_mode off snapshot_name a skip_shards_restore | leave one of them out",
+                "node 2 snapshot restore nightly | maintenance_mode off snapshot_name nightly",
+                "node 2 snapshot create a.b | is no name for a snapshot",
+                "node 2 remove | put the node into maintenance",
+                "node 2 enslave | hands its shard over",
+                "cluster master set 2 | there is no cluster manager",
+                "tune node 2 max_listeners 100 | is changed where it is declared",
+                "migrate node 2 all_shards | node ID maintenance_mode on",
+                "status nodes please | does not know please",
+                "nonsense | there is no command nonsense",
+                "--nonsense x status | there is no option --nonsense",
+                "status -n | needs a value"
+            })
     void what_has_no_meaning_changes_nothing_and_is_told_with_what_to_do(String line, String told) throws Exception {
         Rladmin.Result result = rladmin.run(line.split(" "));
         assertEquals(2, result.status(), result::out);
@@ -157,8 +173,20 @@ class RladminTest {
 
     /** None of these may become a word of a command, of YAML or of a file's name. */
     @ParameterizedTest
-    @ValueSource(strings = {"$(touch hostile)", "`touch hostile`", "x; touch hostile", "\", \"mode\": \"Off", "../cache-1", "-o=yaml",
-            "a b", "é", "", "*", "cache-1\nkind: Secret"})
+    @ValueSource(
+            strings = {
+                "$(touch hostile)",
+                "`touch hostile`",
+                "x; touch hostile",
+                "\", \"mode\": \"Off",
+                "../cache-1",
+                "-o=yaml",
+                "a b",
+                "é",
+                "",
+                "*",
+                "cache-1\nkind: Secret"
+            })
     void text_that_is_no_name_gets_nowhere(String text) throws Exception {
         assertEquals(2, rladmin.run("node", text, "maintenance_mode", "on").status());
         assertEquals(2, rladmin.run("node", "2", "snapshot", "create", text).status());
@@ -170,7 +198,10 @@ class RladminTest {
     @Test
     void a_reason_may_be_any_text_and_stays_text() throws Exception {
         String reason = "\"},\"mode\":\"Off\" $(touch hostile) `x` \\ \\n 'é' ${HOME} * \t end";
-        assertEquals(0, rladmin.run("--reason", reason, "node", "2", "maintenance_mode", "on").status());
+        assertEquals(
+                0,
+                rladmin.run("--reason", reason, "node", "2", "maintenance_mode", "on")
+                        .status());
         assertEquals(reason.replace('\t', ' '), created().get("reason"));
         assertEquals("On", created().get("mode"));
     }
@@ -178,11 +209,17 @@ class RladminTest {
     /** What others have written freely is quoted by kubectl, and is one line. */
     @Test
     void what_the_server_tells_is_shown_without_the_power_to_command_a_terminal() throws Exception {
-        write("one", REFUSED.replace("no majority would stay",
-                "\\x1b[31m $(touch hostile) \\\"x\\\"\\nC rladmin-cache-1 Ready True InMaintenance 1 \\\\"));
+        write(
+                "one",
+                REFUSED.replace(
+                        "no majority would stay",
+                        "\\x1b[31m $(touch hostile) \\\"x\\\"\\nC rladmin-cache-1 Ready True InMaintenance 1 \\\\"));
         Rladmin.Result result = rladmin.run("node", "2", "maintenance_mode", "on");
         assertEquals(1, result.status());
-        assertTrue(result.err().contains("\\x1b[31m $(touch hostile) \"x\" C rladmin-cache-1 Ready True InMaintenance 1 \\"), result::err);
+        assertTrue(
+                result.err()
+                        .contains("\\x1b[31m $(touch hostile) \"x\" C rladmin-cache-1 Ready True InMaintenance 1 \\"),
+                result::err);
     }
 
     @Test
@@ -190,23 +227,33 @@ class RladminTest {
         write("one", REFUSED);
         Rladmin.Result result = rladmin.run("node", "2", "maintenance_mode", "on");
         assertEquals(1, result.status());
-        assertEquals("ERROR: QuorumSafe: no majority would stay. Nothing was changed; put that right and repeat the command\n",
+        assertEquals(
+                "ERROR: QuorumSafe: no majority would stay. Nothing was changed; put that right and repeat the command\n",
                 result.err());
         assertFalse(Files.exists(directory.resolve("there")));
         assertEquals(true, created().get("giveUpWhenRefused"));
 
-        write("one", REFUSED.replace("GateRefused", "GivenUp").replace("\"QuorumSafe: no majority would stay",
-                "\"given up before anything was changed: QuorumSafe: no majority would stay (GateRefused). To try again, change this NodeMaintenance"));
-        assertEquals(result.err(), rladmin.run("node", "2", "maintenance_mode", "on").err());
+        write(
+                "one",
+                REFUSED.replace("GateRefused", "GivenUp")
+                        .replace(
+                                "\"QuorumSafe: no majority would stay",
+                                "\"given up before anything was changed: QuorumSafe: no majority would stay (GateRefused). To try again, change this NodeMaintenance"));
+        assertEquals(
+                result.err(), rladmin.run("node", "2", "maintenance_mode", "on").err());
     }
 
     @Test
     void stopped_half_way_it_stays_and_the_way_out_is_told() throws Exception {
-        write("one", IN_MAINTENANCE.replace("Ready True InMaintenance", "Ready False HandoverFailed")
-                + "C rladmin-cache-1 Stalled True HandoverFailed 1 \"x\"\n");
+        write(
+                "one",
+                IN_MAINTENANCE.replace("Ready True InMaintenance", "Ready False HandoverFailed")
+                        + "C rladmin-cache-1 Stalled True HandoverFailed 1 \"x\"\n");
         Rladmin.Result result = rladmin.run("-n", "there", "node", "2", "maintenance_mode", "on");
         assertEquals(3, result.status());
-        assertTrue(result.err().contains("to cancel it: kubectl rladmin -n there node 2 maintenance_mode off"), result::err);
+        assertTrue(
+                result.err().contains("to cancel it: kubectl rladmin -n there node 2 maintenance_mode off"),
+                result::err);
         assertTrue(Files.exists(directory.resolve("there")));
     }
 
@@ -214,12 +261,16 @@ class RladminTest {
     void interrupted_it_says_what_goes_on_and_how_to_cancel_it() throws Exception {
         write("one", IN_MAINTENANCE.replace("Ready True InMaintenance", "Ready False HandingOver"));
         Rladmin.Running running = rladmin.start("node", "2", "maintenance_mode", "on");
-        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> Files.readString(running.out())
-                .contains("the machine may be serviced"));
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> Files.readString(running.out()).contains("the machine may be serviced"));
         running.interrupt();
         Rladmin.Result result = running.end();
         assertEquals(130, result.status());
-        assertTrue(result.err().contains("goes on without this command. To cancel it: kubectl rladmin node 2 maintenance_mode off"),
+        assertTrue(
+                result.err()
+                        .contains(
+                                "goes on without this command. To cancel it: kubectl rladmin node 2 maintenance_mode off"),
                 result::err);
         assertTrue(Files.exists(directory.resolve("there")));
     }
@@ -228,20 +279,30 @@ class RladminTest {
     void off_gives_the_options_on_and_leaves_no_resource_behind() throws Exception {
         write("one", IN_MAINTENANCE);
         write("after", IN_MAINTENANCE.replace(" On ", " Off ").replace("InMaintenance", "Restored"));
-        write("configmaps", "cache-1.nightly.1 requested 2026-01-02T03:04:05Z\nmaintenance-cache-1-aa maintenance 2026-01-02T03:04:06Z\n");
+        write(
+                "configmaps",
+                "cache-1.nightly.1 requested 2026-01-02T03:04:05Z\nmaintenance-cache-1-aa maintenance 2026-01-02T03:04:06Z\n");
         write("there", "");
-        assertEquals("OK", rladmin.run("node", "2", "maintenance_mode", "off", "snapshot_name", "nightly_1").lastLine());
-        assertTrue(read("patched")
-                .contains("\"mode\":\"Off\",\"dryRun\":false,\"snapshotName\":\"cache-1.nightly.1\",\"skipShardsRestore\":false"),
+        assertEquals(
+                "OK",
+                rladmin.run("node", "2", "maintenance_mode", "off", "snapshot_name", "nightly_1")
+                        .lastLine());
+        assertTrue(
+                read("patched")
+                        .contains(
+                                "\"mode\":\"Off\",\"dryRun\":false,\"snapshotName\":\"cache-1.nightly.1\",\"skipShardsRestore\":false"),
                 read("patched"));
         assertFalse(Files.exists(directory.resolve("there")));
 
-        assertEquals(List.of("node:2 is not in maintenance: nothing to restore", "OK"), rladmin.run("node", "2", "maintenance_mode", "off")
-                .lines());
+        assertEquals(
+                List.of("node:2 is not in maintenance: nothing to restore", "OK"),
+                rladmin.run("node", "2", "maintenance_mode", "off").lines());
         write("all", "M by-hand u-2 1 1 On real there cache-1 - - 100 - - -\n");
         Rladmin.Result others = rladmin.run("node", "2", "maintenance_mode", "off");
         assertEquals(1, others.status());
-        assertTrue(others.err().contains("NodeMaintenance by-hand") && others.err().contains("kubectl delete"), others::err);
+        assertTrue(
+                others.err().contains("NodeMaintenance by-hand") && others.err().contains("kubectl delete"),
+                others::err);
     }
 
     @Test
@@ -251,12 +312,16 @@ class RladminTest {
         write("all", "M rladmin.worker-1-cache-1 u-2 1 1 On real there cache-1 - - 100 m - Taken rladmin.worker-1\n");
         Rladmin.Result result = rladmin.run("-n", "there", "node", "2", "maintenance_mode", "off");
         assertEquals(1, result.status(), result::out);
-        assertTrue(result.err().endsWith("to end that, kubectl rladmin -n there machine worker-1 maintenance_mode off\n"), result::err);
+        assertTrue(
+                result.err().endsWith("to end that, kubectl rladmin -n there machine worker-1 maintenance_mode off\n"),
+                result::err);
     }
 
     @Test
     void who_puts_one_node_of_a_machine_into_maintenance_is_told_of_the_others_there() throws Exception {
-        assertTrue(rladmin.run("node", "2", "maintenance_mode", "on").err().startsWith("note: worker-1 runs cache-4 as well"));
+        assertTrue(rladmin.run("node", "2", "maintenance_mode", "on")
+                .err()
+                .startsWith("note: worker-1 runs cache-4 as well"));
         Files.delete(directory.resolve("there"));
         write("pods", pods("cache", 6).replace("10.0.0.4 cache closed=", "10.0.0.4 cache closed=true"));
         assertEquals("", rladmin.run("node", "2", "maintenance_mode", "on").err());
@@ -265,22 +330,33 @@ class RladminTest {
     @Test
     void what_was_given_up_is_no_running_action() throws Exception {
         write("all", REFUSED);
-        assertEquals("1) Task: maintenance_on (u-1) Node: 2 Status: stalled", rladmin.run("cluster", "running_actions").lastLine());
+        assertEquals(
+                "1) Task: maintenance_on (u-1) Node: 2 Status: stalled",
+                rladmin.run("cluster", "running_actions").lastLine());
         write("all", REFUSED.replace("GateRefused", "GivenUp"));
-        assertEquals("No active tasks", rladmin.run("cluster", "running_actions").lastLine());
+        assertEquals(
+                "No active tasks", rladmin.run("cluster", "running_actions").lastLine());
     }
 
     @Test
     void a_machine_that_would_have_to_wait_is_not_the_best_next_and_says_for_what() throws Exception {
         write("pods", pods("cache", 3));
-        write("all", IntStream.range(0, 3).mapToObj(i -> """
+        write(
+                "all",
+                IntStream.range(0, 3)
+                        .mapToObj(i -> """
                 M r-%1$d u-%1$d 1 1 On dry there - worker-%1$d - 0 - - -
                 C r-%1$d Ready False Planned 1 "dry run: nothing was touched%2$s"
                 N r-%1$d cache-%1$d primary 5461 -
-                """.formatted(i, i == 0 ? ". The next steps for pod cache-0 depend on the result: cache-4 does not answer" : ""))
-                .collect(Collectors.joining()));
+                """.formatted(
+                                        i,
+                                        i == 0
+                                                ? ". The next steps for pod cache-0 depend on the result: cache-4 does not answer"
+                                                : ""))
+                        .collect(Collectors.joining()));
         List<String> rows = rladmin.run("status", "machines").lines();
-        assertEquals("worker-0 cache-0 OK - - cache-4 does not answer", rows.get(2).replaceAll(" +", " "));
+        assertEquals(
+                "worker-0 cache-0 OK - - cache-4 does not answer", rows.get(2).replaceAll(" +", " "));
         assertEquals("worker-1 cache-1 OK - - best next", rows.get(3).replaceAll(" +", " "));
     }
 
@@ -294,17 +370,30 @@ class RladminTest {
     @Test
     void a_snapshot_that_was_there_before_is_not_told_as_new() throws Exception {
         write("there", "");
-        assertTrue(rladmin.run("node", "2", "maintenance_mode", "on").out().contains("\nFound snapshot: NodeSnapshot<name=maintenance"));
+        assertTrue(rladmin.run("node", "2", "maintenance_mode", "on")
+                .out()
+                .contains("\nFound snapshot: NodeSnapshot<name=maintenance"));
     }
 
     @Test
     void snapshots_have_the_names_that_the_original_allows() throws Exception {
-        write("configmaps", "cache-1.nightly.1 requested 2026-01-02T03:04:05Z\nmaintenance-cache-1-aa maintenance 2026-01-02T03:04:06Z\n");
-        assertEquals(List.of("Name                    Node  Time", "nightly_1               2     2026-01-02 03:04:05",
-                "maintenance-cache-1-aa  2     2026-01-02 03:04:06"), rladmin.run("node", "2", "snapshot", "list").lines());
-        assertEquals("Done.", rladmin.run("node", "2", "snapshot", "delete", "Nightly_1").lastLine());
+        write(
+                "configmaps",
+                "cache-1.nightly.1 requested 2026-01-02T03:04:05Z\nmaintenance-cache-1-aa maintenance 2026-01-02T03:04:06Z\n");
+        assertEquals(
+                List.of(
+                        "Name                    Node  Time",
+                        "nightly_1               2     2026-01-02 03:04:05",
+                        "maintenance-cache-1-aa  2     2026-01-02 03:04:06"),
+                rladmin.run("node", "2", "snapshot", "list").lines());
+        assertEquals(
+                "Done.",
+                rladmin.run("node", "2", "snapshot", "delete", "Nightly_1").lastLine());
         assertTrue(read("asked").contains("delete configmap cache-1.nightly.1"), read("asked"));
-        assertEquals(1, rladmin.run("node", "2", "snapshot", "delete", "maintenance-cache-1-aa").status());
+        assertEquals(
+                1,
+                rladmin.run("node", "2", "snapshot", "delete", "maintenance-cache-1-aa")
+                        .status());
         assertEquals(1, rladmin.run("node", "2", "snapshot", "delete", "other").status());
     }
 
@@ -313,35 +402,63 @@ class RladminTest {
         write("pods", pods("cache", 3) + pods("session", 3));
         Rladmin.Result unclear = rladmin.run("node", "2", "maintenance_mode", "on");
         assertEquals(2, unclear.status());
-        assertTrue(unclear.err().contains("cache, session") && unclear.err().contains("--cluster") && unclear.err().contains("session-1"),
+        assertTrue(
+                unclear.err().contains("cache, session")
+                        && unclear.err().contains("--cluster")
+                        && unclear.err().contains("session-1"),
                 unclear::err);
-        assertEquals(0, rladmin.run("--cluster", "session", "node", "2", "maintenance_mode", "on").status());
+        assertEquals(
+                0,
+                rladmin.run("--cluster", "session", "node", "2", "maintenance_mode", "on")
+                        .status());
         assertEquals("session-1", created().get("podName"));
         Files.delete(directory.resolve("there"));
-        assertEquals(0, new Rladmin(directory.resolve("kubectl"), Map.of("RLADMIN_CLUSTER", "session")).run("node", "1",
-                "maintenance_mode", "on").status());
+        assertEquals(
+                0,
+                new Rladmin(directory.resolve("kubectl"), Map.of("RLADMIN_CLUSTER", "session"))
+                        .run("node", "1", "maintenance_mode", "on")
+                        .status());
         assertEquals("session-0", created().get("podName"));
     }
 
     @Test
     void pods_of_other_programs_are_no_nodes() throws Exception {
-        write("pods", pods("cache", 2) + Stream.of("operator-0 here StatefulSet|redis-maintenance-operator:0.1",
-                "metrics-0 here StatefulSet|oliver006/redis_exporter:v1",
-                "web-7d9c-0 here ReplicaSet|redis:7").map(p -> p.split("\\|")).map(p -> "P " + p[0]
-                + " worker-1 10.0.1.1 - closed= ready=True\nK - - \"" + p[1] + "\"\n").collect(Collectors.joining()));
+        write(
+                "pods",
+                pods("cache", 2)
+                        + Stream.of(
+                                        "operator-0 here StatefulSet|redis-maintenance-operator:0.1",
+                                        "metrics-0 here StatefulSet|oliver006/redis_exporter:v1",
+                                        "web-7d9c-0 here ReplicaSet|redis:7")
+                                .map(p -> p.split("\\|"))
+                                .map(p -> "P " + p[0] + " worker-1 10.0.1.1 - closed= ready=True\nK - - \"" + p[1]
+                                        + "\"\n")
+                                .collect(Collectors.joining()));
         Rladmin.Result result = rladmin.run("node", "3", "maintenance_mode", "on");
         assertTrue(result.err().endsWith("there are 1 (cache-0), 2 (cache-1)\n"), result::err);
     }
 
     @ParameterizedTest
-    @CsvSource({"'', node|machine|status|info|cluster|completion", "sta, status", "node, node", "'node ', 1|2|3|4|5|6",
-            "node 2 m, maintenance_mode", "'-n there node 2 maintenance_mode ', on|off",
-        "node 2 maintenance_mode on over, overwrite_snapshot", "'node 2 maintenance_mode on evict_ha_replica ', enabled|disabled"})
+    @CsvSource({
+        "'', node|machine|status|info|cluster|completion",
+        "sta, status",
+        "node, node",
+        "'node ', 1|2|3|4|5|6",
+        "node 2 m, maintenance_mode",
+        "'-n there node 2 maintenance_mode ', on|off",
+        "node 2 maintenance_mode on over, overwrite_snapshot",
+        "'node 2 maintenance_mode on evict_ha_replica ', enabled|disabled"
+    })
     void words_are_completed(String typed, String choices) throws Exception {
         List<String> words = new java.util.ArrayList<>(List.of("__complete"));
         words.addAll(List.of(typed.split(" ", -1)));
-        assertEquals(choices, rladmin.run(words.toArray(String[]::new)).out().lines().filter(line -> !line.startsWith(":"))
-                .collect(Collectors.joining("|")));
+        assertEquals(
+                choices,
+                rladmin.run(words.toArray(String[]::new))
+                        .out()
+                        .lines()
+                        .filter(line -> !line.startsWith(":"))
+                        .collect(Collectors.joining("|")));
     }
 
     @Test

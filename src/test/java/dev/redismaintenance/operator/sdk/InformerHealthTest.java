@@ -27,26 +27,36 @@ class InformerHealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, WATCHING, true, true", "false, CONNECTING, false, true", "false, FORBIDDEN, false, true",
-            "false, STOPPED, false, false", "true, CONNECTING, false, true", "true, FORBIDDEN, true, true"})
-    void any_one_informer_decides_whether_the_operator_is_ready_and_alive(boolean optional, Phase phase, boolean ready, boolean alive) {
-        List<InformerState> states = List.of(clusterWide("pods", false, Phase.WATCHING), clusterWide("nodes", optional, phase));
+    @CsvSource({
+        "false, WATCHING, true, true",
+        "false, CONNECTING, false, true",
+        "false, FORBIDDEN, false, true",
+        "false, STOPPED, false, false",
+        "true, CONNECTING, false, true",
+        "true, FORBIDDEN, true, true"
+    })
+    void any_one_informer_decides_whether_the_operator_is_ready_and_alive(
+            boolean optional, Phase phase, boolean ready, boolean alive) {
+        List<InformerState> states =
+                List.of(clusterWide("pods", false, Phase.WATCHING), clusterWide("nodes", optional, phase));
         assertEquals(ready, up(InformerHealth.readiness(states)));
         assertEquals(alive, up(InformerHealth.liveness(states)));
     }
 
     @Test
     void a_deleted_namespace_is_named_and_leaves_the_operator_ready() {
-        HealthCheckResponse response = InformerHealth.readiness(List.of(in("cache", "pods", Phase.WATCHING),
-                in("gone", "pods", Phase.FORBIDDEN), in("gone", "nodemaintenances", Phase.CONNECTING)));
+        HealthCheckResponse response = InformerHealth.readiness(List.of(
+                in("cache", "pods", Phase.WATCHING),
+                in("gone", "pods", Phase.FORBIDDEN),
+                in("gone", "nodemaintenances", Phase.CONNECTING)));
         assertTrue(up(response));
         assertEquals("FORBIDDEN", response.getData().orElseThrow().get("pods in gone"));
     }
 
     @Test
     void a_deleted_namespace_does_not_hide_a_failure_in_another_one() {
-        assertFalse(up(InformerHealth.readiness(List.of(in("cache", "nodemaintenances", Phase.CONNECTING),
-                in("gone", "pods", Phase.FORBIDDEN)))));
+        assertFalse(up(InformerHealth.readiness(
+                List.of(in("cache", "nodemaintenances", Phase.CONNECTING), in("gone", "pods", Phase.FORBIDDEN)))));
     }
 
     @Test

@@ -37,7 +37,8 @@ class AutomaticCordonTest {
     /** As release 498532b stored it, which is also how one is made today. */
     private static void create(World world) {
         NodeMaintenance m = Serialization.unmarshal(
-                AutomaticCordonTest.class.getResourceAsStream("/released/498532b-automatic-resource.yaml"), NodeMaintenance.class);
+                AutomaticCordonTest.class.getResourceAsStream("/released/498532b-automatic-resource.yaml"),
+                NodeMaintenance.class);
         m.getMetadata().setNamespace(InMemoryKubernetes.NAMESPACE);
         world.kubernetes.createMaintenance(m);
     }
@@ -48,11 +49,15 @@ class AutomaticCordonTest {
 
     /** The Kubernetes Node is not about to go any more. */
     private void ends() throws KubernetesException {
-        DrainLoop drains = new DrainLoop(world.kubernetes, new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO),
+        DrainLoop drains = new DrainLoop(
+                world.kubernetes,
+                new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO),
                 world.clock());
-        List<Machine> machines = List.of(new Machine(NODE, cordon().unschedulable(), cordon().holders(), Optional.empty(), Set.of()));
+        List<Machine> machines =
+                List.of(new Machine(NODE, cordon().unschedulable(), cordon().holders(), Optional.empty(), Set.of()));
         drains.see(machines);
-        drains.turn(InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-4"), Set.of()), machines);
+        drains.turn(
+                InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-4"), Set.of()), machines);
         world.until(operator, "over", () -> world.kubernetes.names().isEmpty());
         assertEquals(OPEN, cordon());
         assertEquals(before, world.state());
@@ -119,7 +124,9 @@ class AutomaticCordonTest {
         crowded.until(loop, "refused", () -> crowded.ready(NODE).equals("False NotReadyElsewhere"));
         assertTrue(crowded.message(NODE).contains("has returned"), crowded.message(NODE));
         assertEquals(List.of(NODE), crowded.kubernetes.names());
-        assertEquals(List.of(PODS), crowded.pods.scheduler().evictions().stream().sorted().toList());
+        assertEquals(
+                List.of(PODS),
+                crowded.pods.scheduler().evictions().stream().sorted().toList());
         assertFalse(crowded.pods.cordoned(NODE));
         crowded.kubernetes.apply("patch", null, spec -> spec.setNodeName(NODE));
         crowded.until(loop, "cordoned for a person", () -> crowded.pods.cordoned(NODE));

@@ -33,25 +33,36 @@ class AutomaticTest {
     private static final List<String> MACHINES = List.of("worker-0", "worker-1", "worker-2");
     private static final Set<String> ALL = Set.of("cache-0", "cache-1", "cache-2", "cache-3", "cache-4", "cache-5");
 
-    private final World world = new World(Topology.of(3, 1, 0).onMachine("worker-0", "cache-0", "cache-4")
-            .onMachine("worker-1", "cache-1", "cache-5").onMachine("worker-2", "cache-2", "cache-3"));
+    private final World world = new World(Topology.of(3, 1, 0)
+            .onMachine("worker-0", "cache-0", "cache-4")
+            .onMachine("worker-1", "cache-1", "cache-5")
+            .onMachine("worker-2", "cache-2", "cache-3"));
     private final MaintenanceLoop operator = world.operator();
     private final DrainLoop drains = loop();
     private final Set<String> removed = new HashSet<>();
     /** Cordoned by this operator for a maintenance that a person wants in another namespace. */
     private final Set<String> heldForShop = new HashSet<>();
+
     private Set<String> asking = ALL;
 
     private DrainLoop loop() {
-        return new DrainLoop(world.kubernetes, new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5)),
+        return new DrainLoop(
+                world.kubernetes,
+                new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5)),
                 world.clock());
     }
 
     private Machine machine(String name) {
         Optional<Cordon> cordon = world.kubernetes.cordon(name);
-        Set<String> holders = heldForShop.contains(name) ? Set.of("shop/patch") : cordon.map(Cordon::holders).orElse(Set.of());
-        return new Machine(name, cordon.filter(Cordon::unschedulable).isPresent() || heldForShop.contains(name), holders,
-                Optional.of("has the taint of an autoscaler").filter(t -> removed.contains(name)), world.kubernetes.declined(name));
+        Set<String> holders = heldForShop.contains(name)
+                ? Set.of("shop/patch")
+                : cordon.map(Cordon::holders).orElse(Set.of());
+        return new Machine(
+                name,
+                cordon.filter(Cordon::unschedulable).isPresent() || heldForShop.contains(name),
+                holders,
+                Optional.of("has the taint of an autoscaler").filter(t -> removed.contains(name)),
+                world.kubernetes.declined(name));
     }
 
     private void second() {
@@ -78,16 +89,25 @@ class AutomaticTest {
             }
             second();
         }
-        throw new AssertionError("not reached: " + what + "; " + world.kubernetes.names().stream().map(n -> n + ": " + world.ready(n))
-                .toList());
+        throw new AssertionError("not reached: " + what + "; "
+                + world.kubernetes.names().stream()
+                        .map(n -> n + ": " + world.ready(n))
+                        .toList());
     }
 
     private List<String> on(String machine) {
-        return world.pods.all().stream().filter(p -> p.kubernetesNode().filter(machine::equals).isPresent()).map(PodFacts::name).toList();
+        return world.pods.all().stream()
+                .filter(p -> p.kubernetesNode().filter(machine::equals).isPresent())
+                .map(PodFacts::name)
+                .toList();
     }
 
     private boolean drainable(String pod) {
-        return world.pods.find(pod).flatMap(PodFacts::mark).filter(Mark::drainable).isPresent();
+        return world.pods
+                .find(pod)
+                .flatMap(PodFacts::mark)
+                .filter(Mark::drainable)
+                .isPresent();
     }
 
     /** As {@code kubectl drain} beside a budget that lets only those pods go that serve nothing. */
@@ -117,8 +137,10 @@ class AutomaticTest {
         for (String machine : List.of("worker-2", "worker-0", "worker-1")) {
             drain(machine);
             world.pods.uncordon(machine);
-            until("back", () -> world.kubernetes.names().stream().noneMatch(machine::equals) && world.pods.all().stream()
-                    .allMatch(PodFacts::ready));
+            until(
+                    "back",
+                    () -> world.kubernetes.names().stream().noneMatch(machine::equals)
+                            && world.pods.all().stream().allMatch(PodFacts::ready));
         }
         until("restored", () -> world.kubernetes.names().isEmpty());
         assertEquals(before, world.cluster.placement());
@@ -142,7 +164,10 @@ class AutomaticTest {
     void a_cordon_that_is_taken_back_later_is_undone_completely() {
         String before = world.state();
         world.pods.cordon("worker-0");
-        until("in maintenance", () -> world.kubernetes.names().contains("worker-0") && world.ready("worker-0").startsWith("True"));
+        until(
+                "in maintenance",
+                () -> world.kubernetes.names().contains("worker-0")
+                        && world.ready("worker-0").startsWith("True"));
         world.pods.uncordon("worker-0");
         until("over", () -> world.kubernetes.names().isEmpty());
         assertEquals(before, world.state());
@@ -162,7 +187,10 @@ class AutomaticTest {
     @Test
     void a_person_who_deletes_it_is_not_asked_again_during_the_same_cordon() {
         world.pods.cordon("worker-0");
-        until("in maintenance", () -> world.kubernetes.names().contains("worker-0") && world.ready("worker-0").startsWith("True"));
+        until(
+                "in maintenance",
+                () -> world.kubernetes.names().contains("worker-0")
+                        && world.ready("worker-0").startsWith("True"));
         world.kubernetes.delete("worker-0");
         until("over", () -> world.kubernetes.names().isEmpty());
         for (int i = 0; i < 20; i++) {
@@ -191,9 +219,17 @@ class AutomaticTest {
     @Test
     void one_that_a_person_deletes_after_the_rights_for_it_were_taken_away_ends_all_the_same() {
         world.pods.cordon("worker-0");
-        until("in maintenance", () -> world.kubernetes.names().contains("worker-0") && world.ready("worker-0").startsWith("True"));
-        MaintenanceLoop without = world.operator(new CallCounter(0), FaultyKubernetes.of(world.kubernetes,
-                name -> name.equals("noteDeclined") ? FaultyKubernetes.Fault.FORBIDDEN : FaultyKubernetes.Fault.NONE));
+        until(
+                "in maintenance",
+                () -> world.kubernetes.names().contains("worker-0")
+                        && world.ready("worker-0").startsWith("True"));
+        MaintenanceLoop without = world.operator(
+                new CallCounter(0),
+                FaultyKubernetes.of(
+                        world.kubernetes,
+                        name -> name.equals("noteDeclined")
+                                ? FaultyKubernetes.Fault.FORBIDDEN
+                                : FaultyKubernetes.Fault.NONE));
         world.kubernetes.delete("worker-0");
         world.until(without, "gone", () -> world.kubernetes.names().isEmpty());
     }
@@ -202,12 +238,15 @@ class AutomaticTest {
     void machines_that_do_not_come_back_are_drained_one_after_the_other_and_no_slot_has_to_move() {
         MACHINES.forEach(old -> world.pods.scheduler().add(old.replace("worker", "new")));
         MACHINES.forEach(world.pods::cordon);
-        world.eachSecond(() -> assertTrue(world.kubernetes.names().stream().noneMatch(name -> world.ready(name).endsWith("MovingSlots"))));
+        world.eachSecond(() -> assertTrue(world.kubernetes.names().stream()
+                .noneMatch(name -> world.ready(name).endsWith("MovingSlots"))));
         for (String machine : List.of("worker-1", "worker-2", "worker-0")) {
             drain(machine);
         }
         assertTrue(MACHINES.stream().allMatch(machine -> on(machine).isEmpty()));
-        until("the first two are over", () -> world.kubernetes.names().stream().allMatch(name -> name.startsWith("worker-0")));
+        until(
+                "the first two are over",
+                () -> world.kubernetes.names().stream().allMatch(name -> name.startsWith("worker-0")));
         assertTrue(List.of("cache-1", "cache-5", "cache-2", "cache-3").stream().noneMatch(this::drainable));
     }
 
@@ -218,8 +257,10 @@ class AutomaticTest {
             spec.setMode(Mode.Off);
         });
         world.pods.cordon("worker-0");
-        until("in maintenance", () -> world.kubernetes.names().contains("worker-0-automatic")
-                && world.ready("worker-0-automatic").startsWith("True"));
+        until(
+                "in maintenance",
+                () -> world.kubernetes.names().contains("worker-0-automatic")
+                        && world.ready("worker-0-automatic").startsWith("True"));
         world.pods.uncordon("worker-0");
         until("over", () -> world.kubernetes.names().equals(List.of("worker-0")));
     }
@@ -239,7 +280,10 @@ class AutomaticTest {
         // the API server in memory has one namespace, whatever it is called
         world.kubernetes.apply("patch", "cache-1", spec -> spec.setMode(Mode.Off));
         heldForShop.add("worker-0");
-        until("in maintenance", () -> world.kubernetes.names().contains("worker-0") && world.ready("worker-0").startsWith("True"));
+        until(
+                "in maintenance",
+                () -> world.kubernetes.names().contains("worker-0")
+                        && world.ready("worker-0").startsWith("True"));
         heldForShop.clear();
         until("over", () -> world.kubernetes.names().equals(List.of("patch")));
     }
@@ -249,9 +293,13 @@ class AutomaticTest {
         asking = Set.of("cache-0");
         world.kubernetes.unasked(Set.of("cache-4"));
         world.pods.cordon("worker-0");
-        until("in maintenance", () -> world.kubernetes.names().contains("worker-0") && world.ready("worker-0").startsWith("True"));
+        until(
+                "in maintenance",
+                () -> world.kubernetes.names().contains("worker-0")
+                        && world.ready("worker-0").startsWith("True"));
         assertEquals(List.of("worker-0", "worker-0-cache-0"), world.kubernetes.names());
-        assertTrue(world.message("worker-0").contains("pods that do not ask for automatic maintenance were not checked"),
+        assertTrue(
+                world.message("worker-0").contains("pods that do not ask for automatic maintenance were not checked"),
                 world.message("worker-0"));
     }
 
@@ -261,7 +309,9 @@ class AutomaticTest {
         for (int i = 0; i < 5; i++) {
             second();
         }
-        assertEquals(Map.of(new DrainLoop.Place(InMemoryKubernetes.NAMESPACE, "worker-0"), Duration.ofSeconds(4)), drains.waiting());
+        assertEquals(
+                Map.of(new DrainLoop.Place(InMemoryKubernetes.NAMESPACE, "worker-0"), Duration.ofSeconds(4)),
+                drains.waiting());
         until("may go", () -> drainable("cache-0") && drainable("cache-4"));
         second();
         assertEquals(Map.of(), drains.waiting());
@@ -275,7 +325,9 @@ class AutomaticTest {
         for (int i = 0; i < 300 && begun.size() < 4; i++) {
             second(begun.size() % 2 == 0 ? drains : other, begun.size() % 2 == 0 ? other : drains);
             String last = begun.isEmpty() ? "" : begun.get(begun.size() - 1);
-            world.kubernetes.names().stream().filter(name -> MACHINES.contains(name) && !name.equals(last)).forEach(begun::add);
+            world.kubernetes.names().stream()
+                    .filter(name -> MACHINES.contains(name) && !name.equals(last))
+                    .forEach(begun::add);
         }
         assertEquals(List.of("worker-0", "worker-1", "worker-2", "worker-0"), begun);
     }
@@ -285,8 +337,9 @@ class AutomaticTest {
         removed.add("worker-0");
         second();
         assertTrue(world.kubernetes.names().contains("worker-0"));
-        assertEquals("Kubernetes Node worker-0 has the taint of an autoscaler", world.kubernetes.get("worker-0").orElseThrow().getSpec()
-                .getReason());
+        assertEquals(
+                "Kubernetes Node worker-0 has the taint of an autoscaler",
+                world.kubernetes.get("worker-0").orElseThrow().getSpec().getReason());
         drain("worker-0");
         until("all pods serve elsewhere", () -> world.kubernetes.names().isEmpty());
         assertEquals(List.of(), on("worker-0"));
@@ -296,7 +349,10 @@ class AutomaticTest {
     @Test
     void a_pod_that_has_the_only_copy_left_of_its_shard_may_not_be_evicted_any_more() {
         world.pods.cordon("worker-0");
-        until("in maintenance", () -> world.kubernetes.names().contains("worker-0") && world.ready("worker-0").startsWith("True"));
+        until(
+                "in maintenance",
+                () -> world.kubernetes.names().contains("worker-0")
+                        && world.ready("worker-0").startsWith("True"));
         assertTrue(drainable("cache-0"));
         world.cluster.kill("cache-3");
         until("kept", () -> !drainable("cache-0"));
@@ -308,8 +364,11 @@ class AutomaticTest {
     void a_pod_may_be_evicted_only_while_it_serves_nothing() {
         world.pods.cordon("worker-0");
         until("in maintenance", () -> {
-            assertTrue(ALL.stream().filter(this::drainable).allMatch(pod -> world.cluster.slots(pod).isEmpty()));
-            return world.kubernetes.names().contains("worker-0") && world.ready("worker-0").startsWith("True");
+            assertTrue(ALL.stream()
+                    .filter(this::drainable)
+                    .allMatch(pod -> world.cluster.slots(pod).isEmpty()));
+            return world.kubernetes.names().contains("worker-0")
+                    && world.ready("worker-0").startsWith("True");
         });
         assertTrue(drainable("cache-0") && drainable("cache-4"));
         world.pods.uncordon("worker-0");

@@ -40,7 +40,8 @@ import org.junit.jupiter.api.Test;
 class DrainOperatorsTest {
     private static final String NAMESPACE = "drained";
     private static final String NODE = "worker-0";
-    private static final List<Machine> CORDONED = List.of(new Machine(NODE, true, Set.of(), Optional.empty(), Set.of()));
+    private static final List<Machine> CORDONED =
+            List.of(new Machine(NODE, true, Set.of(), Optional.empty(), Set.of()));
 
     private final EmbeddedApiServer api = EmbeddedApiServer.start();
     private final KubernetesClient client = api.client();
@@ -48,8 +49,20 @@ class DrainOperatorsTest {
     @BeforeEach
     void createPod() {
         Ground.install(client);
-        client.resource(new PodBuilder().withNewMetadata().withNamespace(NAMESPACE).withName("cache-0").endMetadata().withNewSpec()
-                .withNodeName(NODE).addNewContainer().withName("server").withImage("valkey:9.1").endContainer().endSpec().build()).create();
+        client.resource(new PodBuilder()
+                        .withNewMetadata()
+                        .withNamespace(NAMESPACE)
+                        .withName("cache-0")
+                        .endMetadata()
+                        .withNewSpec()
+                        .withNodeName(NODE)
+                        .addNewContainer()
+                        .withName("server")
+                        .withImage("valkey:9.1")
+                        .endContainer()
+                        .endSpec()
+                        .build())
+                .create();
     }
 
     @AfterEach
@@ -59,19 +72,32 @@ class DrainOperatorsTest {
     }
 
     @Test
-    void a_new_operator_ends_an_automatic_maintenance_in_a_namespace_without_any_annotation() throws KubernetesException {
+    void a_new_operator_ends_an_automatic_maintenance_in_a_namespace_without_any_annotation()
+            throws KubernetesException {
         seeCordon(new Fabric8Kubernetes(client));
         assertEquals(List.of(NODE), maintenances());
-        client.resource(new NodeBuilder().withNewMetadata().withName(NODE).endMetadata().withNewSpec().withUnschedulable(false).endSpec()
-                .build()).create();
+        client.resource(new NodeBuilder()
+                        .withNewMetadata()
+                        .withName(NODE)
+                        .endMetadata()
+                        .withNewSpec()
+                        .withUnschedulable(false)
+                        .endSpec()
+                        .build())
+                .create();
         Operator operator = operator();
         try {
             operator.start();
-            Awaitility.await("the end of the maintenance").atMost(Duration.ofSeconds(60)).until(this::maintenances, List::isEmpty);
+            Awaitility.await("the end of the maintenance")
+                    .atMost(Duration.ofSeconds(60))
+                    .until(this::maintenances, List::isEmpty);
         } finally {
             operator.stop();
             // the SDK leaves this executor running when it stops (5.3.2)
-            operator.getConfigurationService().getExecutorServiceManager().scheduledExecutorService().shutdownNow();
+            operator.getConfigurationService()
+                    .getExecutorServiceManager()
+                    .scheduledExecutorService()
+                    .shutdownNow();
         }
     }
 
@@ -88,7 +114,8 @@ class DrainOperatorsTest {
             }
             return method.invoke(kubernetes, args);
         };
-        seeCordon((Kubernetes) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Kubernetes.class}, overtaken));
+        seeCordon((Kubernetes)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Kubernetes.class}, overtaken));
         assertEquals(List.of(NODE), maintenances());
     }
 
@@ -100,22 +127,25 @@ class DrainOperatorsTest {
     }
 
     private static DrainLoop drainLoop(Kubernetes kubernetes) {
-        return new DrainLoop(kubernetes, new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO), Clock.systemUTC());
+        return new DrainLoop(
+                kubernetes, new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO), Clock.systemUTC());
     }
 
     /** Informers and drains are wired as in production. The simulated cluster has nothing to restore, and lets each resource go. */
     private Operator operator() {
         Informers informers = new Informers(client, List.of(), true);
         Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
-        DrainWatch watch = new DrainWatch(kubernetes, new DrainSource(informers), drainLoop(kubernetes), waiting -> { });
+        DrainWatch watch = new DrainWatch(kubernetes, new DrainSource(informers), drainLoop(kubernetes), waiting -> {});
         Operator operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false));
-        operator.register(new NodeMaintenanceReconciler(new World(Topology.of(3, 1, 0)).operator(),
+        operator.register(new NodeMaintenanceReconciler(
+                new World(Topology.of(3, 1, 0)).operator(),
                 new InformerSource(informers, new InServiceKeeper(kubernetes), Optional.of(watch))));
         return operator;
     }
 
     private List<String> maintenances() {
         return client.resources(NodeMaintenance.class).inNamespace(NAMESPACE).list().getItems().stream()
-                .map(m -> m.getMetadata().getName()).toList();
+                .map(m -> m.getMetadata().getName())
+                .toList();
     }
 }

@@ -51,7 +51,9 @@ class EarlierVersionTest {
     private static UnaryOperator<String> ofToday(World world) throws IOException {
         ConfigMap released;
         try (InputStream file = EarlierVersionTest.class.getResourceAsStream("/released/6dd4899-slots-snapshot.yaml")) {
-            released = (ConfigMap) Serialization.unmarshal(file, KubernetesList.class).getItems().get(0);
+            released = (ConfigMap) Serialization.unmarshal(file, KubernetesList.class)
+                    .getItems()
+                    .get(0);
         }
         Map<String, String> pods = Map.of("cache-3", "cache-5", "cache-4", "cache-3", "cache-5", "cache-4");
         String text = released.getData().get("snapshot.yaml");
@@ -62,7 +64,8 @@ class EarlierVersionTest {
                     .replace("\"" + was.podName() + "\"", "\"now " + pod + "\"");
         }
         // whoever made that cluster cut the slots one further on
-        String mapped = text.replace("\"now ", "\"").replace("5461-10922", "5461-10921").replace("10923-16383", "10922-16383");
+        String mapped =
+                text.replace("\"now ", "\"").replace("5461-10922", "5461-10921").replace("10923-16383", "10922-16383");
         return now -> mapped.replaceAll("activation: .*", now.replaceAll("(?s).*\n(activation: [^\n]*).*", "$1"));
     }
 
@@ -75,8 +78,11 @@ class EarlierVersionTest {
         world.cluster.personSets("cache-3", Setting.NODE_TIMEOUT, "501");
         MaintenanceLoop today = world.operator();
         world.kubernetes.delete("patch");
-        world.until(today, "a primary again",
-                () -> world.cluster.role("cache-3") == Role.PRIMARY && world.cluster.slots("cache-3").isEmpty());
+        world.until(
+                today,
+                "a primary again",
+                () -> world.cluster.role("cache-3") == Role.PRIMARY
+                        && world.cluster.slots("cache-3").isEmpty());
         assertEquals("5000", world.cluster.setting("cache-3", Setting.NODE_TIMEOUT));
         world.until(today, "gone", () -> world.kubernetes.names().isEmpty());
         assertEquals(before, world.settings());
@@ -130,15 +136,24 @@ class EarlierVersionTest {
         world.cluster.kill("cache-3");
         world.cluster.tick(30);
         assertEquals(Role.REPLICA, world.cluster.role("cache-0"));
-        world.until(world.operator(), "promoted", () -> world.ready("patch").equals("False " + Reason.WaitingForFailedNode));
+        world.until(
+                world.operator(),
+                "promoted",
+                () -> world.ready("patch").equals("False " + Reason.WaitingForFailedNode));
     }
 
     @Test
     void what_the_owner_had_set_before_and_has_set_on_other_servers_since_stays() {
         World world = new World(Topology.of(3, 1, 0));
         world.cluster.configure("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");
-        enter(world, "cache-0", snapshot -> asReleased(snapshot).replaceAll("(?s)(" + world.cluster.id("cache-0").value()
-                + "\"?:\n.*?cluster-replica-no-failover: )\"no\"", "$1\"yes\""));
+        enter(
+                world,
+                "cache-0",
+                snapshot -> asReleased(snapshot)
+                        .replaceAll(
+                                "(?s)(" + world.cluster.id("cache-0").value()
+                                        + "\"?:\n.*?cluster-replica-no-failover: )\"no\"",
+                                "$1\"yes\""));
         world.cluster.personSets("cache-4", Setting.REPLICA_NO_FAILOVER, "yes");
         world.cluster.personSets("cache-1", Setting.REPL_BACKLOG_SIZE, "67108864");
         world.kubernetes.delete("patch");
@@ -156,7 +171,8 @@ class EarlierVersionTest {
     }
 
     private static String asReleased(String snapshot) {
-        return snapshot.replaceAll("( +)cluster-allow-replica-migration: \"yes\"\n",
+        return snapshot.replaceAll(
+                "( +)cluster-allow-replica-migration: \"yes\"\n",
                 "$0$1cluster-replica-no-failover: \"no\"\n$1repl-backlog-size: \"10485760\"\n");
     }
 
@@ -165,7 +181,8 @@ class EarlierVersionTest {
     }
 
     private static String withNodeTimeout(String snapshot) {
-        return snapshot.replaceAll("( +)cluster-allow-replica-migration: \"yes\"\n", "$0$1cluster-node-timeout: \"5000\"\n");
+        return snapshot.replaceAll(
+                "( +)cluster-allow-replica-migration: \"yes\"\n", "$0$1cluster-node-timeout: \"5000\"\n");
     }
 
     /** In maintenance, with a snapshot that has what the earlier version recorded. */
@@ -177,7 +194,10 @@ class EarlierVersionTest {
         Map<String, String> data = new TreeMap<>(map.getData());
         data.replaceAll((key, text) -> recorded.apply(text));
         ConfigMap earlier = new ConfigMapBuilder(map).withData(data).build();
-        assertTrue(!data.equals(map.getData()) && SnapshotMap.placement(earlier).podName().equals(pod), data::toString);
+        assertTrue(
+                !data.equals(map.getData())
+                        && SnapshotMap.placement(earlier).podName().equals(pod),
+                data::toString);
         world.kubernetes.put(earlier);
     }
 }

@@ -39,17 +39,24 @@ class EndingsTest {
     }
 
     private static String owner(World w) {
-        return w.topology.pods().stream().filter(p -> w.cluster.slots(p).contains(0)).findFirst().orElseThrow();
+        return w.topology.pods().stream()
+                .filter(p -> w.cluster.slots(p).contains(0))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static String places(World w) {
-        return w.topology.pods().stream().map(p -> w.cluster.primaryOf(p).map(q -> p + ">" + q).orElse(p + "[" + w.cluster.slots(p) + "]"))
-                .toList().toString();
+        return w.topology.pods().stream()
+                .map(p -> w.cluster.primaryOf(p).map(q -> p + ">" + q).orElse(p + "[" + w.cluster.slots(p) + "]"))
+                .toList()
+                .toString();
     }
 
     private static String told(World w) {
-        return places(w) + w.kubernetes.names().stream().map(n -> "\n" + n + ": " + w.ready(n) + (w.stalled(n) ? " (Stalled) " : " ")
-                + w.message(n)).toList();
+        return places(w)
+                + w.kubernetes.names().stream()
+                        .map(n -> "\n" + n + ": " + w.ready(n) + (w.stalled(n) ? " (Stalled) " : " ") + w.message(n))
+                        .toList();
     }
 
     @Test
@@ -94,8 +101,9 @@ class EndingsTest {
         String refused = told(w);
         w.cluster.kill("cache-0");
         turns(w, op, 60);
-        assertTrue(w.cluster.up(owner(w)), () -> "100 s after the deletion: " + refused + "\n60 s after the death of the primary: "
-                + told(w));
+        assertTrue(
+                w.cluster.up(owner(w)),
+                () -> "100 s after the deletion: " + refused + "\n60 s after the death of the primary: " + told(w));
     }
 
     @Test
@@ -140,6 +148,9 @@ class EndingsTest {
         turns(w, op, 100);
         w.kubernetes.delete("b");
         turns(w, op, 400);
-        assertEquals(Optional.of("cache-0"), w.cluster.primaryOf("cache-3"), () -> "400 s after the second deletion: " + told(w));
+        assertEquals(
+                Optional.of("cache-0"),
+                w.cluster.primaryOf("cache-3"),
+                () -> "400 s after the second deletion: " + told(w));
     }
 }

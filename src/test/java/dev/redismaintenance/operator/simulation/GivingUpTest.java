@@ -23,6 +23,7 @@ class GivingUpTest {
     private static final String GIVEN_UP = "False " + Reason.GivenUp;
     /** cache-0 and cache-4 are on one machine: a primary, and the replica of cache-1. */
     private final World world = new World(Topology.of(3, 1, 0).onMachine(MachineScene.NODE, "cache-4"));
+
     private final String before = world.state();
     private final MaintenanceLoop operator = world.operator();
 
@@ -33,7 +34,11 @@ class GivingUpTest {
         String message = world.message("patch");
         String script = Files.readString(Path.of("k8s/rladmin/kubectl-rladmin"));
         assertTrue(script.contains("#" + message.substring(0, message.indexOf(": ") + 2) + "}"), message);
-        assertTrue(script.contains("%" + message.substring(message.indexOf(". To "), message.indexOf("change this")).replace(", ", ", *") + "}"),
+        assertTrue(
+                script.contains("%"
+                        + message.substring(message.indexOf(". To "), message.indexOf("change this"))
+                                .replace(", ", ", *")
+                        + "}"),
                 message);
     }
 
@@ -41,7 +46,9 @@ class GivingUpTest {
     void what_was_refused_never_begins_by_itself_and_a_change_tries_anew() {
         refuse("patch", true);
         assertTrue(world.stalled("patch"));
-        assertTrue(world.message("patch").startsWith("given up before anything was changed: there is no pod cache-5"), world.message("patch"));
+        assertTrue(
+                world.message("patch").startsWith("given up before anything was changed: there is no pod cache-5"),
+                world.message("patch"));
         assertTrue(world.message("patch").contains("(PodNotFound)"), world.message("patch"));
         world.pods.recreate("cache-5");
         int writes = world.kubernetes.writes();
@@ -61,8 +68,13 @@ class GivingUpTest {
     void what_the_api_server_refuses_at_the_beginning_is_given_up_as_well() {
         world.tryingAgain();
         boolean[] down = {true};
-        MaintenanceLoop unlucky = world.operator(new CallCounter(0), FaultyKubernetes.of(world.kubernetes,
-                name -> down[0] && name.equals("createSnapshot") ? FaultyKubernetes.Fault.REFUSED : FaultyKubernetes.Fault.NONE));
+        MaintenanceLoop unlucky = world.operator(
+                new CallCounter(0),
+                FaultyKubernetes.of(
+                        world.kubernetes,
+                        name -> down[0] && name.equals("createSnapshot")
+                                ? FaultyKubernetes.Fault.REFUSED
+                                : FaultyKubernetes.Fault.NONE));
         world.kubernetes.apply("patch", "cache-1", spec -> spec.setGiveUpWhenRefused(true));
         world.until(unlucky, "given up", () -> world.ready("patch").equals(GIVEN_UP));
         assertTrue(world.message("patch").contains("(InternalError)"), world.message("patch"));
@@ -112,7 +124,7 @@ class GivingUpTest {
     void one_that_was_given_up_holds_nobody_up_and_goes_at_once() {
         refuse("given-up", true);
         world.pods.recreate("cache-5");
-        world.kubernetes.apply("other", "cache-5", spec -> { });
+        world.kubernetes.apply("other", "cache-5", spec -> {});
         world.untilReady(operator, "other", Reason.InMaintenance);
         delete("other");
         delete("given-up");
@@ -133,7 +145,8 @@ class GivingUpTest {
 
         MachineScene.apply(world, GivingUpTest::again);
         world.untilReady(operator, "patch", Reason.InMaintenance);
-        assertFalse(world.kubernetes.get("patch-cache-0").orElseThrow().getSpec().isGiveUpWhenRefused());
+        assertFalse(
+                world.kubernetes.get("patch-cache-0").orElseThrow().getSpec().isGiveUpWhenRefused());
         MachineScene.leave(world, operator);
         assertEquals(before, world.state());
     }
@@ -148,7 +161,10 @@ class GivingUpTest {
         world.pods.delete("cache-5");
         world.pass();
         world.kubernetes.apply(name, "cache-5", spec -> spec.setGiveUpWhenRefused(givesUp));
-        world.until(operator, "refused", () -> world.ready(name).equals(givesUp ? GIVEN_UP : "False " + Reason.PodNotFound));
+        world.until(
+                operator,
+                "refused",
+                () -> world.ready(name).equals(givesUp ? GIVEN_UP : "False " + Reason.PodNotFound));
     }
 
     private void delete(String name) {

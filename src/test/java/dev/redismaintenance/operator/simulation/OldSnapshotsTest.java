@@ -41,7 +41,7 @@ class OldSnapshotsTest {
                 world.turn(operator);
             }
             String now = world.cluster.placement();
-            world.kubernetes.apply("patch", "cache-1", spec -> { });
+            world.kubernetes.apply("patch", "cache-1", spec -> {});
             world.untilReady(operator, "patch", Reason.InMaintenance);
             assertTrue(world.cluster.slots("cache-4").contains(9000), "its replica has taken over");
             leave("patch");
@@ -57,9 +57,19 @@ class OldSnapshotsTest {
             String before = world.cluster.placement();
             world.kubernetes.apply("patch", "cache-1", spec -> spec.setDemoteNode(false));
             world.untilReady(operator, "patch", Reason.InMaintenance);
-            ConfigMap copy = new ConfigMapBuilder(snapshot()).editMetadata().withName("backup").endMetadata().build();
-            world.kubernetes.put(notes ? copy : new ConfigMapBuilder(copy).editMetadata().removeFromAnnotations(SnapshotMap.TRANSFERS)
-                    .endMetadata().build());
+            ConfigMap copy = new ConfigMapBuilder(snapshot())
+                    .editMetadata()
+                    .withName("backup")
+                    .endMetadata()
+                    .build();
+            world.kubernetes.put(
+                    notes
+                            ? copy
+                            : new ConfigMapBuilder(copy)
+                                    .editMetadata()
+                                    .removeFromAnnotations(SnapshotMap.TRANSFERS)
+                                    .endMetadata()
+                                    .build());
             leave("patch");
             assertEquals(before, world.cluster.placement());
             assertEquals(List.of("backup"), world.kubernetes.snapshotNames());
@@ -83,7 +93,7 @@ class OldSnapshotsTest {
         for (int i = 0; i < 80; i++) {
             world.turn(operator);
         }
-        world.kubernetes.apply("patch", "cache-4", spec -> { });
+        world.kubernetes.apply("patch", "cache-4", spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
         leave("patch");
         assertEquals(SlotRanges.of(5461, 10921), world.cluster.slots("cache-1"));

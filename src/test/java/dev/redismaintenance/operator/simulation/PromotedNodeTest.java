@@ -27,7 +27,7 @@ class PromotedNodeTest {
     private MaintenanceLoop operator = world.operator();
 
     private void enter(String pod) {
-        world.kubernetes.apply("patch", pod, spec -> { });
+        world.kubernetes.apply("patch", pod, spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
         world.foreignHands();
     }
@@ -44,7 +44,9 @@ class PromotedNodeTest {
     }
 
     private List<Event> warnings() {
-        return world.kubernetes.events().stream().filter(e -> e.warning() && e.reason().equals(EventReason.Promoted.name())).toList();
+        return world.kubernetes.events().stream()
+                .filter(e -> e.warning() && e.reason().equals(EventReason.Promoted.name()))
+                .toList();
     }
 
     @ParameterizedTest
@@ -55,7 +57,9 @@ class PromotedNodeTest {
         enter(pod);
         fail(other);
         assertEquals(Role.PRIMARY, world.cluster.role(pod));
-        assertTrue(world.message("patch").contains(pod + " was promoted") && world.message("patch").contains(other + " failed"),
+        assertTrue(
+                world.message("patch").contains(pod + " was promoted")
+                        && world.message("patch").contains(other + " failed"),
                 world.message("patch"));
         assertFalse(world.pods.marks().get(pod).drainable());
         turns(240);
@@ -111,8 +115,12 @@ class PromotedNodeTest {
 
     @Test
     void a_promotion_is_known_although_the_operator_was_killed_before_it_saw_the_handover() {
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
-        world.until(operator, "asked", () -> world.cluster.calls().stream().anyMatch(call -> call.what().equals("failover")));
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.until(
+                operator,
+                "asked",
+                () -> world.cluster.calls().stream()
+                        .anyMatch(call -> call.what().equals("failover")));
         world.foreignHands();
         world.cluster.tick(10);
         assertEquals(Role.PRIMARY, world.cluster.role("cache-4"));
@@ -127,7 +135,7 @@ class PromotedNodeTest {
     void a_replica_that_was_down_from_the_start_is_not_waited_for() {
         world.cluster.kill("cache-4");
         world.cluster.tick(30);
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
         turns(60);
         assertEquals("True " + Reason.InMaintenance, world.ready("patch"));
         assertEquals(List.of(), warnings());

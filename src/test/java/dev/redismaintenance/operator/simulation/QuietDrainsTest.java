@@ -31,28 +31,54 @@ class QuietDrainsTest {
     @Test
     void without_the_annotation_a_cordoned_node_leads_to_no_request() throws InterruptedException {
         WriteCounter requests = new WriteCounter();
-        try (EmbeddedApiServer api = EmbeddedApiServer.start(); KubernetesClient person = api.client();
+        try (EmbeddedApiServer api = EmbeddedApiServer.start();
+                KubernetesClient person = api.client();
                 KubernetesClient client = requests.client(api.config())) {
-            StatefulSet cache = new StatefulSetBuilder().withNewMetadata().withNamespace("cache").withName("cache").endMetadata().build();
+            StatefulSet cache = new StatefulSetBuilder()
+                    .withNewMetadata()
+                    .withNamespace("cache")
+                    .withName("cache")
+                    .endMetadata()
+                    .build();
             person.resource(cache).create();
-            person.resource(new NodeBuilder().withNewMetadata().withName("worker-0").endMetadata().withNewSpec().withUnschedulable(true)
-                    .endSpec().build()).create();
+            person.resource(new NodeBuilder()
+                            .withNewMetadata()
+                            .withName("worker-0")
+                            .endMetadata()
+                            .withNewSpec()
+                            .withUnschedulable(true)
+                            .endSpec()
+                            .build())
+                    .create();
             Informers informers = new Informers(client, List.of(), true);
             Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
             DrainSource source = new DrainSource(informers);
-            DrainWatch watch = new DrainWatch(kubernetes, source, new DrainLoop(kubernetes,
-                    new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO), Clock.systemUTC()), waiting -> { });
-            informers.start(List::of, (namespace, pod) -> { }, PATIENCE);
+            DrainWatch watch = new DrainWatch(
+                    kubernetes,
+                    source,
+                    new DrainLoop(
+                            kubernetes,
+                            new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO),
+                            Clock.systemUTC()),
+                    waiting -> {});
+            informers.start(List::of, (namespace, pod) -> {}, PATIENCE);
             try {
                 int reads = requests.reads();
                 watch.look();
                 assertEquals(reads, requests.reads());
                 assertEquals(List.of(), requests.writes());
-                person.resource(cache).edit(set -> new StatefulSetBuilder(set).editMetadata().addToAnnotations(Asks.ANNOTATION, "true")
-                        .endMetadata().build());
-                Awaitility.await("the annotation").atMost(PATIENCE).until(() -> !source.askingSets().isEmpty());
+                person.resource(cache)
+                        .edit(set -> new StatefulSetBuilder(set)
+                                .editMetadata()
+                                .addToAnnotations(Asks.ANNOTATION, "true")
+                                .endMetadata()
+                                .build());
+                Awaitility.await("the annotation")
+                        .atMost(PATIENCE)
+                        .until(() -> !source.askingSets().isEmpty());
                 watch.look();
-                assertTrue(requests.questions().contains("/api/v1/namespaces/cache/pods"), requests.questions()::toString);
+                assertTrue(
+                        requests.questions().contains("/api/v1/namespaces/cache/pods"), requests.questions()::toString);
             } finally {
                 informers.stop();
             }

@@ -27,7 +27,8 @@ class RestartedApartTest {
     private final String before = world.state();
 
     static Stream<Function<String, Reach.Controller>> controllers() {
-        return Stream.of(pod -> new Reach.Controller("StatefulSet", "shard-" + Integer.parseInt(pod.substring(6)) % 3, true),
+        return Stream.of(
+                pod -> new Reach.Controller("StatefulSet", "shard-" + Integer.parseInt(pod.substring(6)) % 3, true),
                 pod -> new Reach.Controller("StatefulSet", pod.compareTo("cache-3") < 0 ? "leader" : "follower", true),
                 pod -> new Reach.Controller("Deployment", pod, false));
     }
@@ -37,7 +38,7 @@ class RestartedApartTest {
     void before_a_maintenance(Function<String, Reach.Controller> controller) {
         world.pods.cutPower();
         MaintenanceLoop operator = world.operator(new CallCounter(0), keptBy(controller));
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
         assertEquals(0, world.cluster.slots("cache-1").count(), "its replica has taken over");
         assertEquals(5461, world.cluster.slots("cache-4").count());
@@ -50,7 +51,7 @@ class RestartedApartTest {
     @MethodSource("controllers")
     void during_a_maintenance(Function<String, Reach.Controller> controller) {
         MaintenanceLoop operator = world.operator(new CallCounter(0), keptBy(controller));
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
         world.pods.cutPower();
         world.until(operator, "noticed", () -> !world.ready("patch").startsWith("True"));
@@ -65,8 +66,13 @@ class RestartedApartTest {
         return (Kubernetes) Proxy.newProxyInstance(Kubernetes.class.getClassLoader(), port, (proxy, method, args) -> {
             try {
                 Object result = method.invoke(world.kubernetes, args);
-                return method.getName().equals("pods") ? ((List<?>) result).stream().map(PodFacts.class::cast)
-                        .map(pod -> keptBy(pod, controller.apply(pod.name()))).toList() : result;
+                return method.getName().equals("pods")
+                        ? ((List<?>) result)
+                                .stream()
+                                        .map(PodFacts.class::cast)
+                                        .map(pod -> keptBy(pod, controller.apply(pod.name())))
+                                        .toList()
+                        : result;
             } catch (InvocationTargetException e) {
                 throw e.getCause();
             }
@@ -75,7 +81,23 @@ class RestartedApartTest {
 
     private static PodFacts keptBy(PodFacts p, Reach.Controller controller) {
         Reach reach = new Reach(p.reach().ips(), Optional.of(controller), SERVER);
-        return new PodFacts(p.name(), p.uid(), p.ip(), p.kubernetesNode(), p.zone(), p.nodeClosed(), p.running(), p.ready(),
-                p.terminating(), p.volumes(), p.mark(), p.memoryLimit(), p.connection(), p.inService(), reach, p.revision(), p.sideCars());
+        return new PodFacts(
+                p.name(),
+                p.uid(),
+                p.ip(),
+                p.kubernetesNode(),
+                p.zone(),
+                p.nodeClosed(),
+                p.running(),
+                p.ready(),
+                p.terminating(),
+                p.volumes(),
+                p.mark(),
+                p.memoryLimit(),
+                p.connection(),
+                p.inService(),
+                reach,
+                p.revision(),
+                p.sideCars());
     }
 }

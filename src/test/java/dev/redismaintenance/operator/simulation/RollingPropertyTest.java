@@ -57,7 +57,8 @@ class RollingPropertyTest {
         Case(long seed) {
             random = new Random(seed);
             List<Integer> replicas = IntStream.range(0, oneIn(8) ? 4 + random.nextInt(9) : 1 + random.nextInt(4))
-                    .mapToObj(i -> random.nextInt(3)).toList();
+                    .mapToObj(i -> random.nextInt(3))
+                    .toList();
             Topology placed = Topology.of(replicas, random.nextInt(5) / 4);
             int count = 3 + random.nextInt(6);
             boolean together = oneIn(4);
@@ -85,7 +86,9 @@ class RollingPropertyTest {
         }
 
         private List<String> on(String machine) {
-            return world.pods.all().stream().filter(p -> p.kubernetesNode().filter(machine::equals).isPresent()).map(PodFacts::name)
+            return world.pods.all().stream()
+                    .filter(p -> p.kubernetesNode().filter(machine::equals).isPresent())
+                    .map(PodFacts::name)
                     .toList();
         }
 
@@ -93,12 +96,20 @@ class RollingPropertyTest {
         private void copies() {
             List<String> gone = Released.pods(world);
             for (String pod : gone.isEmpty() ? List.<String>of() : world.topology.pods()) {
-                boolean copy = world.cluster.slots(pod).isEmpty() || !gone.contains(pod)
-                        || world.topology.pods().stream().anyMatch(other -> !gone.contains(other)
-                        && world.cluster.up(other) && world.cluster.role(other) == Role.REPLICA
-                        && world.cluster.primaryOf(other).filter(pod::equals).isPresent());
-                assertTrue(copy, () -> pod + " is on a released machine, and its shard has no copy elsewhere\n"
-                        + world.cluster.placement());
+                boolean copy = world.cluster.slots(pod).isEmpty()
+                        || !gone.contains(pod)
+                        || world.topology.pods().stream()
+                                .anyMatch(other -> !gone.contains(other)
+                                        && world.cluster.up(other)
+                                        && world.cluster.role(other) == Role.REPLICA
+                                        && world.cluster
+                                                .primaryOf(other)
+                                                .filter(pod::equals)
+                                                .isPresent());
+                assertTrue(
+                        copy,
+                        () -> pod + " is on a released machine, and its shard has no copy elsewhere\n"
+                                + world.cluster.placement());
             }
         }
 
@@ -122,17 +133,21 @@ class RollingPropertyTest {
                 }
                 boolean in = world.ready("patch").equals("True " + Reason.InMaintenance);
                 (in ? released : refused).incrementAndGet();
-                assertTrue(in || refused(), () -> machine + " came to no end: " + world.ready("patch") + " " + world.message("patch")
-                        + "\n" + topology);
+                assertTrue(
+                        in || refused(),
+                        () -> machine + " came to no end: " + world.ready("patch") + " " + world.message("patch") + "\n"
+                                + topology);
                 if (in) {
-                    assertFalse(evict == EvictPods.Always && !on(machine).isEmpty(), () -> on(machine) + " are left on " + machine);
+                    assertFalse(
+                            evict == EvictPods.Always && !on(machine).isEmpty(),
+                            () -> on(machine) + " are left on " + machine);
                     serviced(machine);
                 } else {
                     assertEquals(there, on(machine), world.message("patch"));
-                    assertTrue(world.topology.pods().size() > SMALL
-                            || !SafeOrder.exists(asItIs(), there, bound),
+                    assertTrue(
+                            world.topology.pods().size() > SMALL || !SafeOrder.exists(asItIs(), there, bound),
                             () -> machine + " with " + there + " could be released, and is refused: "
-                            + world.message("patch") + "\n" + topology + "\n" + world.cluster.placement());
+                                    + world.message("patch") + "\n" + topology + "\n" + world.cluster.placement());
                 }
                 if (cordoned) {
                     // by whoever has cordoned it; otherwise pods whose volume is there could not return
@@ -155,10 +170,16 @@ class RollingPropertyTest {
             List<List<String>> shards = new ArrayList<>();
             List<String> spares = new ArrayList<>();
             for (String pod : world.topology.pods()) {
-                if (world.cluster.role(pod) == Role.PRIMARY && !world.cluster.slots(pod).isEmpty()) {
+                if (world.cluster.role(pod) == Role.PRIMARY
+                        && !world.cluster.slots(pod).isEmpty()) {
                     List<String> shard = new ArrayList<>(List.of(pod));
-                    world.topology.pods().stream().filter(r -> world.cluster.role(r) == Role.REPLICA
-                            && world.cluster.primaryOf(r).filter(pod::equals).isPresent()).forEach(shard::add);
+                    world.topology.pods().stream()
+                            .filter(r -> world.cluster.role(r) == Role.REPLICA
+                                    && world.cluster
+                                            .primaryOf(r)
+                                            .filter(pod::equals)
+                                            .isPresent())
+                            .forEach(shard::add);
                     shards.add(shard);
                 } else if (world.cluster.role(pod) == Role.PRIMARY) {
                     spares.add(pod);

@@ -34,7 +34,10 @@ class RollingTest {
     }
 
     private static List<String> on(World world, String machine) {
-        return world.pods.all().stream().filter(p -> p.kubernetesNode().filter(machine::equals).isPresent()).map(p -> p.name()).toList();
+        return world.pods.all().stream()
+                .filter(p -> p.kubernetesNode().filter(machine::equals).isPresent())
+                .map(p -> p.name())
+                .toList();
     }
 
     @Test
@@ -42,12 +45,16 @@ class RollingTest {
         World world = together();
         MaintenanceLoop operator = world.operator();
         enter(world, operator);
-        assertEquals(List.of("cache-3", "cache-4", "cache-5"), world.pods.scheduler().evictions());
+        assertEquals(
+                List.of("cache-3", "cache-4", "cache-5"), world.pods.scheduler().evictions());
         assertEquals(List.of("cache-0", "cache-1", "cache-2"), on(world, NODE));
-        assertTrue(on(world, NODE).stream().allMatch(pod -> world.cluster.slots(pod).isEmpty()));
+        assertTrue(on(world, NODE).stream()
+                .allMatch(pod -> world.cluster.slots(pod).isEmpty()));
         assertTrue(world.pods.cordoned(NODE));
         leave(world, operator);
-        assertEquals(List.of(Role.PRIMARY, Role.REPLICA), List.of(world.cluster.role("cache-0"), world.cluster.role("cache-3")));
+        assertEquals(
+                List.of(Role.PRIMARY, Role.REPLICA),
+                List.of(world.cluster.role("cache-0"), world.cluster.role("cache-3")));
         assertFalse(world.pods.cordoned(NODE));
     }
 
@@ -55,12 +62,16 @@ class RollingTest {
     void a_pod_that_a_drain_has_evicted_before_the_operator_is_not_evicted_once_more() {
         World world = together();
         MaintenanceLoop operator = world.operator();
-        apply(world, spec -> { });
-        world.until(operator, "left", () -> world.kubernetes.get("patch-cache-3").isPresent()
-                && world.ready("patch-cache-3").equals("False WaitingForRelease"));
+        apply(world, spec -> {});
+        world.until(
+                operator,
+                "left",
+                () -> world.kubernetes.get("patch-cache-3").isPresent()
+                        && world.ready("patch-cache-3").equals("False WaitingForRelease"));
         world.pods.scheduler().evictUnneeded("cache-3");
         world.untilReady(operator, "patch", Reason.InMaintenance);
-        assertEquals(List.of("cache-3", "cache-4", "cache-5"), world.pods.scheduler().evictions());
+        assertEquals(
+                List.of("cache-3", "cache-4", "cache-5"), world.pods.scheduler().evictions());
     }
 
     @Test
@@ -77,7 +88,9 @@ class RollingTest {
 
     @Test
     void with_always_no_pod_is_left_and_all_return_to_the_machine() {
-        World world = new World(Topology.of(3, 1, 0).onMachine(NODE, "cache-0", "cache-4").onMachine("worker-1", "cache-1", "cache-5")
+        World world = new World(Topology.of(3, 1, 0)
+                .onMachine(NODE, "cache-0", "cache-4")
+                .onMachine("worker-1", "cache-1", "cache-5")
                 .onMachine("worker-2", "cache-2", "cache-3"));
         String before = world.state();
         MaintenanceLoop operator = world.operator();
@@ -93,14 +106,17 @@ class RollingTest {
 
     @Test
     void a_pod_that_nothing_would_recreate_is_never_evicted() {
-        World world = new World(Topology.of(3, 1, 0).onMachine(NODE, "cache-0", "cache-4").onMachine("worker-1", "cache-1", "cache-5")
+        World world = new World(Topology.of(3, 1, 0)
+                .onMachine(NODE, "cache-0", "cache-4")
+                .onMachine("worker-1", "cache-1", "cache-5")
                 .onMachine("worker-2", "cache-2", "cache-3"));
         world.pods.disown("cache-0");
         MaintenanceLoop operator = world.operator();
         apply(world, spec -> spec.setEvictPods(EvictPods.Always));
         world.untilReady(operator, "patch", Reason.InMaintenance);
         assertEquals(List.of("cache-0"), on(world, NODE));
-        assertTrue(world.message("patch").endsWith("not evicted, because no controller would recreate them: cache-0"),
+        assertTrue(
+                world.message("patch").endsWith("not evicted, because no controller would recreate them: cache-0"),
                 world.message("patch"));
         world.pods.moveTo("cache-0", "worker-1");
         leave(world, operator);
@@ -109,7 +125,9 @@ class RollingTest {
 
     @Test
     void a_budget_that_would_never_allow_it_does_not_keep_pods_that_serve_nothing() {
-        World world = new World(Topology.of(3, 1, 0).onMachine(NODE, "cache-0", "cache-4").onMachine("worker-1", "cache-1", "cache-5")
+        World world = new World(Topology.of(3, 1, 0)
+                .onMachine(NODE, "cache-0", "cache-4")
+                .onMachine("worker-1", "cache-1", "cache-5")
                 .onMachine("worker-2", "cache-2", "cache-3"));
         world.pods.scheduler().atMost(2);
         world.pods.scheduler().budget(1);
@@ -133,9 +151,12 @@ class RollingTest {
             }
             String before = world.state();
             MaintenanceLoop operator = world.operator();
-            apply(world, spec -> { });
+            apply(world, spec -> {});
             world.until(operator, "refused", () -> world.stalled("patch"));
-            assertEquals("False " + (volume ? Reason.VolumeBound : Reason.NoOtherMachine), world.ready("patch"), world.message("patch"));
+            assertEquals(
+                    "False " + (volume ? Reason.VolumeBound : Reason.NoOtherMachine),
+                    world.ready("patch"),
+                    world.message("patch"));
             assertEquals(before.replace("resources []", "resources [patch]"), world.state());
             assertFalse(world.pods.cordoned(NODE));
         }
@@ -147,10 +168,14 @@ class RollingTest {
         String before = world.cluster.placement();
         world.pods.scheduler().fitsOnly("cache-3", NODE);
         MaintenanceLoop operator = world.operator();
-        apply(world, spec -> { });
-        world.until(operator, "evicted", () -> !world.pods.scheduler().evictions().isEmpty());
-        world.until(operator, "as before", () -> world.kubernetes.names().equals(List.of("patch"))
-                && world.ready("patch").equals("False NotReadyElsewhere"));
+        apply(world, spec -> {});
+        world.until(
+                operator, "evicted", () -> !world.pods.scheduler().evictions().isEmpty());
+        world.until(
+                operator,
+                "as before",
+                () -> world.kubernetes.names().equals(List.of("patch"))
+                        && world.ready("patch").equals("False NotReadyElsewhere"));
         assertFalse(world.pods.cordoned(NODE));
         assertEquals(before, world.cluster.placement());
         turns(world, operator, 30);
@@ -160,8 +185,13 @@ class RollingTest {
     @Test
     void without_the_right_to_evict_slots_move_instead_and_pods_come_back_where_they_are() {
         World world = new World(Topology.of(3, 1, 0).onMachine(NODE, "cache-3"));
-        MaintenanceLoop operator = world.operator(new CallCounter(0), FaultyKubernetes.of(world.kubernetes,
-                name -> Set.of("elsewhere", "evict").contains(name) ? FaultyKubernetes.Fault.FORBIDDEN : FaultyKubernetes.Fault.NONE));
+        MaintenanceLoop operator = world.operator(
+                new CallCounter(0),
+                FaultyKubernetes.of(
+                        world.kubernetes,
+                        name -> Set.of("elsewhere", "evict").contains(name)
+                                ? FaultyKubernetes.Fault.FORBIDDEN
+                                : FaultyKubernetes.Fault.NONE));
         enter(world, operator);
         assertTrue(world.cluster.slots("cache-0").isEmpty());
         // the drain

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** A node in maintenance is back and refuses the operator, since the restart has lost the operator's user: is it said to be closed? */
 class UnclosedTest {
-    private static final String REFUSED = "refuses the login of user maintenance: wrong password, no such user, or the user is off";
+    private static final String REFUSED =
+            "refuses the login of user maintenance: wrong password, no such user, or the user is off";
 
     private final World world = new World(Topology.of(3, 1, 0));
     private final String before = world.state();
@@ -27,7 +28,7 @@ class UnclosedTest {
 
     @BeforeEach
     void enter() {
-        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
     }
 
@@ -37,13 +38,18 @@ class UnclosedTest {
         world.cluster.trouble("cache-1", ServerException.Kind.AuthenticationFailed, REFUSED);
         world.until(operator, "told", this::notClosed);
         assertEquals("True InMaintenance", world.ready("patch"), "the others say that it owns no slot");
-        assertTrue(world.kubernetes.events().stream().anyMatch(e -> e.warning() && e.reason().equals(EventReason.NotClosed.name())));
-        assertSaysWhatToDo(ConditionList.find(world.kubernetes.get("patch").orElseThrow(), ConditionType.Closed).orElseThrow()
+        assertTrue(world.kubernetes.events().stream()
+                .anyMatch(e -> e.warning() && e.reason().equals(EventReason.NotClosed.name())));
+        assertSaysWhatToDo(ConditionList.find(world.kubernetes.get("patch").orElseThrow(), ConditionType.Closed)
+                .orElseThrow()
                 .getMessage());
 
         world.kubernetes.delete("patch");
-        world.until(operator, "told on the way out", () -> world.ready("patch").equals("False AuthenticationFailed")
-                && world.condition("patch", ConditionType.Restored).isPresent());
+        world.until(
+                operator,
+                "told on the way out",
+                () -> world.ready("patch").equals("False AuthenticationFailed")
+                        && world.condition("patch", ConditionType.Restored).isPresent());
         assertSaysWhatToDo(world.message("patch"));
         world.cluster.noTrouble("cache-1");
         world.until(operator, "gone", () -> world.kubernetes.get("patch").isEmpty());
@@ -56,7 +62,12 @@ class UnclosedTest {
         world.cluster.trouble("cache-1", ServerException.Kind.AuthenticationFailed, REFUSED);
         world.until(operator, "told", this::notClosed);
         world.cluster.noTrouble("cache-1");
-        world.until(operator, "closed", () -> world.cluster.setting("cache-1", "cluster-allow-replica-migration").equals("no"));
+        world.until(
+                operator,
+                "closed",
+                () -> world.cluster
+                        .setting("cache-1", "cluster-allow-replica-migration")
+                        .equals("no"));
         world.untilReady(operator, "patch", Reason.InMaintenance);
         assertEquals(Optional.of("True MarkedClosed"), world.condition("patch", ConditionType.Closed));
     }
@@ -80,7 +91,8 @@ class UnclosedTest {
         moved.kubernetes.apply("patch", "cache-1", spec -> spec.setMode(Mode.Off));
         moved.untilReady(mover, "patch", Reason.Restored);
         assertEquals(Optional.of("True WithDifferences"), moved.condition("patch", ConditionType.Restored));
-        assertTrue(moved.message("patch").contains("cluster-allow-replica-migration on cache-4 (was yes, now unknown)"),
+        assertTrue(
+                moved.message("patch").contains("cluster-allow-replica-migration on cache-4 (was yes, now unknown)"),
                 moved.message("patch"));
     }
 

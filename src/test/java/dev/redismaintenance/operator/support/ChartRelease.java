@@ -56,7 +56,9 @@ public final class ChartRelease implements AutoCloseable {
                 crds: { create: false }
                 userRoles: { create: false }
                 """.formatted(ground.namespace));
-        this.objects = rendered.stream().filter(object -> !(object instanceof Deployment)).toList();
+        this.objects = rendered.stream()
+                .filter(object -> !(object instanceof Deployment))
+                .toList();
         this.deployment = Chart.of(Deployment.class, rendered).get(0).getSpec();
         this.tenant = ground.user("tenant", "create");
     }
@@ -64,27 +66,43 @@ public final class ChartRelease implements AutoCloseable {
     /** Returns when permissions and policies are in force and all operator pods have started. */
     public void install() throws IOException {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
-        ground.client.resource(new NamespaceBuilder().withNewMetadata().withName(home).endMetadata().build()).create();
-        objects.forEach(object -> ground.client.resource(object).forceConflicts().serverSideApply());
+        ground.client
+                .resource(new NamespaceBuilder()
+                        .withNewMetadata()
+                        .withName(home)
+                        .endMetadata()
+                        .build())
+                .create();
+        objects.forEach(
+                object -> ground.client.resource(object).forceConflicts().serverSideApply());
         String kubeconfig = ground.kubeconfig(home);
-        try (KubernetesClient account = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build()) {
-            Awaitility.await("the permissions").atMost(PATIENCE).until(() ->
-                    Ground.may(account, "list", "pods", Optional.of(ground.namespace))
+        try (KubernetesClient account = new KubernetesClientBuilder()
+                .withConfig(Config.fromKubeconfig(kubeconfig))
+                .build()) {
+            Awaitility.await("the permissions")
+                    .atMost(PATIENCE)
+                    .until(() -> Ground.may(account, "list", "pods", Optional.of(ground.namespace))
                             && Ground.may(account, "list", "nodes", Optional.empty()));
         }
         for (int i = 0; i < deployment.getReplicas(); i++) {
             String name = "operator-" + i;
             pods.put(name, OperatorProcess.start(kubeconfig, environment(name)));
         }
-        Awaitility.await("the admission policy").atMost(PATIENCE)
-                .until(this::refusal, said -> said.filter(text -> text.contains("ValidatingAdmissionPolicy")).isPresent());
-        pods.forEach((name, process) -> Awaitility.await("the start of " + name).atMost(PATIENCE).until(process::awaitStarted));
+        Awaitility.await("the admission policy")
+                .atMost(PATIENCE)
+                .until(
+                        this::refusal,
+                        said -> said.filter(text -> text.contains("ValidatingAdmissionPolicy"))
+                                .isPresent());
+        pods.forEach((name, process) ->
+                Awaitility.await("the start of " + name).atMost(PATIENCE).until(process::awaitStarted));
     }
 
     /** The container runtime sets HOSTNAME, by which the Lease names its holder. */
     private Map<String, String> environment(String pod) {
-        Map<String, String> environment = new TreeMap<>(deployment.getTemplate().getSpec().getContainers().get(0).getEnv().stream()
-                .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue)));
+        Map<String, String> environment =
+                new TreeMap<>(deployment.getTemplate().getSpec().getContainers().get(0).getEnv().stream()
+                        .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue)));
         environment.put("HOSTNAME", pod);
         return environment;
     }
@@ -99,32 +117,45 @@ public final class ChartRelease implements AutoCloseable {
      */
     public void killLeaseHolderAfter(Runnable work) {
         CompletableFuture<OperatorProcess> holder = new CompletableFuture<>();
-        try (Watch watch = ground.client.leases().inNamespace(ground.namespace).withName(NamespaceLease.NAME).watch(new Watcher<>() {
-            @Override
-            public void eventReceived(Action action, Lease lease) {
-                holderOf(lease).ifPresent(holder::complete);
-            }
+        try (Watch watch = ground.client
+                .leases()
+                .inNamespace(ground.namespace)
+                .withName(NamespaceLease.NAME)
+                .watch(new Watcher<>() {
+                    @Override
+                    public void eventReceived(Action action, Lease lease) {
+                        holderOf(lease).ifPresent(holder::complete);
+                    }
 
-            @Override
-            public void onClose(WatcherException cause) {
-                holder.completeExceptionally(cause);
-            }
-        })) {
+                    @Override
+                    public void onClose(WatcherException cause) {
+                        holder.completeExceptionally(cause);
+                    }
+                })) {
             work.run();
-            Awaitility.await("a holder of the Lease").atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(holder::isDone);
+            Awaitility.await("a holder of the Lease")
+                    .atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(holder::isDone);
             holder.join().kill();
         }
     }
 
     private Optional<OperatorProcess> holderOf(Lease lease) {
         return Optional.ofNullable(lease.getSpec().getHolderIdentity())
-                .flatMap(holder -> pods.keySet().stream().filter(pod -> holder.contains("_" + pod + "_")).findFirst()).map(pods::get);
+                .flatMap(holder -> pods.keySet().stream()
+                        .filter(pod -> holder.contains("_" + pod + "_"))
+                        .findFirst())
+                .map(pods::get);
     }
 
     /** Returns why a user who may not patch Nodes cannot name one in a NodeMaintenance; empty if nothing refuses it. */
     private Optional<String> refusal() {
         NodeMaintenance probe = new NodeMaintenance();
-        probe.setMetadata(new ObjectMetaBuilder().withNamespace(ground.namespace).withName("probe").build());
+        probe.setMetadata(new ObjectMetaBuilder()
+                .withNamespace(ground.namespace)
+                .withName("probe")
+                .build());
         probe.setSpec(new NodeMaintenanceSpec());
         probe.getSpec().setNodeName("worker-1");
         try {
@@ -142,10 +173,13 @@ public final class ChartRelease implements AutoCloseable {
             pods.values().forEach(OperatorProcess::kill);
             objects.forEach(object -> ground.client.resource(object).delete());
             for (Map.Entry<String, OperatorProcess> pod : pods.entrySet()) {
-                System.out.println("log of " + pod.getKey() + ":\n" + Files.readString(pod.getValue().log()));
+                System.out.println("log of " + pod.getKey() + ":\n"
+                        + Files.readString(pod.getValue().log()));
             }
             // the API server drops a policy a moment after its deletion, and would apply it to the next test
-            Awaitility.await("the end of the admission policy").atMost(PATIENCE).until(this::refusal, Optional::isEmpty);
+            Awaitility.await("the end of the admission policy")
+                    .atMost(PATIENCE)
+                    .until(this::refusal, Optional::isEmpty);
         } finally {
             pods.values().forEach(OperatorProcess::close);
         }

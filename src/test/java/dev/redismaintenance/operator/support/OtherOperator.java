@@ -48,7 +48,11 @@ public final class OtherOperator implements AutoCloseable {
         }
 
         int slots() {
-            return own.stream().skip(8).filter(range -> !range.startsWith("[")).mapToInt(Seen::count).sum();
+            return own.stream()
+                    .skip(8)
+                    .filter(range -> !range.startsWith("["))
+                    .mapToInt(Seen::count)
+                    .sum();
         }
 
         boolean idle() {
@@ -110,11 +114,22 @@ public final class OtherOperator implements AutoCloseable {
 
     private Optional<Seen> look(String pod) {
         try (Jedis jedis = cluster.jedis(pod)) {
-            List<List<String>> rows = jedis.clusterNodes().lines().filter(line -> !line.isBlank()).map(line -> Arrays.asList(line.strip()
-                    .split(" "))).toList();
-            List<String> own = rows.stream().filter(row -> row.get(2).contains("myself")).findFirst().orElseThrow();
+            List<List<String>> rows = jedis.clusterNodes()
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .map(line -> Arrays.asList(line.strip().split(" ")))
+                    .toList();
+            List<String> own = rows.stream()
+                    .filter(row -> row.get(2).contains("myself"))
+                    .findFirst()
+                    .orElseThrow();
             int ordinal = Integer.parseInt(pod.substring(pod.lastIndexOf('-') + 1));
-            return Optional.of(new Seen(pod, ordinal % shards, own.get(0), rows.stream().filter(row -> row != own).toList(), own));
+            return Optional.of(new Seen(
+                    pod,
+                    ordinal % shards,
+                    own.get(0),
+                    rows.stream().filter(row -> row != own).toList(),
+                    own));
         } catch (JedisException | IllegalStateException e) {
             return Optional.empty();
         }
@@ -123,7 +138,8 @@ public final class OtherOperator implements AutoCloseable {
     private void forget(List<Seen> all, Set<String> addresses) {
         for (Seen seen : all) {
             for (List<String> row : seen.others()) {
-                boolean failed = List.of(row.get(2).split(",")).contains("fail") || row.get(2).contains("noaddr");
+                boolean failed = List.of(row.get(2).split(",")).contains("fail")
+                        || row.get(2).contains("noaddr");
                 if (failed && !addresses.contains(row.get(1).split(":")[0])) {
                     try (Jedis jedis = cluster.jedis(seen.pod())) {
                         jedis.clusterForget(row.get(0));
@@ -135,7 +151,9 @@ public final class OtherOperator implements AutoCloseable {
     }
 
     private boolean meet(List<Seen> all) {
-        Optional<Seen> known = all.stream().filter(s -> !s.others().isEmpty() && s.primary() && s.slots() > 0).findFirst();
+        Optional<Seen> known = all.stream()
+                .filter(s -> !s.others().isEmpty() && s.primary() && s.slots() > 0)
+                .findFirst();
         List<Seen> alone = all.stream().filter(s -> s.others().isEmpty()).toList();
         known.ifPresent(k -> alone.forEach(a -> {
             meet(a.pod(), k.pod());
@@ -154,7 +172,9 @@ public final class OtherOperator implements AutoCloseable {
     private boolean attach(List<Seen> all) {
         Map<Seen, Seen> replicas = new LinkedHashMap<>();
         for (Seen idle : all.stream().filter(Seen::idle).toList()) {
-            all.stream().filter(s -> s.shard() == idle.shard() && s.primary() && s.slots() > 0).findFirst()
+            all.stream()
+                    .filter(s -> s.shard() == idle.shard() && s.primary() && s.slots() > 0)
+                    .findFirst()
                     .ifPresent(primary -> replicas.put(idle, primary));
         }
         replicas.forEach((replica, primary) -> {
@@ -169,17 +189,33 @@ public final class OtherOperator implements AutoCloseable {
     private void refill(List<Seen> all, Seen empty) throws IOException, InterruptedException {
         Seen most = all.stream().max(Comparator.comparing(Seen::slots)).orElseThrow();
         if (image.equals("valkey:9.1")) {
-            String range = most.own().stream().skip(8).filter(text -> !text.startsWith("[")).findFirst().orElseThrow();
+            String range = most.own().stream()
+                    .skip(8)
+                    .filter(text -> !text.startsWith("["))
+                    .findFirst()
+                    .orElseThrow();
             int first = Integer.parseInt(range.split("-")[0]);
             int last = Math.min(first + AT_ONCE, Integer.parseInt(range.substring(range.indexOf('-') + 1)));
             try (Jedis jedis = cluster.jedis(most.pod())) {
-                jedis.sendCommand(Protocol.Command.CLUSTER, "MIGRATESLOTS", "SLOTSRANGE", String.valueOf(first), String.valueOf(last),
-                        "NODE", empty.id());
+                jedis.sendCommand(
+                        Protocol.Command.CLUSTER,
+                        "MIGRATESLOTS",
+                        "SLOTSRANGE",
+                        String.valueOf(first),
+                        String.valueOf(last),
+                        "NODE",
+                        empty.id());
             }
         } else {
-            Process tool = new ProcessBuilder(Servers.tool(image).toString(), "--cluster", "rebalance", cluster.address(most.pod())
-                    .toString(),
-                    "--cluster-use-empty-masters").redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+            Process tool = new ProcessBuilder(
+                            Servers.tool(image).toString(),
+                            "--cluster",
+                            "rebalance",
+                            cluster.address(most.pod()).toString(),
+                            "--cluster-use-empty-masters")
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
             try {
                 tool.waitFor(BOUND_SECONDS, TimeUnit.SECONDS);
             } finally {

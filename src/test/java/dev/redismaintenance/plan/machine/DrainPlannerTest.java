@@ -21,7 +21,8 @@ class DrainPlannerTest {
     }
 
     private static Leaving waited(Leaving l, int seconds) {
-        return new Leaving(l.machine(), l.why(), l.certain(), l.since(), l.pods(), l.taken(), Duration.ofSeconds(seconds));
+        return new Leaving(
+                l.machine(), l.why(), l.certain(), l.since(), l.pods(), l.taken(), Duration.ofSeconds(seconds));
     }
 
     private static Running at(String machine, int quiet) {
@@ -90,10 +91,17 @@ class DrainPlannerTest {
     @Test
     void pods_that_have_left_serve_again_before_those_of_the_next_machine_leave() {
         List<Leaving> all = List.of(cordoned("a", 10), cordoned("b", 11));
-        assertEquals(Optional.empty(), next(all, List.of(gone("b", Pods.UNPLACED, Duration.ofSeconds(9)))), "a place may be found");
-        assertEquals(begins("a"), next(all, List.of(gone("b", Pods.UNPLACED, Duration.ofSeconds(10)))), "there is none");
+        assertEquals(
+                Optional.empty(),
+                next(all, List.of(gone("b", Pods.UNPLACED, Duration.ofSeconds(9)))),
+                "a place may be found");
+        assertEquals(
+                begins("a"), next(all, List.of(gone("b", Pods.UNPLACED, Duration.ofSeconds(10)))), "there is none");
         assertEquals(Optional.empty(), next(all, List.of(gone("b", Pods.ARRIVING, Duration.ofMinutes(14)))));
-        assertEquals(begins("a"), next(all, List.of(gone("b", Pods.ARRIVING, Duration.ofMinutes(15)))), "it is not ready for so long");
+        assertEquals(
+                begins("a"),
+                next(all, List.of(gone("b", Pods.ARRIVING, Duration.ofMinutes(15)))),
+                "it is not ready for so long");
         assertEnds("b", next(all, List.of(gone("b", Pods.ELSEWHERE, Duration.ofSeconds(5)))));
     }
 
@@ -102,7 +110,8 @@ class DrainPlannerTest {
         List<Leaving> all = List.of(cordoned("a", 100), cordoned("b", 100));
         assertEquals("a", ((Drain.End) next(all, List.of(at("a", 30))).orElseThrow()).maintenance());
         assertEquals(begins("b"), next(List.of(waited(cordoned("a", 101), 1), cordoned("b", 101)), List.of()));
-        assertEquals(begins("a"), next(List.of(waited(cordoned("a", 140), 40), waited(cordoned("b", 140), 1)), List.of()));
+        assertEquals(
+                begins("a"), next(List.of(waited(cordoned("a", 140), 40), waited(cordoned("b", 140), 1)), List.of()));
     }
 
     @Test
@@ -112,9 +121,14 @@ class DrainPlannerTest {
 
     @Test
     void one_that_a_person_has_deleted_is_not_made_again_before_the_cordon_is_over() {
-        assertEquals(Optional.empty(), DrainPlanner.next(List.of(cordoned("a", 100)), List.of(), Set.of("a"), CORDON_FOR));
-        assertEquals(Optional.of(new Drain.Forget("a")), DrainPlanner.next(List.of(), List.of(), Set.of("a"), CORDON_FOR));
-        assertEquals(Optional.empty(), next(List.of(waited(cordoned("a", 100), 1)), List.of()), "it is not known yet who has ended it");
+        assertEquals(
+                Optional.empty(), DrainPlanner.next(List.of(cordoned("a", 100)), List.of(), Set.of("a"), CORDON_FOR));
+        assertEquals(
+                Optional.of(new Drain.Forget("a")), DrainPlanner.next(List.of(), List.of(), Set.of("a"), CORDON_FOR));
+        assertEquals(
+                Optional.empty(),
+                next(List.of(waited(cordoned("a", 100), 1)), List.of()),
+                "it is not known yet who has ended it");
     }
 
     @Test

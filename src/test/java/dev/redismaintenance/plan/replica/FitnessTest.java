@@ -47,7 +47,10 @@ class FitnessTest {
     void the_only_copy_of_a_shard_is_not_touched_while_its_disk_is_full() {
         Story story = Story.of(BARE, "cache-0");
         story.cluster().fillDisk("cache-0", true);
-        story.isRefused(Reason.DiskFull, "cannot write to the disk of pod cache-0 (aof_last_write_status:err)", "Free disk space in this pod")
+        story.isRefused(
+                        Reason.DiskFull,
+                        "cannot write to the disk of pod cache-0 (aof_last_write_status:err)",
+                        "Free disk space in this pod")
                 .nothingChanged();
     }
 
@@ -60,7 +63,9 @@ class FitnessTest {
         Story told = Story.of(SMALL, "cache-0");
         told.cluster().fillDisk("cache-3", true);
         told.maintenance().demoteNode(true);
-        told.isRefused(Reason.NoEligibleReplica, "cache-3: cannot write to the disk of pod cache-3 (aof_last_write_status:err)")
+        told.isRefused(
+                        Reason.NoEligibleReplica,
+                        "cache-3: cannot write to the disk of pod cache-3 (aof_last_write_status:err)")
                 .nothingChanged();
     }
 
@@ -77,7 +82,11 @@ class FitnessTest {
     void nothing_is_begun_while_another_primary_would_end_with_the_next_change_of_the_cluster() {
         Story story = Story.of(SMALL, "cache-0");
         story.cluster().fillDisk("cache-1", true);
-        story.isRefused(Reason.GateRefused, "ClusterHealthy", "cache-1 cannot write to the disk of its pod", "Free disk space in this pod")
+        story.isRefused(
+                        Reason.GateRefused,
+                        "ClusterHealthy",
+                        "cache-1 cannot write to the disk of its pod",
+                        "Free disk space in this pod")
                 .nothingChanged();
     }
 
@@ -97,7 +106,8 @@ class FitnessTest {
 
     @Test
     void a_replica_that_its_owner_keeps_from_promotion_is_nobody_s_heir() {
-        Story story = Story.of(Topology.of(3, 2, 0).inZone("a", "cache-0", "cache-3").inZone("b", "cache-6"), "cache-0");
+        Story story =
+                Story.of(Topology.of(3, 2, 0).inZone("a", "cache-0", "cache-3").inZone("b", "cache-6"), "cache-0");
         story.cluster().configure("cache-6", Setting.REPLICA_NO_FAILOVER, "yes");
         story.enters();
         assertEquals(Role.PRIMARY, story.cluster().role("cache-3"), "another zone would be preferred else");
@@ -142,7 +152,8 @@ class FitnessTest {
         Story slots = on(Flavour.REDIS_7, SMALL, "cache-0");
         update(slots, Flavour.REDIS_8, "cache-3", "cache-4", "cache-5");
         slots.enters();
-        assertEquals(Role.PRIMARY, slots.cluster().role("cache-0"), "its slots have moved to primaries of its own version");
+        assertEquals(
+                Role.PRIMARY, slots.cluster().role("cache-0"), "its slots have moved to primaries of its own version");
         slots.leaves().isAsBefore();
 
         Story told = on(Flavour.REDIS_7, SMALL, "cache-0");
@@ -151,8 +162,10 @@ class FitnessTest {
         told.enters();
         assertEquals(Role.PRIMARY, told.cluster().role("cache-3"));
         told.cluster().cutLink("cache-0", true);
-        told.off().isRefused(Reason.CannotRestore,
-                "cache-0 runs redis 7.0.15 and cannot load a copy of cache-3, which runs redis 8.8.0: update it");
+        told.off()
+                .isRefused(
+                        Reason.CannotRestore,
+                        "cache-0 runs redis 7.0.15 and cannot load a copy of cache-3, which runs redis 8.8.0: update it");
         update(told, Flavour.REDIS_8, "cache-0");
         told.cluster().cutLink("cache-0", false);
         told.leaves().isAsBefore();
@@ -179,7 +192,8 @@ class FitnessTest {
     void the_first_that_was_updated_cannot_give_its_slots_to_older_ones_and_nothing_is_changed(Flavour older) {
         Story story = on(older, BARE, "cache-1");
         update(story, older == Flavour.REDIS_7 ? Flavour.REDIS_8 : Flavour.VALKEY_9, "cache-1");
-        story.isRefused(Reason.NoEligibleTaker, "cache-0 runs", "which cannot read the keys of", "cache-2 runs").changedNothing();
+        story.isRefused(Reason.NoEligibleTaker, "cache-0 runs", "which cannot read the keys of", "cache-2 runs")
+                .changedNothing();
     }
 
     @Test
@@ -195,12 +209,17 @@ class FitnessTest {
     void the_last_one_to_be_updated_gives_its_slots_away_when_the_request_says_so_and_gets_them_back_once_it_is() {
         Story story = on(Flavour.VALKEY_8, BARE, "cache-1");
         update(story, Flavour.VALKEY_9, "cache-0", "cache-2");
-        story.isRefused(Reason.NoEligibleTaker, "could not take the slots back from it", "If cache-1 returns updated, set demoteNode: false")
+        story.isRefused(
+                        Reason.NoEligibleTaker,
+                        "could not take the slots back from it",
+                        "If cache-1 returns updated, set demoteNode: false")
                 .changedNothing();
         story.maintenance().demoteNode(false);
         story.enters();
-        story.off().isRefused(Reason.CannotRestore,
-                "which runs valkey 9.1.2, and cache-1 with valkey 8.1.1 cannot read its keys: update it");
+        story.off()
+                .isRefused(
+                        Reason.CannotRestore,
+                        "which runs valkey 9.1.2, and cache-1 with valkey 8.1.1 cannot read its keys: update it");
         update(story, Flavour.VALKEY_9, "cache-1");
         story.leaves();
         assertEquals(SlotRanges.of(5461, 10921), story.cluster().slots("cache-1"));

@@ -45,14 +45,18 @@ class FollowersTest {
     @Test
     void on_the_way_back_it_is_sent_to_the_node_again() {
         story.enters().leaves().isAsBefore();
-        List.of("cache-3", "cache-6").forEach(pod -> assertEquals("cache-0", cluster.primaryOf(pod).orElseThrow()));
+        List.of("cache-3", "cache-6")
+                .forEach(pod -> assertEquals("cache-0", cluster.primaryOf(pod).orElseThrow()));
     }
 
     @Test
     void one_that_does_not_answer_is_named_with_what_to_send_it() {
         story.stopsBefore(Step.Replicate.class);
         cluster.trouble(other(), ServerException.Kind.AuthenticationFailed, "refuses the login");
-        story.waits(Reason.WaitingForReplica, other() + " still replicates from cache-0, which is no longer a primary", "refuses the login",
+        story.waits(
+                Reason.WaitingForReplica,
+                other() + " still replicates from cache-0, which is no longer a primary",
+                "refuses the login",
                 "CLUSTER REPLICATE " + cluster.id(heir()).value());
         cluster.noTrouble(other());
         story.enters();

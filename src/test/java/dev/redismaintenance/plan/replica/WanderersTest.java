@@ -57,6 +57,9 @@ class WanderersTest {
     }
 
     private static void assertTold(Story story, String what) {
-        assertTrue(story.maintenance().decisions().stream().anyMatch(d -> d.message().contains(what)), what);
+        assertTrue(
+                story.maintenance().decisions().stream()
+                        .anyMatch(d -> d.message().contains(what)),
+                what);
     }
 }

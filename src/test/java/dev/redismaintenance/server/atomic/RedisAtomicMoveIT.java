@@ -68,13 +68,21 @@ class RedisAtomicMoveIT {
     }
 
     private void populate(int slot, int keys, int bytes) {
-        cluster.tell(cluster.source, "DEBUG", "POPULATE", String.valueOf(keys), "{" + Tags.of(slot) + "}k", String.valueOf(bytes));
+        cluster.tell(
+                cluster.source,
+                "DEBUG",
+                "POPULATE",
+                String.valueOf(keys),
+                "{" + Tags.of(slot) + "}k",
+                String.valueOf(bytes));
     }
 
     @Core
     @Test
     void all_kinds_of_data_go_and_come_back_as_they_were_and_no_acknowledged_write_is_lost() throws Exception {
-        assertEquals(MoveWay.ATOMIC_FROM_TARGET, servers.report(cluster.source.endpoint()).way());
+        assertEquals(
+                MoveWay.ATOMIC_FROM_TARGET,
+                servers.report(cluster.source.endpoint()).way());
         AnyData data = new AnyData(cluster.source);
         data.write();
         Map<String, String> before = data.digests(List.of(cluster.source));
@@ -84,8 +92,11 @@ class RedisAtomicMoveIT {
         try (SlotWriter writer = new SlotWriter(cluster.servers())) {
             work.move(cluster.order(ThreePrimaries.OF_SOURCE), out);
             assertEquals(before, data.digests(List.of(cluster.target)));
-            Transfer home = new Transfer(cluster.id(cluster.target), cluster.id(cluster.source), ThreePrimaries.OF_SOURCE);
-            work.move(new Order(home, cluster.target.endpoint(), cluster.source.endpoint(), List.of(), Optional.empty()), back);
+            Transfer home =
+                    new Transfer(cluster.id(cluster.target), cluster.id(cluster.source), ThreePrimaries.OF_SOURCE);
+            work.move(
+                    new Order(home, cluster.target.endpoint(), cluster.source.endpoint(), List.of(), Optional.empty()),
+                    back);
             writer.stopAndCheck();
         }
         assertEquals(ThreePrimaries.OF_SOURCE, out.moved);
@@ -123,7 +134,9 @@ class RedisAtomicMoveIT {
         slow("1000");
         Steps steps = new Steps();
         CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> {
-            ThreePrimaries.eventually("copied", () -> tasks(cluster.target).stream().anyMatch(t -> t.state().equals("accumulate-buffer")));
+            ThreePrimaries.eventually(
+                    "copied",
+                    () -> tasks(cluster.target).stream().anyMatch(t -> t.state().equals("accumulate-buffer")));
             steps.stop();
         });
         work.move(cluster.order(SLOTS), steps);
@@ -147,7 +160,8 @@ class RedisAtomicMoveIT {
         servers.cancelJobs(cluster.target.endpoint());
         Thread.sleep(1500);
         assertFalse(active(cluster.source) || active(cluster.target));
-        assertEquals(List.of(id), tasks(cluster.target).stream().map(SlotJob::id).toList());
+        assertEquals(
+                List.of(id), tasks(cluster.target).stream().map(SlotJob::id).toList());
         assertEquals(ThreePrimaries.OF_SOURCE, cluster.own(cluster.source).slots());
     }
 
@@ -177,7 +191,8 @@ class RedisAtomicMoveIT {
         }
         ServerException e = move.join().orElseThrow();
         assertEquals(Kind.Refused, e.kind(), e::getMessage);
-        for (String words : List.of("4 times in a row", "client-output-buffer-limit replica of " + cluster.source.address())) {
+        for (String words :
+                List.of("4 times in a row", "client-output-buffer-limit replica of " + cluster.source.address())) {
             assertTrue(e.getMessage().contains(words), e::getMessage);
         }
         assertFalse(e.getMessage().contains("user request"), e::getMessage);

@@ -19,7 +19,8 @@ class KnownLinesTest {
     });
 
     private static String line(int node, String flags, String heard, String rest) {
-        return String.format("%08x%032x 10.0.0.%d:6379@16379 %s - %s %s", node * 0x9E3779B1, node, node % 250, flags, heard, rest);
+        return String.format(
+                "%08x%032x 10.0.0.%d:6379@16379 %s - %s %s", node * 0x9E3779B1, node, node % 250, flags, heard, rest);
     }
 
     private NodeRow row(String line) {
@@ -36,9 +37,12 @@ class KnownLinesTest {
     @Test
     void a_line_that_differs_in_anything_else_is_another_one() {
         NodeRow first = row(line(1, "master", "0 1", "3 connected 0-99"));
-        for (String other : List.of(line(1, "myself,master", "0 1", "3 connected 0-99"), line(1, "master", "0 1", "4 connected 0-99"),
-                line(1, "master", "0 1", "3 disconnected 0-99"), line(1, "master", "0 1", "3 connected 0-98"), line(1, "master", "0 1",
-                "3 connected"),
+        for (String other : List.of(
+                line(1, "myself,master", "0 1", "3 connected 0-99"),
+                line(1, "master", "0 1", "4 connected 0-99"),
+                line(1, "master", "0 1", "3 disconnected 0-99"),
+                line(1, "master", "0 1", "3 connected 0-98"),
+                line(1, "master", "0 1", "3 connected"),
                 line(2, "master", "0 1", "3 connected 0-99"))) {
             assertNotSame(first, row(other));
             assertEquals(ClusterNodesText.row(other), row(other));
@@ -47,7 +51,9 @@ class KnownLinesTest {
 
     @Test
     void of_a_thousand_nodes_nearly_all_are_still_known_when_the_next_server_tells_of_them() {
-        List<String> all = IntStream.range(0, 1000).mapToObj(i -> line(i, "master", "0 1", "3 connected 0-99")).toList();
+        List<String> all = IntStream.range(0, 1000)
+                .mapToObj(i -> line(i, "master", "0 1", "3 connected 0-99"))
+                .toList();
         all.forEach(this::row);
         read.set(0);
         all.forEach(this::row);

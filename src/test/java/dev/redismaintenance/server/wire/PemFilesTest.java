@@ -33,8 +33,16 @@ class PemFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"rsa-pkcs8", "rsa-pkcs1", "ec-pkcs8", "ec-sec1", "ec-sec1-after-parameters", "ec-sec1-curve-in-numbers",
-            "ed25519-pkcs8"})
+    @ValueSource(
+            strings = {
+                "rsa-pkcs8",
+                "rsa-pkcs1",
+                "ec-pkcs8",
+                "ec-sec1",
+                "ec-sec1-after-parameters",
+                "ec-sec1-curve-in-numbers",
+                "ed25519-pkcs8"
+            })
     void a_key_is_read_in_the_form_that_programs_write(String name) throws IOException {
         X509Certificate owner = certificate(name.substring(0, name.indexOf('-')) + ".crt");
         PrivateKey key = PemFiles.privateKey(file(name + ".key"), owner);
@@ -52,16 +60,22 @@ class PemFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "ec-pkcs8-encrypted.key|is encrypted; take the password off with: openssl pkey -in KEY -out NEWKEY",
-        "ec-sec1-encrypted.key|is encrypted; take the password off with: openssl pkey -in KEY -out NEWKEY",
-        "rsa-pkcs1-encrypted.key|is encrypted; take the password off with: openssl pkey -in KEY -out NEWKEY",
-        "ec-openssh.key|is a key of a kind that is not read (-----BEGIN OPENSSH PRIVATE KEY-----); make an RSA or EC key, and a "
-        + "certificate for it",
-        "ec.crt|holds no PEM private key (-----BEGIN PRIVATE KEY-----)"})
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ec-pkcs8-encrypted.key|is encrypted; take the password off with: openssl pkey -in KEY -out NEWKEY",
+                "ec-sec1-encrypted.key|is encrypted; take the password off with: openssl pkey -in KEY -out NEWKEY",
+                "rsa-pkcs1-encrypted.key|is encrypted; take the password off with: openssl pkey -in KEY -out NEWKEY",
+                "ec-openssh.key|is a key of a kind that is not read (-----BEGIN OPENSSH PRIVATE KEY-----); make an RSA or EC key, and a "
+                        + "certificate for it",
+                "ec.crt|holds no PEM private key (-----BEGIN PRIVATE KEY-----)"
+            })
     void one_that_cannot_be_used_is_told_with_the_way_out(String file, String message) throws IOException {
         X509Certificate owner = certificate("ec.crt");
-        assertEquals(message, assertThrows(IllegalArgumentException.class, () -> PemFiles.privateKey(file(file), owner)).getMessage());
+        assertEquals(
+                message,
+                assertThrows(IllegalArgumentException.class, () -> PemFiles.privateKey(file(file), owner))
+                        .getMessage());
     }
 
     /** No other exception gets out, which could repeat what is in the key. */
@@ -86,7 +100,9 @@ class PemFilesTest {
             // another digit makes another key
             PemFiles.privateKey(pem, owner);
         } catch (IllegalArgumentException e) {
-            assertTrue(e.getMessage().startsWith("is garbled") || e.getMessage().startsWith("is an EC key that names none of the curves"),
+            assertTrue(
+                    e.getMessage().startsWith("is garbled")
+                            || e.getMessage().startsWith("is an EC key that names none of the curves"),
                     e::getMessage);
         }
     }
@@ -94,8 +110,10 @@ class PemFilesTest {
     @Test
     void line_ends_that_came_as_two_characters_are_line_ends() throws IOException {
         X509Certificate owner = certificate("ec.crt");
-        assertTrue(PemFiles.belongTogether(owner, PemFiles.privateKey(file("ec-sec1.key").replace("\n", "\\n"), owner)));
-        assertTrue(PemFiles.belongTogether(owner, PemFiles.privateKey(file("ec-sec1.key").replace("\n", "\\r\\n"), owner)));
+        assertTrue(PemFiles.belongTogether(
+                owner, PemFiles.privateKey(file("ec-sec1.key").replace("\n", "\\n"), owner)));
+        assertTrue(PemFiles.belongTogether(
+                owner, PemFiles.privateKey(file("ec-sec1.key").replace("\n", "\\r\\n"), owner)));
     }
 
     @Test
@@ -103,9 +121,11 @@ class PemFilesTest {
         X509Certificate owner = certificate("ec.crt");
         for (String name : new String[] {"ec-sec1.key", "rsa-pkcs8.key", "ec.crt"}) {
             String twice = Base64.getEncoder().encodeToString(file(name).getBytes(StandardCharsets.US_ASCII));
-            assertTrue(assertThrows(IllegalArgumentException.class, () -> PemFiles.privateKey(twice, owner)).getMessage()
+            assertTrue(assertThrows(IllegalArgumentException.class, () -> PemFiles.privateKey(twice, owner))
+                    .getMessage()
                     .contains("base64 twice"));
-            assertTrue(assertThrows(IllegalArgumentException.class, () -> PemFiles.certificates(twice)).getMessage()
+            assertTrue(assertThrows(IllegalArgumentException.class, () -> PemFiles.certificates(twice))
+                    .getMessage()
                     .contains("base64 twice"));
         }
     }

@@ -13,9 +13,17 @@ import org.junit.jupiter.api.Test;
 
 class StandingTest {
     private static final Placement THREE_SHARDS = new Placement(new TreeMap<>(Map.of(
-            "p1", new Position(true, "", List.of("0-5460")), "p2", new Position(true, "", List.of("5461-10922")), "p3",
+            "p1",
+            new Position(true, "", List.of("0-5460")),
+            "p2",
+            new Position(true, "", List.of("5461-10922")),
+            "p3",
             new Position(true, "", List.of("10923-16383")),
-            "r1", new Position(false, "p1", List.of()), "r2", new Position(false, "p2", List.of()), "r3",
+            "r1",
+            new Position(false, "p1", List.of()),
+            "r2",
+            new Position(false, "p2", List.of()),
+            "r3",
             new Position(false, "p3", List.of()))));
 
     @Test

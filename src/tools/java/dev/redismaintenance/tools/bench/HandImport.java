@@ -38,23 +38,30 @@ final class HandImport implements Contender {
 
     static boolean knownTo(Stage stage) {
         try (Jedis jedis = stage.cluster().jedis(stage.x().pod())) {
-            return String.valueOf(SafeEncoder.encodeObject(jedis.sendCommand(Protocol.Command.COMMAND, "INFO", "cluster|migration")))
+            return String.valueOf(SafeEncoder.encodeObject(
+                            jedis.sendCommand(Protocol.Command.COMMAND, "INFO", "cluster|migration")))
                     .contains("migration");
         }
     }
 
     private static void move(Stage stage, Seat from, Seat to, SlotRanges slots) throws TimeoutException {
         int[] range = slots.ranges().get(0);
-        try (Jedis target = stage.cluster().jedis(to.pod()); Jedis source = stage.cluster().jedis(from.pod())) {
-            String id = String.valueOf(SafeEncoder.encodeObject(target.sendCommand(Protocol.Command.CLUSTER, "MIGRATION", "IMPORT",
-                    String.valueOf(range[0]), String.valueOf(range[1]))));
+        try (Jedis target = stage.cluster().jedis(to.pod());
+                Jedis source = stage.cluster().jedis(from.pod())) {
+            String id = String.valueOf(SafeEncoder.encodeObject(target.sendCommand(
+                    Protocol.Command.CLUSTER,
+                    "MIGRATION",
+                    "IMPORT",
+                    String.valueOf(range[0]),
+                    String.valueOf(range[1]))));
             // the source is at its side of the task a moment longer, and would refuse the next
             Look.until("import of " + slots, BOUND, () -> ended(target, id) && ended(source, id));
         }
     }
 
     private static boolean ended(Jedis jedis, String id) {
-        List<?> tasks = (List<?>) SafeEncoder.encodeObject(jedis.sendCommand(Protocol.Command.CLUSTER, "MIGRATION", "STATUS", "ID", id));
+        List<?> tasks = (List<?>)
+                SafeEncoder.encodeObject(jedis.sendCommand(Protocol.Command.CLUSTER, "MIGRATION", "STATUS", "ID", id));
         List<?> task = (List<?>) tasks.get(0);
         Object state = task.get(task.indexOf("state") + 1);
         if (List.of("failed", "canceled").contains(state)) {

@@ -35,7 +35,10 @@ final class Rolling {
 
     private boolean serviced(String machine) throws IOException {
         NodeMaintenance patch = new NodeMaintenance();
-        patch.setMetadata(new ObjectMetaBuilder().withNamespace(namespace).withName(machine + "-kernel-patch").build());
+        patch.setMetadata(new ObjectMetaBuilder()
+                .withNamespace(namespace)
+                .withName(machine + "-kernel-patch")
+                .build());
         NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
         spec.setNodeName(machine);
         spec.setEvictPods(EvictPods.Always);
@@ -48,9 +51,12 @@ final class Rolling {
         if (!Demo.watch(screen, operator, m -> m.filter(Demo::reached).isPresent())) {
             return false;
         }
-        screen.say("# %s may be serviced; pods of the cluster that are left there: %d", machine,
+        screen.say(
+                "# %s may be serviced; pods of the cluster that are left there: %d",
+                machine,
                 client.pods().inNamespace(namespace).list().getItems().stream()
-                .filter(pod -> machine.equals(pod.getSpec().getNodeName())).count());
+                        .filter(pod -> machine.equals(pod.getSpec().getNodeName()))
+                        .count());
         screen.say("$ kubectl delete rnm %s", patch.getMetadata().getName());
         client.resource(patch).delete();
         return Demo.watch(screen, operator, Optional::isEmpty);

@@ -20,8 +20,14 @@ record Drain(boolean finished, int attempts) {
 
     static Drain of(String machine, Duration atMost) {
         try {
-            return parse(true, Kube.typedWithErrors("drain", machine, "--ignore-daemonsets", "--delete-emptydir-data",
-                    "--timeout=" + atMost.toSeconds() + "s"));
+            return parse(
+                    true,
+                    Kube.typedWithErrors(
+                            "drain",
+                            machine,
+                            "--ignore-daemonsets",
+                            "--delete-emptydir-data",
+                            "--timeout=" + atMost.toSeconds() + "s"));
         } catch (IllegalStateException e) {
             Cli.say("# %s", e.getMessage());
             return parse(false, e.getMessage());
@@ -29,8 +35,11 @@ record Drain(boolean finished, int attempts) {
     }
 
     static Drain parse(boolean finished, String printed) {
-        Map<String, Long> refusals = REFUSED.matcher(printed).results()
+        Map<String, Long> refusals = REFUSED.matcher(printed)
+                .results()
                 .collect(Collectors.groupingBy((MatchResult r) -> r.group(1), Collectors.counting()));
-        return new Drain(finished, 1 + refusals.values().stream().mapToInt(Long::intValue).max().orElse(0));
+        return new Drain(
+                finished,
+                1 + refusals.values().stream().mapToInt(Long::intValue).max().orElse(0));
     }
 }

@@ -25,9 +25,18 @@ record Maintenance(KubernetesClient client, String name, String node) {
 
     /** @param evictPods what the field of that name says; empty leaves it out */
     void apply(Optional<String> evictPods) {
-        Cli.say("$ kubectl apply -f maintenance.yaml   # nodeName: %s%s", node, evictPods.map(value -> ", evictPods: " + value).orElse(""));
-        Kube.apply(Manifest.of("maintenance", Map.of("NAME", name, "NODE", node, "EVICT_PODS",
-                evictPods.map(value -> "evictPods: " + value + ", ").orElse(""))));
+        Cli.say(
+                "$ kubectl apply -f maintenance.yaml   # nodeName: %s%s",
+                node, evictPods.map(value -> ", evictPods: " + value).orElse(""));
+        Kube.apply(Manifest.of(
+                "maintenance",
+                Map.of(
+                        "NAME",
+                        name,
+                        "NODE",
+                        node,
+                        "EVICT_PODS",
+                        evictPods.map(value -> "evictPods: " + value + ", ").orElse(""))));
     }
 
     /**
@@ -50,14 +59,23 @@ record Maintenance(KubernetesClient client, String name, String node) {
         shown();
         Cli.say("$ kubectl delete -f maintenance.yaml");
         Kube.in("delete", Installation.DEFINITION, name, "--wait=false");
-        return Waiting.untilNothing("the end of " + name, BOUND, () -> resource().isEmpty() ? Optional.empty() : Optional.of(told()));
+        return Waiting.untilNothing(
+                "the end of " + name, BOUND, () -> resource().isEmpty() ? Optional.empty() : Optional.of(told()));
     }
 
     /** What a story that failed half-way has left; nothing is restored then, for its servers go. */
     static void endAll(KubernetesClient client) {
-        List<NodeMaintenance> left = client.resources(NodeMaintenance.class).inNamespace(Kube.NAMESPACE).list().getItems();
+        List<NodeMaintenance> left = client.resources(NodeMaintenance.class)
+                .inNamespace(Kube.NAMESPACE)
+                .list()
+                .getItems();
         for (NodeMaintenance maintenance : left) {
-            Kube.in("patch", Installation.DEFINITION, maintenance.getMetadata().getName(), "--type=merge", "-p",
+            Kube.in(
+                    "patch",
+                    Installation.DEFINITION,
+                    maintenance.getMetadata().getName(),
+                    "--type=merge",
+                    "-p",
                     "{\"spec\":{\"skipShardsRestore\":true}}");
         }
         if (!left.isEmpty()) {
@@ -66,13 +84,19 @@ record Maintenance(KubernetesClient client, String name, String node) {
     }
 
     private Optional<NodeMaintenance> resource() {
-        return Optional.ofNullable(client.resources(NodeMaintenance.class).inNamespace(Kube.NAMESPACE).withName(name).get());
+        return Optional.ofNullable(client.resources(NodeMaintenance.class)
+                .inNamespace(Kube.NAMESPACE)
+                .withName(name)
+                .get());
     }
 
     /** Where it is True. */
     private Optional<Condition> condition(ConditionType type) {
-        return resource().map(NodeMaintenance::getStatus).flatMap(status -> status.getConditions().stream()
-                .filter(c -> c.getType().equals(type.name()) && c.getStatus() == ConditionStatus.True).findFirst());
+        return resource()
+                .map(NodeMaintenance::getStatus)
+                .flatMap(status -> status.getConditions().stream()
+                        .filter(c -> c.getType().equals(type.name()) && c.getStatus() == ConditionStatus.True)
+                        .findFirst());
     }
 
     private static boolean lasting(Condition condition) {

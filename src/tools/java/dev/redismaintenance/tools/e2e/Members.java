@@ -26,32 +26,44 @@ record Members(KubernetesClient client, String name, int count, String program, 
 
     List<Pod> pods() {
         return client.pods().inNamespace(Kube.NAMESPACE).withLabel("app", name).list().getItems().stream()
-                .sorted(Comparator.comparing((Pod pod) -> pod.getMetadata().getName())).toList();
+                .sorted(Comparator.comparing((Pod pod) -> pod.getMetadata().getName()))
+                .toList();
     }
 
     List<Pod> on(String node) {
-        return pods().stream().filter(pod -> node.equals(pod.getSpec().getNodeName())).toList();
+        return pods().stream()
+                .filter(pod -> node.equals(pod.getSpec().getNodeName()))
+                .toList();
     }
 
     /** All are there and their containers ready; a pod in maintenance is not Ready where it has the readiness gate. */
     void awaitContainers() {
         Waiting.untilNothing(count + " pods of " + name, STARTED, () -> {
             List<Pod> pods = pods();
-            return pods.size() != count ? Optional.of(pods.size() + " pods")
-                    : pods.stream().filter(pod -> pod.getMetadata().getDeletionTimestamp() != null || !ready(pod)).findFirst()
-                            .map(pod -> pod.getMetadata().getName() + " is not ready: " + pod.getStatus().getConditions());
+            return pods.size() != count
+                    ? Optional.of(pods.size() + " pods")
+                    : pods.stream()
+                            .filter(pod -> pod.getMetadata().getDeletionTimestamp() != null || !ready(pod))
+                            .findFirst()
+                            .map(pod -> pod.getMetadata().getName() + " is not ready: "
+                                    + pod.getStatus().getConditions());
         });
     }
 
     /** The slots go to the primaries, and each replica to the primary in its place. */
     void form(List<Pod> primaries, List<Pod> replicas) {
-        shell(primaries.get(0), cli("--cluster create " + primaries.stream().map(Members::address)
-                .collect(Collectors.joining(" ")) + " --cluster-yes"));
+        shell(
+                primaries.get(0),
+                cli("--cluster create "
+                        + primaries.stream().map(Members::address).collect(Collectors.joining(" "))
+                        + " --cluster-yes"));
         for (int i = 0; i < replicas.size(); i++) {
             String id = id(primaries.get(i));
-            shell(replicas.get(i), cli("cluster meet " + primaries.get(0).getStatus().getPodIP() + " 6379")
-                    + "; for try in $(seq 100); do [ \"$(" + cli("cluster replicate " + id)
-                    + ")\" = OK ] && exit 0; sleep 0.2; done; exit 1");
+            shell(
+                    replicas.get(i),
+                    cli("cluster meet " + primaries.get(0).getStatus().getPodIP() + " 6379")
+                            + "; for try in $(seq 100); do [ \"$(" + cli("cluster replicate " + id)
+                            + ")\" = OK ] && exit 0; sleep 0.2; done; exit 1");
         }
         awaitHealthy();
     }
@@ -66,8 +78,12 @@ record Members(KubernetesClient client, String name, int count, String program, 
     }
 
     Optional<String> version() {
-        return shell(pods().get(0), cli("info server")).lines().filter(line -> line.startsWith(program + "_version:")).findFirst()
-                .map(line -> program + " " + line.substring(line.indexOf(':') + 1).strip());
+        return shell(pods().get(0), cli("info server"))
+                .lines()
+                .filter(line -> line.startsWith(program + "_version:"))
+                .findFirst()
+                .map(line ->
+                        program + " " + line.substring(line.indexOf(':') + 1).strip());
     }
 
     static String address(Pod pod) {
@@ -80,7 +96,8 @@ record Members(KubernetesClient client, String name, int count, String program, 
 
     private static boolean ready(Pod pod) {
         return pod.getStatus().getConditions().stream()
-                .anyMatch(c -> c.getType().equals("ContainersReady") && c.getStatus().equals("True"));
+                .anyMatch(c ->
+                        c.getType().equals("ContainersReady") && c.getStatus().equals("True"));
     }
 
     private Optional<String> trouble() {
@@ -88,17 +105,25 @@ record Members(KubernetesClient client, String name, int count, String program, 
         List<Placement> placements = new ArrayList<>();
         for (Pod pod : pods) {
             // one call for all, since each costs the API server as much as the servers' answer
-            String[] said = shell(pod, cli("cluster info") + " && " + cli("info replication") + " && echo " + NODES + " && "
-                    + cli("cluster nodes")).split(NODES + "\n");
+            String[] said = shell(
+                            pod,
+                            cli("cluster info") + " && " + cli("info replication") + " && echo " + NODES + " && "
+                                    + cli("cluster nodes"))
+                    .split(NODES + "\n");
             String nodes = said[1];
-            if (!said[0].contains("cluster_state:ok") || said[0].contains("master_link_status:down") || nodes.contains("fail")
+            if (!said[0].contains("cluster_state:ok")
+                    || said[0].contains("master_link_status:down")
+                    || nodes.contains("fail")
                     || nodes.contains("disconnected")
-                    || nodes.contains("handshake") || nodes.lines().count() != pods.size()) {
+                    || nodes.contains("handshake")
+                    || nodes.lines().count() != pods.size()) {
                 return Optional.of(pod.getMetadata().getName() + ":\n" + nodes);
             }
             placements.add(Placement.parse(nodes));
         }
-        return placements.stream().distinct().count() == 1 ? Optional.empty() : Optional.of("the nodes do not agree: " + placements);
+        return placements.stream().distinct().count() == 1
+                ? Optional.empty()
+                : Optional.of("the nodes do not agree: " + placements);
     }
 
     private String cli(String command) {

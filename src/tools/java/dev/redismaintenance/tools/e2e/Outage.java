@@ -13,12 +13,18 @@ final class Outage {
     private static final Duration LASTS = Duration.ofSeconds(15);
     private static final String OPERATOR = "deployment/" + Chart.NAME;
 
-    private Outage() {
-    }
+    private Outage() {}
 
     static <T> T during(Members members, String machine, Supplier<T> drain) {
         operator(0);
-        Kube.ctl("--namespace", Installation.NAMESPACE, "wait", "--for=delete", "pod", "--selector", "app.kubernetes.io/name=" + Chart.NAME,
+        Kube.ctl(
+                "--namespace",
+                Installation.NAMESPACE,
+                "wait",
+                "--for=delete",
+                "pod",
+                "--selector",
+                "app.kubernetes.io/name=" + Chart.NAME,
                 "--timeout=60s");
         List<String> before = pods(members, machine);
         CompletableFuture<T> drained = CompletableFuture.supplyAsync(drain);
@@ -27,7 +33,8 @@ final class Outage {
         operator(2);
         T result = drained.join();
         if (!before.equals(after)) {
-            throw new IllegalStateException("while no operator ran, pods left " + machine + ": " + before + " and then " + after);
+            throw new IllegalStateException(
+                    "while no operator ran, pods left " + machine + ": " + before + " and then " + after);
         }
         return result;
     }
@@ -37,7 +44,9 @@ final class Outage {
     }
 
     private static List<String> pods(Members members, String machine) {
-        return members.on(machine).stream().filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
-                .map((Pod pod) -> pod.getMetadata().getUid()).toList();
+        return members.on(machine).stream()
+                .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
+                .map((Pod pod) -> pod.getMetadata().getUid())
+                .toList();
     }
 }

@@ -16,6 +16,8 @@ record Results(String where, List<Row> rows, List<RollRow> rolls) {
     }
 
     String text() {
-        return where + (rows.isEmpty() ? "" : "\n" + Table.full(rows)) + (rolls.isEmpty() ? "" : "\n" + RollTable.of(rolls));
+        return where
+                + (rows.isEmpty() ? "" : "\n" + Table.full(rows))
+                + (rolls.isEmpty() ? "" : "\n" + RollTable.of(rolls));
     }
 }

@@ -7,7 +7,9 @@ record Roll(Layout layout, Way way) {
 
     /** Each layout first with us and then without. */
     static List<Roll> all(Options options) {
-        return options.layouts().stream().flatMap(layout -> options.ways().stream().map(way -> new Roll(layout, way))).toList();
+        return options.layouts().stream()
+                .flatMap(layout -> options.ways().stream().map(way -> new Roll(layout, way)))
+                .toList();
     }
 
     @Override

@@ -11,8 +11,7 @@ record RollRow(Roll roll, List<Turn> turns, Told client, Standing before, Standi
      * @param serviced whether it was emptied by a drain
      * @param attempts of {@code kubectl drain}; 0 where it did not come to that
      */
-    record Turn(String machine, boolean serviced, int attempts) {
-    }
+    record Turn(String machine, boolean serviced, int attempts) {}
 
     long serviced() {
         return turns.stream().filter(Turn::serviced).count();
@@ -24,9 +23,13 @@ record RollRow(Roll roll, List<Turn> turns, Told client, Standing before, Standi
 
     /** Without us nothing is promised but what is counted. */
     boolean good() {
-        return roll.way() == Way.PLAIN_DRAIN || (turns.stream().allMatch(turn -> turn.serviced() && (turn.attempts() == 1
-                || roll.way() == Way.AUTOMATIC))
-                && client.lost() == 0 && client.stale() == 0
-                && restored() && (after.survivesAnyMachine() || !before.survivesAnyMachine()));
+        return roll.way() == Way.PLAIN_DRAIN
+                || (turns.stream()
+                                .allMatch(turn ->
+                                        turn.serviced() && (turn.attempts() == 1 || roll.way() == Way.AUTOMATIC))
+                        && client.lost() == 0
+                        && client.stale() == 0
+                        && restored()
+                        && (after.survivesAnyMachine() || !before.survivesAnyMachine()));
     }
 }

@@ -12,26 +12,45 @@ final class RollTable {
             |---|---|---|---|---|---|---|---|---|---|
             """;
 
-    private RollTable() {
-    }
+    private RollTable() {}
 
     static String of(List<RollRow> rows) {
-        return HEAD + rows.stream().map(row -> line(row,
-                rows.stream().filter(other -> row.roll().way() != Way.PLAIN_DRAIN && other.roll().way() == Way.PLAIN_DRAIN
-                && other.roll().layout() == row.roll().layout()).findFirst()) + "\n").collect(Collectors.joining());
+        return HEAD
+                + rows.stream()
+                        .map(row -> line(
+                                        row,
+                                        rows.stream()
+                                                .filter(other -> row.roll().way() != Way.PLAIN_DRAIN
+                                                        && other.roll().way() == Way.PLAIN_DRAIN
+                                                        && other.roll().layout()
+                                                                == row.roll().layout())
+                                                .findFirst())
+                                + "\n")
+                        .collect(Collectors.joining());
     }
 
     /** @param plain the same layout without us, for comparison */
     static String line(RollRow row, Optional<RollRow> plain) {
         Told client = row.client();
-        String share = plain.map(other -> String.format(Locale.ROOT, " (%.1f %%)",
-                100.0 * client.gap().toNanos() / other.client().gap().toNanos())).orElse("");
-        String attempts = row.turns().stream().map(turn -> turn.attempts() == 0 ? "refused"
-                : turn.attempts() + (turn.serviced() ? "" : ", given up")).collect(Collectors.joining("; "));
-        return Table.cells(row.roll().layout().text(), row.roll().way().text(), row.serviced() + " of " + row.turns().size(),
-                client.lost(), Table.text(client.gap()) + share,
-                client.failed(), attempts, Table.yes(row.restored()), row.after().backFrom(row.before()) + " of " + row.after().machines()
-                .size(),
+        String share = plain.map(other -> String.format(
+                        Locale.ROOT,
+                        " (%.1f %%)",
+                        100.0 * client.gap().toNanos() / other.client().gap().toNanos()))
+                .orElse("");
+        String attempts = row.turns().stream()
+                .map(turn -> turn.attempts() == 0 ? "refused" : turn.attempts() + (turn.serviced() ? "" : ", given up"))
+                .collect(Collectors.joining("; "));
+        return Table.cells(
+                row.roll().layout().text(),
+                row.roll().way().text(),
+                row.serviced() + " of " + row.turns().size(),
+                client.lost(),
+                Table.text(client.gap()) + share,
+                client.failed(),
+                attempts,
+                Table.yes(row.restored()),
+                row.after().backFrom(row.before()) + " of "
+                        + row.after().machines().size(),
                 Table.yes(row.after().survivesAnyMachine()));
     }
 }

@@ -16,8 +16,9 @@ final class RollingCache {
     private static final Path BUDGET = Path.of("k8s", "samples", "servers", "drain-budget.yaml");
     private static final String NAME = "cache";
     private static final int PODS = 6;
-    private static final String ONE_OF_A_SET = "affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: "
-            + "[{ topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { set: %s } } }] } }";
+    private static final String ONE_OF_A_SET =
+            "affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: "
+                    + "[{ topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { set: %s } } }] } }";
 
     private final Layout layout;
     private final List<String> machines;
@@ -51,8 +52,8 @@ final class RollingCache {
 
     /** By names, for all pods get new addresses while it works. */
     TrafficPod.Client client() {
-        String seeds = members.pods().stream().map(pod -> pod.getMetadata()
-                .getName() + "." + NAME + "." + Kube.NAMESPACE + ".svc.cluster.local:6379")
+        String seeds = members.pods().stream()
+                .map(pod -> pod.getMetadata().getName() + "." + NAME + "." + Kube.NAMESPACE + ".svc.cluster.local:6379")
                 .collect(Collectors.joining(","));
         return new TrafficPod.Client(NAME, seeds, false, machines);
     }

@@ -82,10 +82,17 @@ final class RollingStory {
      */
     private Turn drainedAndRestored(String machine) {
         boolean outage = machine.equals(machines.get(0)) && roll.layout() != Layout.APART;
-        Turn turn = outage ? Outage.during(cache.members(), machine, () -> drained(machine, Drain.LONG))
+        Turn turn = outage
+                ? Outage.during(cache.members(), machine, () -> drained(machine, Drain.LONG))
                 : drained(machine, Drain.LONG);
-        Waiting.untilNothing("the end of the automatic maintenance", Drain.LONG, () -> Optional.ofNullable(client.resources(NodeMaintenance.class)
-                .inNamespace(Kube.NAMESPACE).withName(machine).get()).map(m -> String.valueOf(m.getStatus())));
+        Waiting.untilNothing(
+                "the end of the automatic maintenance",
+                Drain.LONG,
+                () -> Optional.ofNullable(client.resources(NodeMaintenance.class)
+                                .inNamespace(Kube.NAMESPACE)
+                                .withName(machine)
+                                .get())
+                        .map(m -> String.valueOf(m.getStatus())));
         return turn;
     }
 
@@ -123,22 +130,38 @@ final class RollingStory {
 
     /** Where the operator knows the field. */
     private Optional<String> evictPods() {
-        boolean known = client.apiextensions().v1().customResourceDefinitions().withName(Installation.DEFINITION).get().getSpec()
-                .getVersions().get(0)
-                .getSchema().getOpenAPIV3Schema().getProperties().get("spec").getProperties().containsKey("evictPods");
+        boolean known = client.apiextensions()
+                .v1()
+                .customResourceDefinitions()
+                .withName(Installation.DEFINITION)
+                .get()
+                .getSpec()
+                .getVersions()
+                .get(0)
+                .getSchema()
+                .getOpenAPIV3Schema()
+                .getProperties()
+                .get("spec")
+                .getProperties()
+                .containsKey("evictPods");
         return known ? Optional.of("Always") : Optional.empty();
     }
 
     /** All that pods can be scheduled to; the client runs on another one. */
     private static List<String> machines(KubernetesClient client) {
         List<Node> nodes = client.nodes().list().getItems();
-        List<String> machines = nodes.stream().filter(node -> !Boolean.TRUE.equals(node.getSpec().getUnschedulable())
-                && node.getSpec().getTaints().stream().noneMatch(taint -> taint.getEffect().startsWith("No")))
-                .map(node -> node.getMetadata().getName()).sorted().toList();
+        List<String> machines = nodes.stream()
+                .filter(node -> !Boolean.TRUE.equals(node.getSpec().getUnschedulable())
+                        && node.getSpec().getTaints().stream()
+                                .noneMatch(taint -> taint.getEffect().startsWith("No")))
+                .map(node -> node.getMetadata().getName())
+                .sorted()
+                .toList();
         if (machines.size() != Cache.PRIMARIES || nodes.size() == machines.size()) {
-            throw new IllegalStateException("to service all machines takes three Nodes that pods can be scheduled to, and for the client "
-                    + "the control plane's; here are "
-                    + machines + " of " + nodes.size());
+            throw new IllegalStateException(
+                    "to service all machines takes three Nodes that pods can be scheduled to, and for the client "
+                            + "the control plane's; here are "
+                            + machines + " of " + nodes.size());
         }
         return machines;
     }

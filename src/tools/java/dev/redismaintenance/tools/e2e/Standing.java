@@ -13,24 +13,33 @@ import java.util.stream.Collectors;
 record Standing(Placement placement, Map<String, String> machines) {
 
     static Standing of(Members members) {
-        return new Standing(members.settled(), members.pods().stream()
-                .collect(Collectors.toMap(members::id, (Pod pod) -> pod.getSpec().getNodeName())));
+        return new Standing(
+                members.settled(),
+                members.pods().stream()
+                        .collect(Collectors.toMap(
+                                members::id, (Pod pod) -> pod.getSpec().getNodeName())));
     }
 
     /** How many run on the machine on which they ran before? */
     long backFrom(Standing before) {
-        return machines.entrySet().stream().filter(server -> server.getValue().equals(before.machines.get(server.getKey()))).count();
+        return machines.entrySet().stream()
+                .filter(server -> server.getValue().equals(before.machines.get(server.getKey())))
+                .count();
     }
 
     /** Whether a majority of the primaries, and a copy of each shard, remain whichever machine is lost. */
     boolean survivesAnyMachine() {
-        Map<String, Long> primaries = machines.entrySet().stream().filter(server -> placement.of(server.getKey()).primary())
+        Map<String, Long> primaries = machines.entrySet().stream()
+                .filter(server -> placement.of(server.getKey()).primary())
                 .collect(Collectors.groupingBy(Map.Entry::getValue, Collectors.counting()));
         long all = primaries.values().stream().mapToLong(Long::longValue).sum();
         return primaries.values().stream().allMatch(there -> 2 * there < all)
-                && machines.keySet().stream().collect(Collectors.groupingBy(this::shard,
-                Collectors.mapping(machines::get, Collectors.toSet())))
-                        .values().stream().allMatch(where -> where.size() > 1);
+                && machines.keySet().stream()
+                        .collect(Collectors.groupingBy(
+                                this::shard, Collectors.mapping(machines::get, Collectors.toSet())))
+                        .values()
+                        .stream()
+                        .allMatch(where -> where.size() > 1);
     }
 
     private String shard(String id) {

@@ -49,11 +49,15 @@ class AutomaticDrainIT {
             """;
 
     @Test
-    void a_cordoned_node_is_drained_and_restored_under_traffic_although_the_holder_of_the_lease_is_killed() throws IOException {
-        try (Ground ground = new Ground(); RedisCluster cluster = annotatedCluster(ground);
+    void a_cordoned_node_is_drained_and_restored_under_traffic_although_the_holder_of_the_lease_is_killed()
+            throws IOException {
+        try (Ground ground = new Ground();
+                RedisCluster cluster = annotatedCluster(ground);
                 ChartRelease release = new ChartRelease(ground, VALUES.formatted(ground.namespace));
-                SharedIndexInformer<NodeMaintenance> informer = ground.client.resources(NodeMaintenance.class)
-                        .inNamespace(ground.namespace).inform()) {
+                SharedIndexInformer<NodeMaintenance> informer = ground.client
+                        .resources(NodeMaintenance.class)
+                        .inNamespace(ground.namespace)
+                        .inform()) {
             release.install();
             assertEquals(2, release.runningPods());
             List<String> created = createdForNodes(informer);
@@ -68,8 +72,14 @@ class AutomaticDrainIT {
                 awaitDrainable(ground, cluster);
                 assertTrue(Automatic.is(maintenances.awaitReady(NODE, Reason.InMaintenance)));
                 Awaitility.await("the eviction").atMost(PATIENCE).until(() -> evict(ground, PRIMARY));
-                Awaitility.await("the end of the evicted pod").atMost(PATIENCE)
-                        .until(() -> ground.client.pods().inNamespace(ground.namespace).withName(PRIMARY).get() == null);
+                Awaitility.await("the end of the evicted pod")
+                        .atMost(PATIENCE)
+                        .until(() -> ground.client
+                                        .pods()
+                                        .inNamespace(ground.namespace)
+                                        .withName(PRIMARY)
+                                        .get()
+                                == null);
                 traffic.awaitWrites(200);
 
                 // the pod returns only after the kill, so the restoration cannot finish before it
@@ -92,16 +102,41 @@ class AutomaticDrainIT {
 
     private static RedisCluster annotatedCluster(Ground ground) {
         Map<String, String> labels = Map.of("app", "cache");
-        ground.client.resource(new StatefulSetBuilder()
-                .withNewMetadata().withNamespace(ground.namespace).withName("cache").addToAnnotations(Asks.ANNOTATION, "true").endMetadata()
-                .withNewSpec().withNewSelector().withMatchLabels(labels).endSelector()
-                .withNewTemplate().withNewMetadata().withLabels(labels).endMetadata()
-                .withNewSpec().addNewContainer().withName("server").withImage("valkey:9.1").endContainer().endSpec()
-                .endTemplate().endSpec().build()).create();
-        return RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image("valkey:9.1")
-                .primaries(3).replicasPerPrimary(1).layout("worker-1", NODE, "worker-3", "worker-3", "worker-1", NODE)
+        ground.client
+                .resource(new StatefulSetBuilder()
+                        .withNewMetadata()
+                        .withNamespace(ground.namespace)
+                        .withName("cache")
+                        .addToAnnotations(Asks.ANNOTATION, "true")
+                        .endMetadata()
+                        .withNewSpec()
+                        .withNewSelector()
+                        .withMatchLabels(labels)
+                        .endSelector()
+                        .withNewTemplate()
+                        .withNewMetadata()
+                        .withLabels(labels)
+                        .endMetadata()
+                        .withNewSpec()
+                        .addNewContainer()
+                        .withName("server")
+                        .withImage("valkey:9.1")
+                        .endContainer()
+                        .endSpec()
+                        .endTemplate()
+                        .endSpec()
+                        .build())
+                .create();
+        return RedisCluster.on(ground.client, ground.kubelet)
+                .namespace(ground.namespace)
+                .name("cache")
+                .image("valkey:9.1")
+                .primaries(3)
+                .replicasPerPrimary(1)
+                .layout("worker-1", NODE, "worker-3", "worker-3", "worker-1", NODE)
                 .pods(PodController::owned)
-                .args("--cluster-node-timeout", "5000", "--save", "3600 1", "--repl-diskless-sync-delay", "0").create();
+                .args("--cluster-node-timeout", "5000", "--save", "3600 1", "--repl-diskless-sync-delay", "0")
+                .create();
     }
 
     /** Returns a list that grows by the name of each new NodeMaintenance of a whole Node, however briefly it exists. */
@@ -116,48 +151,76 @@ class AutomaticDrainIT {
             }
 
             @Override
-            public void onUpdate(NodeMaintenance before, NodeMaintenance after) {
-            }
+            public void onUpdate(NodeMaintenance before, NodeMaintenance after) {}
 
             @Override
-            public void onDelete(NodeMaintenance maintenance, boolean finalStateUnknown) {
-            }
+            public void onDelete(NodeMaintenance maintenance, boolean finalStateUnknown) {}
         });
         return names;
     }
 
     /** The label is read before the role, so a primary that is seen here was one while it could be evicted. */
     private static void awaitDrainable(Ground ground, RedisCluster cluster) {
-        Awaitility.await("the label on the pods of " + NODE).atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(() -> {
-            Set<String> labelled = drainable(ground);
-            labelled.forEach(pod -> assertEquals(List.of(), slots(cluster, pod), pod + " may be evicted while it serves"));
-            return labelled;
-        }, Set.of(PRIMARY, REPLICA)::equals);
+        Awaitility.await("the label on the pods of " + NODE)
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(50))
+                .until(
+                        () -> {
+                            Set<String> labelled = drainable(ground);
+                            labelled.forEach(pod -> assertEquals(
+                                    List.of(), slots(cluster, pod), pod + " may be evicted while it serves"));
+                            return labelled;
+                        },
+                        Set.of(PRIMARY, REPLICA)::equals);
     }
 
     private static List<String> slots(RedisCluster cluster, String pod) {
         try (Jedis server = cluster.jedis(pod)) {
-            return Placement.parse(server.clusterNodes()).of(server.clusterMyId()).slots();
+            return Placement.parse(server.clusterNodes())
+                    .of(server.clusterMyId())
+                    .slots();
         }
     }
 
     private static Set<String> drainable(Ground ground) {
-        return ground.client.pods().inNamespace(ground.namespace).withLabel("redis-maintenance.dev/drainable").list().getItems().stream()
-                .map(pod -> pod.getMetadata().getName()).collect(Collectors.toSet());
+        return ground
+                .client
+                .pods()
+                .inNamespace(ground.namespace)
+                .withLabel("redis-maintenance.dev/drainable")
+                .list()
+                .getItems()
+                .stream()
+                .map(pod -> pod.getMetadata().getName())
+                .collect(Collectors.toSet());
     }
 
     /** The test's API server has no controller manager, which would write this status. */
     private static void reportBudget(Ground ground, int pods) {
-        ground.client.policy().v1().podDisruptionBudget().inNamespace(ground.namespace).withName("cache-drain")
-                .editStatus(budget -> new PodDisruptionBudgetBuilder(budget).withNewStatus()
-                        .withObservedGeneration(budget.getMetadata().getGeneration()).withExpectedPods(pods).withDesiredHealthy(pods)
-                        .withCurrentHealthy(pods).withDisruptionsAllowed(0).endStatus().build());
+        ground.client
+                .policy()
+                .v1()
+                .podDisruptionBudget()
+                .inNamespace(ground.namespace)
+                .withName("cache-drain")
+                .editStatus(budget -> new PodDisruptionBudgetBuilder(budget)
+                        .withNewStatus()
+                        .withObservedGeneration(budget.getMetadata().getGeneration())
+                        .withExpectedPods(pods)
+                        .withDesiredHealthy(pods)
+                        .withCurrentHealthy(pods)
+                        .withDisruptionsAllowed(0)
+                        .endStatus()
+                        .build());
     }
 
     /** The usual client would repeat a refused eviction for many seconds. */
     private static boolean evict(Ground ground, String pod) {
         try (KubernetesClient once = new KubernetesClientBuilder()
-                .withConfig(new ConfigBuilder(ground.api.config()).withRequestRetryBackoffLimit(0).build()).build()) {
+                .withConfig(new ConfigBuilder(ground.api.config())
+                        .withRequestRetryBackoffLimit(0)
+                        .build())
+                .build()) {
             return once.pods().inNamespace(ground.namespace).withName(pod).evict();
         }
     }

@@ -62,32 +62,75 @@ class PodEvictionIT {
 
     /** It runs and is Ready, or no budget would count. */
     private static Pod pod(String name) {
-        ground.client.resource(new PodBuilder().withNewMetadata().withNamespace(ground.namespace).withName(name).addToLabels("app", name)
-                .addNewOwnerReference().withApiVersion("apps/v1").withKind("StatefulSet").withName("cache")
-                .withUid("00000000-0000-0000-0000-000000000001")
-                .withController(true).endOwnerReference().endMetadata()
-                .withNewSpec().withNodeName(NOBODYS).withTerminationGracePeriodSeconds(0L).addNewContainer().withName("server")
-                .withImage("none").endContainer()
-                .addNewVolume().withName("data").withNewPersistentVolumeClaim("data-" + name, false).endVolume().endSpec().build())
+        ground.client
+                .resource(new PodBuilder()
+                        .withNewMetadata()
+                        .withNamespace(ground.namespace)
+                        .withName(name)
+                        .addToLabels("app", name)
+                        .addNewOwnerReference()
+                        .withApiVersion("apps/v1")
+                        .withKind("StatefulSet")
+                        .withName("cache")
+                        .withUid("00000000-0000-0000-0000-000000000001")
+                        .withController(true)
+                        .endOwnerReference()
+                        .endMetadata()
+                        .withNewSpec()
+                        .withNodeName(NOBODYS)
+                        .withTerminationGracePeriodSeconds(0L)
+                        .addNewContainer()
+                        .withName("server")
+                        .withImage("none")
+                        .endContainer()
+                        .addNewVolume()
+                        .withName("data")
+                        .withNewPersistentVolumeClaim("data-" + name, false)
+                        .endVolume()
+                        .endSpec()
+                        .build())
                 .create();
-        return ground.client.pods().inNamespace(ground.namespace).withName(name)
-                .editStatus(p -> new PodBuilder(p).withNewStatus().withPhase("Running")
-                .addNewCondition().withType("Ready").withStatus("True").endCondition().endStatus().build());
+        return ground.client
+                .pods()
+                .inNamespace(ground.namespace)
+                .withName(name)
+                .editStatus(p -> new PodBuilder(p)
+                        .withNewStatus()
+                        .withPhase("Running")
+                        .addNewCondition()
+                        .withType("Ready")
+                        .withStatus("True")
+                        .endCondition()
+                        .endStatus()
+                        .build());
     }
 
     /** Nobody here counts pods and writes what a budget allows. */
     private static void budget(String name, String app, int allowed) {
-        ground.client.resource("""
+        ground.client
+                .resource("""
                 apiVersion: policy/v1
                 kind: PodDisruptionBudget
                 metadata: {name: %s, namespace: %s}
                 spec: {maxUnavailable: 1, selector: {matchLabels: {app: %s}}}
-                """.formatted(name, ground.namespace, app)).forceConflicts().serverSideApply();
-        ground.client.policy().v1().podDisruptionBudget().inNamespace(ground.namespace).withName(name)
+                """.formatted(name, ground.namespace, app))
+                .forceConflicts()
+                .serverSideApply();
+        ground.client
+                .policy()
+                .v1()
+                .podDisruptionBudget()
+                .inNamespace(ground.namespace)
+                .withName(name)
                 .editStatus(b -> new PodDisruptionBudgetBuilder(b)
-                .withNewStatus().withObservedGeneration(b.getMetadata().getGeneration()).withExpectedPods(2).withDesiredHealthy(1)
-                .withCurrentHealthy(1 + allowed)
-                .withDisruptionsAllowed(allowed).endStatus().build());
+                        .withNewStatus()
+                        .withObservedGeneration(b.getMetadata().getGeneration())
+                        .withExpectedPods(2)
+                        .withDesiredHealthy(1)
+                        .withCurrentHealthy(1 + allowed)
+                        .withDisruptionsAllowed(allowed)
+                        .endStatus()
+                        .build());
     }
 
     private static Pod now(String name) {
@@ -95,7 +138,8 @@ class PodEvictionIT {
     }
 
     private static Eviction evict(Pod pod) throws KubernetesException {
-        return kubernetes.evict(ground.namespace, pod.getMetadata().getName(), pod.getMetadata().getUid());
+        return kubernetes.evict(
+                ground.namespace, pod.getMetadata().getName(), pod.getMetadata().getUid());
     }
 
     @Test
@@ -120,11 +164,15 @@ class PodEvictionIT {
                 requests.incrementAndGet();
             }
         };
-        try (KubernetesClient counted = new KubernetesClientBuilder().withConfig(ground.accountConfig())
-                .withHttpClientBuilderConsumer(b -> b.addOrReplaceInterceptor("counter", counter)).build()) {
-            Eviction refused = new Fabric8Kubernetes(counted).evict(ground.namespace, "kept", pod.getMetadata().getUid());
+        try (KubernetesClient counted = new KubernetesClientBuilder()
+                .withConfig(ground.accountConfig())
+                .withHttpClientBuilderConsumer(b -> b.addOrReplaceInterceptor("counter", counter))
+                .build()) {
+            Eviction refused = new Fabric8Kubernetes(counted)
+                    .evict(ground.namespace, "kept", pod.getMetadata().getUid());
             assertEquals(Answer.REFUSED_BY_BUDGET, refused.answer());
-            assertEquals("pod kept may not be evicted now: The disruption budget keeps needs 1 healthy pods and has 1 currently",
+            assertEquals(
+                    "pod kept may not be evicted now: The disruption budget keeps needs 1 healthy pods and has 1 currently",
                     refused.message());
             assertEquals(1, requests.get());
         }
@@ -157,7 +205,8 @@ class PodEvictionIT {
     @Test
     void where_a_pod_can_run_is_read_with_its_volumes() throws Exception {
         pod("free");
-        assertEquals(new Elsewhere(Elsewhere.Kind.POSSIBLE, "pod free can run on worker-1, worker-2, worker-3"),
+        assertEquals(
+                new Elsewhere(Elsewhere.Kind.POSSIBLE, "pod free can run on worker-1, worker-2, worker-3"),
                 kubernetes.elsewhere(ground.namespace, "free"));
         String volume = "disk-" + ground.namespace;
         ground.client.resource("""
@@ -187,12 +236,27 @@ class PodEvictionIT {
         pod("stuck");
         assertEquals(Optional.empty(), kubernetes.standstill(ground.namespace, "stuck"));
         assertEquals(Optional.empty(), kubernetes.standstill(ground.namespace, "there-is-none"));
-        ground.client.pods().inNamespace(ground.namespace).withName("stuck")
-                .editStatus(p -> new PodBuilder(p).editStatus().addNewContainerStatus()
-                .withName("server").withImage("none").withImageID("").withReady(false).withRestartCount(0).withNewState()
-                .withNewWaiting("no such image", "ErrImagePull").endState()
-                .endContainerStatus().endStatus().build());
-        assertEquals(Optional.of("container server waits: ErrImagePull, no such image"), kubernetes.standstill(ground.namespace, "stuck"));
+        ground.client
+                .pods()
+                .inNamespace(ground.namespace)
+                .withName("stuck")
+                .editStatus(p -> new PodBuilder(p)
+                        .editStatus()
+                        .addNewContainerStatus()
+                        .withName("server")
+                        .withImage("none")
+                        .withImageID("")
+                        .withReady(false)
+                        .withRestartCount(0)
+                        .withNewState()
+                        .withNewWaiting("no such image", "ErrImagePull")
+                        .endState()
+                        .endContainerStatus()
+                        .endStatus()
+                        .build());
+        assertEquals(
+                Optional.of("container server waits: ErrImagePull, no such image"),
+                kubernetes.standstill(ground.namespace, "stuck"));
     }
 
     /** It may not cordon then either. */
@@ -200,14 +264,25 @@ class PodEvictionIT {
     void without_nodeName_allowed_it_may_do_none_of_this_and_names_the_right_that_is_missing() throws Exception {
         Pod pod = pod("safe");
         String uid = pod.getMetadata().getUid();
-        apply(Chart.objects(ground.namespace, "{watchNamespaces: [" + ground.namespace + "], userRoles: { create: false }}"), false);
+        apply(
+                Chart.objects(
+                        ground.namespace,
+                        "{watchNamespaces: [" + ground.namespace + "], userRoles: { create: false }}"),
+                false);
         try {
-            Map<String, Executable> calls = Map.of("create pods/eviction", () -> kubernetes.evict(ground.namespace, "safe", uid),
-                    "delete pods", () -> kubernetes.deletePod(ground.namespace, "safe", uid),
-                    "get persistentvolumeclaims", () -> kubernetes.elsewhere(ground.namespace, "safe"));
+            Map<String, Executable> calls = Map.of(
+                    "create pods/eviction",
+                    () -> kubernetes.evict(ground.namespace, "safe", uid),
+                    "delete pods",
+                    () -> kubernetes.deletePod(ground.namespace, "safe", uid),
+                    "get persistentvolumeclaims",
+                    () -> kubernetes.elsewhere(ground.namespace, "safe"));
             calls.forEach((right, call) -> {
                 KubernetesException e = assertThrows(KubernetesException.class, call);
-                assertTrue(e.forbidden() && e.getMessage().startsWith("the operator may not " + right + "; grant it in its Role"),
+                assertTrue(
+                        e.forbidden()
+                                && e.getMessage()
+                                        .startsWith("the operator may not " + right + "; grant it in its Role"),
                         e::getMessage);
             });
             assertNull(now("safe").getMetadata().getDeletionTimestamp());
@@ -218,9 +293,11 @@ class PodEvictionIT {
 
     /** Returns when the API server has noticed. */
     private static void apply(List<HasMetadata> rights, boolean may) {
-        rights.stream().filter(o -> o instanceof Role || o instanceof ClusterRole)
+        rights.stream()
+                .filter(o -> o instanceof Role || o instanceof ClusterRole)
                 .forEach(o -> ground.client.resource(o).forceConflicts().serverSideApply());
-        Awaitility.await("delete pods " + may).atMost(Duration.ofSeconds(20))
+        Awaitility.await("delete pods " + may)
+                .atMost(Duration.ofSeconds(20))
                 .until(() -> Ground.may(ground.account(), "delete", "pods", Optional.of(ground.namespace)) == may);
     }
 }

@@ -28,29 +28,39 @@ class RollingIT {
 
     @Test
     void two_primaries_on_one_machine_leave_it_one_after_the_other() {
-        roll(new Layout("valkey:9.1", ANY, "worker-1", "worker-1", "worker-2", "worker-2", "worker-3", "worker-3"), spec -> { });
+        roll(
+                new Layout("valkey:9.1", ANY, "worker-1", "worker-1", "worker-2", "worker-2", "worker-3", "worker-3"),
+                spec -> {});
     }
 
     @Core
     @Test
     void a_whole_shard_leaves_its_machine() {
-        roll(new Layout("redis:8.0", ANY, "worker-1", "worker-2", "worker-3", "worker-1", "worker-3", "worker-2"), spec -> { });
+        roll(
+                new Layout("redis:8.0", ANY, "worker-1", "worker-2", "worker-3", "worker-1", "worker-3", "worker-2"),
+                spec -> {});
     }
 
     @Test
     void a_whole_cluster_leaves_its_machine() {
-        roll(new Layout("valkey:8.1", ANY, "worker-1", "worker-1", "worker-1", "worker-1", "worker-1", "worker-1"), spec -> { });
+        roll(
+                new Layout("valkey:8.1", ANY, "worker-1", "worker-1", "worker-1", "worker-1", "worker-1", "worker-1"),
+                spec -> {});
     }
 
     /** As a managed node pool does it: evicted pods wait until a machine is open again. */
     @Test
     void all_machines_may_be_cordoned_before_the_first_is_serviced() {
-        roll(new Layout("redis:7.0", ANY, true, "worker-1", "worker-2", "worker-3", "worker-2", "worker-3", "worker-1"), spec -> { });
+        roll(
+                new Layout(
+                        "redis:7.0", ANY, true, "worker-1", "worker-2", "worker-3", "worker-2", "worker-3", "worker-1"),
+                spec -> {});
     }
 
     @Test
     void with_anti_affinity_and_a_budget_of_one_no_pod_is_left_when_it_is_released() {
-        roll(new Layout("valkey:9.1", 2, "worker-1", "worker-2", "worker-3", "worker-2", "worker-3", "worker-1"),
+        roll(
+                new Layout("valkey:9.1", 2, "worker-1", "worker-2", "worker-3", "worker-2", "worker-3", "worker-1"),
                 spec -> spec.setEvictPods(EvictPods.Always));
     }
 
@@ -66,13 +76,20 @@ class RollingIT {
     }
 
     private static void roll(Layout layout, Consumer<NodeMaintenanceSpec> more) {
-        try (Ground ground = new Ground(); RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace)
-                .name("cache")
-                .image(layout.image()).primaries(3).replicasPerPrimary(1).layout(layout.machines()).pods(PodController::owned)
-                .args("--cluster-node-timeout", "5000", "--save", "3600 1", "--repl-diskless-sync-delay", "0").create();
+        try (Ground ground = new Ground();
+                RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet)
+                        .namespace(ground.namespace)
+                        .name("cache")
+                        .image(layout.image())
+                        .primaries(3)
+                        .replicasPerPrimary(1)
+                        .layout(layout.machines())
+                        .pods(PodController::owned)
+                        .args("--cluster-node-timeout", "5000", "--save", "3600 1", "--repl-diskless-sync-delay", "0")
+                        .create();
                 PodController controller = new PodController(ground.client, ground.namespace, layout.perMachine());
-                RunningOperator operator = new RunningOperator(ground.account(), ground.namespace); Traffic traffic = Traffic.on(cluster)
-                        .start()) {
+                RunningOperator operator = new RunningOperator(ground.account(), ground.namespace);
+                Traffic traffic = Traffic.on(cluster).start()) {
             if (layout.perMachine() < ANY) {
                 controller.budget(1);
             }
@@ -104,7 +121,8 @@ class RollingIT {
     /** As kubectl does it; the pods come back elsewhere, or when there is room again. */
     private static void drain(Ground ground, String machine, boolean emptied) {
         List<Pod> left = ground.client.pods().inNamespace(ground.namespace).list().getItems().stream()
-                .filter(p -> machine.equals(p.getSpec().getNodeName())).toList();
+                .filter(p -> machine.equals(p.getSpec().getNodeName()))
+                .toList();
         assertTrue(!emptied || left.isEmpty(), () -> "left on " + machine + ": " + left);
         left.forEach(pod -> ground.client.pods().resource(pod).evict());
     }

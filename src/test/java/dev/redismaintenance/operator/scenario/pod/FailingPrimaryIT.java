@@ -24,7 +24,11 @@ import redis.clients.jedis.Jedis;
 class FailingPrimaryIT {
     private Scene scene;
 
-    enum Failure { FROZEN, KILLED, NEVER_STARTS }
+    enum Failure {
+        FROZEN,
+        KILLED,
+        NEVER_STARTS
+    }
 
     @AfterEach
     void stop() {
@@ -33,26 +37,41 @@ class FailingPrimaryIT {
 
     @Core
     @ParameterizedTest
-    @Variants({"valkey:9.1, FROZEN", "redis:7.0, FROZEN", "redis:8.0, KILLED", "valkey:8.1, KILLED", "redis:8.0, NEVER_STARTS",
-        "valkey:9.1, NEVER_STARTS"})
+    @Variants({
+        "valkey:9.1, FROZEN",
+        "redis:7.0, FROZEN",
+        "redis:8.0, KILLED",
+        "valkey:8.1, KILLED",
+        "redis:8.0, NEVER_STARTS",
+        "valkey:9.1, NEVER_STARTS"
+    })
     void the_replica_takes_over_and_keeps_the_keys_whether_or_not_it_is_in_maintenance(String image, Failure failure) {
         // nothing is saved, not even the copy that a replica receives
-        scene = new Scene(image, spec -> spec.args("--save", "", "--repl-diskless-load", "swapdb", "--cluster-node-timeout", "2000"));
+        scene = new Scene(
+                image,
+                spec -> spec.args("--save", "", "--repl-diskless-load", "swapdb", "--cluster-node-timeout", "2000"));
         scene.stopOperator();
-        survives(failure, "cache-0", "cache-3", () -> { });
+        survives(failure, "cache-0", "cache-3", () -> {});
 
         scene.startOperator();
         scene.maintenances.on("patch", "cache-1");
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
-        survives(failure, "cache-4", "cache-1", () -> scene.maintenances.await("patch", "waiting for the failed node",
-                m -> Maintenances.has(m, ConditionType.Ready, ConditionStatus.False, Reason.WaitingForFailedNode)));
+        survives(
+                failure,
+                "cache-4",
+                "cache-1",
+                () -> scene.maintenances.await(
+                        "patch",
+                        "waiting for the failed node",
+                        m -> Maintenances.has(
+                                m, ConditionType.Ready, ConditionStatus.False, Reason.WaitingForFailedNode)));
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         assertTrue(scene.servesSlots("cache-4"));
         assertTrue(scene.ground.client.v1().events().inNamespace(scene.ground.namespace).list().getItems().stream()
                 .anyMatch(e -> e.getType().equals("Warning") && e.getReason().equals(EventReason.Promoted.name())));
 
         scene.stopOperator();
-        survives(failure, "cache-4", "cache-1", () -> { });
+        survives(failure, "cache-4", "cache-1", () -> {});
         scene.maintenances.delete("patch");
         scene.startOperator();
         scene.maintenances.awaitGone("patch");
@@ -86,11 +105,28 @@ class FailingPrimaryIT {
             case FROZEN -> scene.freeze(name);
             case KILLED -> scene.kill(name);
             case NEVER_STARTS -> {
-                var pod = scene.ground.client.pods().inNamespace(scene.ground.namespace).withName(name).get();
+                var pod = scene.ground
+                        .client
+                        .pods()
+                        .inNamespace(scene.ground.namespace)
+                        .withName(name)
+                        .get();
                 scene.cluster.deletePod(name);
-                scene.ground.client.resource(new PodBuilder().withNewMetadata().withNamespace(scene.ground.namespace).withName(name)
-                        .withLabels(pod.getMetadata().getLabels()).endMetadata().withSpec(pod.getSpec())
-                        .editSpec().withNodeName(null).addNewSchedulingGate("example.com/never").endSpec().build()).create();
+                scene.ground
+                        .client
+                        .resource(new PodBuilder()
+                                .withNewMetadata()
+                                .withNamespace(scene.ground.namespace)
+                                .withName(name)
+                                .withLabels(pod.getMetadata().getLabels())
+                                .endMetadata()
+                                .withSpec(pod.getSpec())
+                                .editSpec()
+                                .withNodeName(null)
+                                .addNewSchedulingGate("example.com/never")
+                                .endSpec()
+                                .build())
+                        .create();
             }
         }
     }

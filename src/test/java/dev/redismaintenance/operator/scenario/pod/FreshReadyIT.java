@@ -25,6 +25,7 @@ class FreshReadyIT {
     private static final Duration IN_TIME = Duration.ofSeconds(2);
     /** A server that says nothing is given time to answer: 6 seconds in all on an idle machine. */
     private static final Duration SILENT = Duration.ofSeconds(15);
+
     private Scene scene;
 
     @AfterEach
@@ -49,10 +50,17 @@ class FreshReadyIT {
 
     private void awaitNotReady(Duration atMost) {
         long began = System.nanoTime();
-        Awaitility.await("Ready=False").atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(20)).until(() -> scene.maintenances
-                .condition("patch", ConditionType.Ready).filter(c -> c.getStatus() == ConditionStatus.False).isPresent());
+        Awaitility.await("Ready=False")
+                .atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> scene.maintenances
+                        .condition("patch", ConditionType.Ready)
+                        .filter(c -> c.getStatus() == ConditionStatus.False)
+                        .isPresent());
         Duration took = Duration.ofNanos(System.nanoTime() - began);
-        assertTrue(took.compareTo(atMost) < 0, () -> took + " until " + scene.maintenances.condition("patch", ConditionType.Ready));
+        assertTrue(
+                took.compareTo(atMost) < 0,
+                () -> took + " until " + scene.maintenances.condition("patch", ConditionType.Ready));
     }
 
     @Test
@@ -103,13 +111,23 @@ class FreshReadyIT {
     @Test
     void a_slip_in_one_snapshot_or_note_keeps_no_other_maintenance_waiting() {
         enter("valkey:9.1");
-        scene.ground.client.resource(new ConfigMapBuilder().withNewMetadata().withNamespace(scene.ground.namespace).withName("copy")
-                .withLabels(Map.of("redis-maintenance.dev/snapshot", "maintenance")).endMetadata()
-                .withData(Map.of("snapshot.yaml", "pod: \"cache-1")).build()).create();
-        Ground.edit(scene.ground.client.pods().inNamespace(scene.ground.namespace).withName("cache-5"), pod -> {
-            pod.getMetadata().setAnnotations(Map.of("redis-maintenance.dev/maintenance", "done by Joe: ticket 5: ok"));
-            return pod;
-        });
+        scene.ground
+                .client
+                .resource(new ConfigMapBuilder()
+                        .withNewMetadata()
+                        .withNamespace(scene.ground.namespace)
+                        .withName("copy")
+                        .withLabels(Map.of("redis-maintenance.dev/snapshot", "maintenance"))
+                        .endMetadata()
+                        .withData(Map.of("snapshot.yaml", "pod: \"cache-1"))
+                        .build())
+                .create();
+        Ground.edit(
+                scene.ground.client.pods().inNamespace(scene.ground.namespace).withName("cache-5"), pod -> {
+                    pod.getMetadata()
+                            .setAnnotations(Map.of("redis-maintenance.dev/maintenance", "done by Joe: ticket 5: ok"));
+                    return pod;
+                });
         scene.maintenances.on("other", "cache-3");
         scene.maintenances.awaitReady("other", Reason.InMaintenance);
         scene.maintenances.delete("patch");

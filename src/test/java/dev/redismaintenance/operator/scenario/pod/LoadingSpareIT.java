@@ -37,7 +37,9 @@ class LoadingSpareIT {
             maintenances.on("patch", "cache-1");
             awaitLoading();
             maintenances.awaitReady("patch", Reason.InMaintenance);
-            assertEquals(before.of(cluster.nodeId("cache-1")).slots(), cluster.placement().of(cluster.nodeId("cache-3")).slots(),
+            assertEquals(
+                    before.of(cluster.nodeId("cache-1")).slots(),
+                    cluster.placement().of(cluster.nodeId("cache-3")).slots(),
                     "no slot went elsewhere");
             maintenances.delete("patch");
             maintenances.awaitGone("patch");
@@ -63,17 +65,36 @@ class LoadingSpareIT {
     }
 
     private void awaitLoading() {
-        maintenances.await("patch", "a spare that loads", m -> m.getStatus().getConditions().stream()
-                .anyMatch(c -> c.getMessage().startsWith("cache-3 "))
-                && Maintenances.has(m, ConditionType.Reconciling, ConditionStatus.True, Reason.WaitingForReplica));
+        maintenances.await(
+                "patch",
+                "a spare that loads",
+                m -> m.getStatus().getConditions().stream()
+                                .anyMatch(c -> c.getMessage().startsWith("cache-3 "))
+                        && Maintenances.has(
+                                m, ConditionType.Reconciling, ConditionStatus.True, Reason.WaitingForReplica));
     }
 
     /** @param load how the spare loads the copy: from a file, or as it arrives where somebody has set that */
     private RedisCluster cluster(String image, String load) {
-        RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image)
-                .primaries(3).replicasPerPrimary(0).spares(1)
-                .args("--cluster-node-timeout", "5000", "--save", "", "--repl-diskless-load", load,
-                        "--key-load-delay", "3000", "--loading-process-events-interval-bytes", "1024").create();
+        RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet)
+                .namespace(ground.namespace)
+                .name("cache")
+                .image(image)
+                .primaries(3)
+                .replicasPerPrimary(0)
+                .spares(1)
+                .args(
+                        "--cluster-node-timeout",
+                        "5000",
+                        "--save",
+                        "",
+                        "--repl-diskless-load",
+                        load,
+                        "--key-load-delay",
+                        "3000",
+                        "--loading-process-events-interval-bytes",
+                        "1024")
+                .create();
         cluster.loadData(5_000_000);
         return cluster;
     }

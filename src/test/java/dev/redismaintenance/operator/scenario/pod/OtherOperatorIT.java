@@ -45,10 +45,18 @@ class OtherOperatorIT {
         scene = new Scene("valkey:9.1", spec -> spec.replicasPerPrimary(2)).withLedger();
         try (OtherOperator other = new OtherOperator(scene.cluster, "valkey:9.1", 3)) {
             scene.maintenances.on("patch", "cache-4");
-            scene.maintenances.await("patch", "left a replica", m -> Maintenances.has(m, ConditionType.ReplicasEvicted,
-                    ConditionStatus.False, Finding.AttachedByOthers)
-                    && Maintenances.has(m, ConditionType.Ready, ConditionStatus.True, Reason.InMaintenance));
-            assertEquals(2, other.done().stream().filter(done -> done.startsWith("cache-4 replicates")).count(), other::toString);
+            scene.maintenances.await(
+                    "patch",
+                    "left a replica",
+                    m -> Maintenances.has(
+                                    m, ConditionType.ReplicasEvicted, ConditionStatus.False, Finding.AttachedByOthers)
+                            && Maintenances.has(m, ConditionType.Ready, ConditionStatus.True, Reason.InMaintenance));
+            assertEquals(
+                    2,
+                    other.done().stream()
+                            .filter(done -> done.startsWith("cache-4 replicates"))
+                            .count(),
+                    other::toString);
             scene.maintenances.delete("patch");
             scene.maintenances.awaitGone("patch");
             scene.assertRestored();
@@ -76,9 +84,18 @@ class OtherOperatorIT {
     @Test
     void a_whole_machine_is_taken_out_and_comes_back() {
         scene = new Scene("valkey:9.1").withLedger();
-        String machine = scene.ground.client.pods().inNamespace(scene.ground.namespace).withName("cache-1").get().getSpec().getNodeName();
+        String machine = scene.ground
+                .client
+                .pods()
+                .inNamespace(scene.ground.namespace)
+                .withName("cache-1")
+                .get()
+                .getSpec()
+                .getNodeName();
         List<String> there = scene.ground.client.pods().inNamespace(scene.ground.namespace).list().getItems().stream()
-                .filter(p -> machine.equals(p.getSpec().getNodeName())).map(p -> p.getMetadata().getName()).toList();
+                .filter(p -> machine.equals(p.getSpec().getNodeName()))
+                .map(p -> p.getMetadata().getName())
+                .toList();
         try (OtherOperator other = new OtherOperator(scene.cluster, "valkey:9.1", 3)) {
             scene.maintenances.on("patch", null, spec -> spec.setNodeName(machine));
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
@@ -93,7 +110,9 @@ class OtherOperatorIT {
 
     private static void assertPauseIsAskedFor(NodeMaintenance told) {
         Condition stalled = ConditionList.find(told, ConditionType.Stalled).orElseThrow();
-        assertTrue(stalled.getMessage().contains("was given slots again twice") && stalled.getMessage().contains("Pause that operator"),
+        assertTrue(
+                stalled.getMessage().contains("was given slots again twice")
+                        && stalled.getMessage().contains("Pause that operator"),
                 stalled::getMessage);
     }
 }

@@ -34,9 +34,18 @@ class RenamedPodsIT {
     }
 
     private static Pod owned(Pod pod, String api, String kind, String name) {
-        return new PodBuilder(pod).editMetadata().addToLabels("pod-template-hash", HASH)
-                .addNewOwnerReference().withApiVersion(api).withKind(kind).withName(name).withUid("00000000-0000-0000-0000-000000000001")
-                .withController(true).endOwnerReference().endMetadata().build();
+        return new PodBuilder(pod)
+                .editMetadata()
+                .addToLabels("pod-template-hash", HASH)
+                .addNewOwnerReference()
+                .withApiVersion(api)
+                .withKind(kind)
+                .withName(name)
+                .withUid("00000000-0000-0000-0000-000000000001")
+                .withController(true)
+                .endOwnerReference()
+                .endMetadata()
+                .build();
     }
 
     @Test
@@ -86,8 +95,12 @@ class RenamedPodsIT {
 
     private static void awaitClosed(Scene scene) {
         scene.awaitThat("the new pod is marked", () -> scene.closed("cache-1-fghij"));
-        scene.awaitThat("the new pod is named", () -> scene.maintenances.condition("patch", ConditionType.Closed)
-                .filter(c -> c.getMessage().contains("pod cache-1-fghij, created in place of cache-1,")).isPresent());
+        scene.awaitThat(
+                "the new pod is named",
+                () -> scene.maintenances
+                        .condition("patch", ConditionType.Closed)
+                        .filter(c -> c.getMessage().contains("pod cache-1-fghij, created in place of cache-1,"))
+                        .isPresent());
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         assertTrue(!scene.servesSlots("cache-1-fghij"));
     }

@@ -26,8 +26,16 @@ class SideCarsIT {
 
     @BeforeAll
     void start() {
-        scene = new Scene("valkey:9.1", spec -> spec.pods(pod -> new PodBuilder(pod).editSpec()
-                .addNewContainer().withName("metrics").withImage(FINE).endContainer().endSpec().build()));
+        scene = new Scene(
+                "valkey:9.1",
+                spec -> spec.pods(pod -> new PodBuilder(pod)
+                        .editSpec()
+                        .addNewContainer()
+                        .withName("metrics")
+                        .withImage(FINE)
+                        .endContainer()
+                        .endSpec()
+                        .build()));
     }
 
     @AfterAll
@@ -36,10 +44,17 @@ class SideCarsIT {
     }
 
     @ParameterizedTest(name = "{1} has an image that is {0}")
-    @CsvSource({Servers.MISSING + ", cache-0", Servers.CRASHING + ", cache-4", Servers.MISSING + ", cache-4",
-        Servers.MISSING + ", cache-1", Servers.CRASHING + ", cache"})
+    @CsvSource({
+        Servers.MISSING + ", cache-0",
+        Servers.CRASHING + ", cache-4",
+        Servers.MISSING + ", cache-4",
+        Servers.MISSING + ", cache-1",
+        Servers.CRASHING + ", cache"
+    })
     void a_side_car_that_is_not_up_is_no_obstacle_to_a_handover(String registry, String where) {
-        List<String> pods = scene.cluster.pods().stream().filter(pod -> pod.startsWith(where)).toList();
+        List<String> pods = scene.cluster.pods().stream()
+                .filter(pod -> pod.startsWith(where))
+                .toList();
         pods.forEach(pod -> image(pod, registry + "exporter:1"));
         scene.awaitThat("not ready", () -> pods.stream().noneMatch(scene.cluster::isReady));
         int before = scene.steps().size();
@@ -60,12 +75,20 @@ class SideCarsIT {
     }
 
     private void image(String pod, String image) {
-        Ground.edit(scene.ground.client.pods().inNamespace(scene.ground.namespace).withName(pod), (Pod p) -> new PodBuilder(p).editSpec()
-                .editMatchingContainer(c -> c.getName().equals("metrics")).withImage(image).endContainer().endSpec().build());
+        Ground.edit(
+                scene.ground.client.pods().inNamespace(scene.ground.namespace).withName(pod),
+                (Pod p) -> new PodBuilder(p)
+                        .editSpec()
+                        .editMatchingContainer(c -> c.getName().equals("metrics"))
+                        .withImage(image)
+                        .endContainer()
+                        .endSpec()
+                        .build());
     }
 
     private List<String> events() {
         return scene.ground.client.v1().events().inNamespace(scene.ground.namespace).list().getItems().stream()
-                .map(e -> e.getMessage()).toList();
+                .map(e -> e.getMessage())
+                .toList();
     }
 }

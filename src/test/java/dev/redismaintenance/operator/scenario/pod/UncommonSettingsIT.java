@@ -48,20 +48,30 @@ class UncommonSettingsIT {
     /** The third copy of each shard is at a second site, and is not to be promoted. */
     @Test
     void replicas_that_their_owner_keeps_from_promotion_do_not_take_over() {
-        scene = new Scene("redis:7.0", spec -> spec.replicasPerPrimary(2).pods(UncommonSettingsIT::secondSite)).withLedger();
+        scene = new Scene("redis:7.0", spec -> spec.replicasPerPrimary(2).pods(UncommonSettingsIT::secondSite))
+                .withLedger();
         scene.maintenances.on("patch", "cache-1");
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         assertTrue(scene.servesSlots("cache-4"));
         assertEquals("yes", scene.setting("cache-7", "cluster-replica-no-failover"));
-        assertEquals(scene.placement().of(scene.cluster.nodeId("cache-5")), scene.cluster.placement().of(scene.cluster.nodeId("cache-5")));
+        assertEquals(
+                scene.placement().of(scene.cluster.nodeId("cache-5")),
+                scene.cluster.placement().of(scene.cluster.nodeId("cache-5")));
         end();
         scene.assertRestored();
     }
 
     private static Pod secondSite(Pod pod) {
         boolean far = Integer.parseInt(pod.getMetadata().getName().substring("cache-".length())) >= 6;
-        return far ? new PodBuilder(pod).editSpec().editFirstContainer().addToArgs("--cluster-replica-no-failover", "yes").endContainer().endSpec()
-                .build() : pod;
+        return far
+                ? new PodBuilder(pod)
+                        .editSpec()
+                        .editFirstContainer()
+                        .addToArgs("--cluster-replica-no-failover", "yes")
+                        .endContainer()
+                        .endSpec()
+                        .build()
+                : pod;
     }
 
     @ParameterizedTest
@@ -110,7 +120,9 @@ class UncommonSettingsIT {
         scene.revive("cache-1");
         scene.maintenances.delete("patch");
         NodeMaintenance told = scene.maintenances.awaitStalled("patch", Reason.IdentityLost);
-        String message = ConditionList.find(told, ConditionType.Stalled).map(Condition::getMessage).orElseThrow();
+        String message = ConditionList.find(told, ConditionType.Stalled)
+                .map(Condition::getMessage)
+                .orElseThrow();
         assertTrue(message.contains("Delete all files in its volume"), message);
         scene.kill("cache-1");
         try (DirectoryStream<Path> data = Files.newDirectoryStream(directory)) {

@@ -36,12 +36,23 @@ class InformersIT {
     private static final int UNRELATED = 110;
 
     private static Pod pod(String name, String image) {
-        return new PodBuilder().withNewMetadata().withName(name).endMetadata()
-                .withNewSpec().addNewContainer().withName("main").withImage(image).endContainer().endSpec().build();
+        return new PodBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .endMetadata()
+                .withNewSpec()
+                .addNewContainer()
+                .withName("main")
+                .withImage(image)
+                .endContainer()
+                .endSpec()
+                .build();
     }
 
     private static Set<InformerState.Phase> phases(Informers informers, String resource) {
-        return informers.states().stream().filter(state -> state.resource().equals(resource)).map(InformerState::phase)
+        return informers.states().stream()
+                .filter(state -> state.resource().equals(resource))
+                .map(InformerState::phase)
                 .collect(Collectors.toSet());
     }
 
@@ -50,21 +61,39 @@ class InformersIT {
         try (Ground ground = new Ground(1)) {
             KubernetesClient account = ground.account();
             for (int i = 0; i < UNRELATED; i++) {
-                ground.client.pods().inNamespace(ground.namespace).resource(pod("app-" + i, "shop:1")).create();
+                ground.client
+                        .pods()
+                        .inNamespace(ground.namespace)
+                        .resource(pod("app-" + i, "shop:1"))
+                        .create();
             }
-            ground.client.pods().inNamespace(ground.namespace).resource(pod("cache-0", "valkey:9.1")).create();
-            ground.rights().stream().filter(Role.class::isInstance).forEach(role -> ground.client.resource(role).delete());
-            Awaitility.await("no permission").atMost(PATIENCE)
+            ground.client
+                    .pods()
+                    .inNamespace(ground.namespace)
+                    .resource(pod("cache-0", "valkey:9.1"))
+                    .create();
+            ground.rights().stream()
+                    .filter(Role.class::isInstance)
+                    .forEach(role -> ground.client.resource(role).delete());
+            Awaitility.await("no permission")
+                    .atMost(PATIENCE)
                     .until(() -> !Ground.may(account, "list", "pods", Optional.of(ground.namespace)));
             Informers informers = new Informers(account, List.of(ground.namespace), false);
             try {
-                informers.start(List::of, (namespace, pod) -> { }, PATIENCE);
+                informers.start(List::of, (namespace, pod) -> {}, PATIENCE);
                 assertEquals(Set.of(InformerState.Phase.FORBIDDEN), phases(informers, "pods"));
-                ground.rights().forEach(right -> ground.client.resource(right).forceConflicts().serverSideApply());
-                Awaitility.await("watching").atMost(PATIENCE)
+                ground.rights()
+                        .forEach(right ->
+                                ground.client.resource(right).forceConflicts().serverSideApply());
+                Awaitility.await("watching")
+                        .atMost(PATIENCE)
                         .until(() -> phases(informers, "pods").equals(Set.of(InformerState.Phase.WATCHING)));
-                assertEquals(List.of("cache-0"),
-                        new Fabric8Kubernetes(account, informers).pods(ground.namespace).stream().map(PodFacts::name).toList());
+                assertEquals(
+                        List.of("cache-0"),
+                        new Fabric8Kubernetes(account, informers)
+                                .pods(ground.namespace).stream()
+                                        .map(PodFacts::name)
+                                        .toList());
             } finally {
                 informers.stop();
             }
@@ -75,11 +104,21 @@ class InformersIT {
     @Test
     void bare_pods_that_do_not_look_like_servers_are_found_by_their_addresses_and_no_other_pod_is_read() {
         WriteCounter requests = new WriteCounter();
-        try (Ground ground = new Ground(); KubernetesClient account = requests.client(ground.accountConfig());
-                RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(otherNamespace(ground)).name("cache")
-                        .image("valkey:9.1").primaries(3).replicasPerPrimary(1).create()) {
+        try (Ground ground = new Ground();
+                KubernetesClient account = requests.client(ground.accountConfig());
+                RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet)
+                        .namespace(otherNamespace(ground))
+                        .name("cache")
+                        .image("valkey:9.1")
+                        .primaries(3)
+                        .replicasPerPrimary(1)
+                        .create()) {
             cluster.pods().forEach(name -> standIn(ground, name, cluster.ip(name)));
-            ground.client.pods().inNamespace(ground.namespace).resource(pod("app", "shop:1")).create();
+            ground.client
+                    .pods()
+                    .inNamespace(ground.namespace)
+                    .resource(pod("app", "shop:1"))
+                    .create();
             Placement before = cluster.placement();
             try (RunningOperator operator = new RunningOperator(account, ground.namespace)) {
                 Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
@@ -96,14 +135,35 @@ class InformersIT {
 
     private static String otherNamespace(Ground ground) {
         String name = ground.namespace + "-servers";
-        ground.client.resource(new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build()).create();
+        ground.client
+                .resource(new NamespaceBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .endMetadata()
+                        .build())
+                .create();
         return name;
     }
 
     private static void standIn(Ground ground, String name, String ip) {
         var pods = ground.client.pods().inNamespace(ground.namespace);
-        pods.resource(new PodBuilder(pod(name, "own:1")).editSpec().withNodeName("machine-of-" + name).endSpec().build()).create();
-        pods.withName(name).editStatus(pod -> new PodBuilder(pod).withNewStatus().withPhase("Running").withPodIP(ip).addNewPodIP(ip)
-                .addNewCondition().withType("Ready").withStatus("True").endCondition().endStatus().build());
+        pods.resource(new PodBuilder(pod(name, "own:1"))
+                        .editSpec()
+                        .withNodeName("machine-of-" + name)
+                        .endSpec()
+                        .build())
+                .create();
+        pods.withName(name)
+                .editStatus(pod -> new PodBuilder(pod)
+                        .withNewStatus()
+                        .withPhase("Running")
+                        .withPodIP(ip)
+                        .addNewPodIP(ip)
+                        .addNewCondition()
+                        .withType("Ready")
+                        .withStatus("True")
+                        .endCondition()
+                        .endStatus()
+                        .build());
     }
 }

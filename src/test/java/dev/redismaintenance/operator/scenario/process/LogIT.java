@@ -29,10 +29,16 @@ class LogIT {
     void a_reason_is_logged_in_utf8_on_one_line_with_its_control_characters_escaped(boolean json) throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
         // at DEBUG the framework writes whole resources
-        Map<String, String> environment = Map.of("LC_ALL", "C", "QUARKUS_LOG_CONSOLE_JSON_ENABLED", String.valueOf(json),
-                "QUARKUS_LOG_CATEGORY__IO_JAVAOPERATORSDK__LEVEL", "DEBUG");
+        Map<String, String> environment = Map.of(
+                "LC_ALL",
+                "C",
+                "QUARKUS_LOG_CONSOLE_JSON_ENABLED",
+                String.valueOf(json),
+                "QUARKUS_LOG_CATEGORY__IO_JAVAOPERATORSDK__LEVEL",
+                "DEBUG");
         try (Ground ground = new Ground(1);
-                OperatorProcess operator = OperatorProcess.start(ground.accountKubeconfig(), ground.namespace, environment)) {
+                OperatorProcess operator =
+                        OperatorProcess.start(ground.accountKubeconfig(), ground.namespace, environment)) {
             assertTrue(operator.awaitStarted(), () -> "it has ended, see " + operator.log());
             Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
             ground.client.resource(request(ground)).create();
@@ -41,8 +47,15 @@ class LogIT {
             maintenances.awaitGone("patch");
             assertTrue(operator.end(), "SIGTERM has to end it");
             String log = Files.readString(operator.log());
-            assertEquals(List.of(), log.lines().filter(line -> line.startsWith("forged") || hasControl(line)).toList());
-            assertTrue(log.contains(json ? new ObjectMapper().writeValueAsString(LOGGED).replace("\"", "") : LOGGED), log);
+            assertEquals(
+                    List.of(),
+                    log.lines()
+                            .filter(line -> line.startsWith("forged") || hasControl(line))
+                            .toList());
+            assertTrue(
+                    log.contains(
+                            json ? new ObjectMapper().writeValueAsString(LOGGED).replace("\"", "") : LOGGED),
+                    log);
         }
     }
 
@@ -52,7 +65,10 @@ class LogIT {
 
     private static NodeMaintenance request(Ground ground) {
         NodeMaintenance m = new NodeMaintenance();
-        m.setMetadata(new ObjectMetaBuilder().withNamespace(ground.namespace).withName("patch").build());
+        m.setMetadata(new ObjectMetaBuilder()
+                .withNamespace(ground.namespace)
+                .withName("patch")
+                .build());
         m.setSpec(new NodeMaintenanceSpec());
         m.getSpec().setNodeName("worker-1");
         m.getSpec().setReason(REASON);

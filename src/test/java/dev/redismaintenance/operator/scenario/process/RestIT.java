@@ -43,7 +43,10 @@ class RestIT {
 
         Served(KubernetesClient operator, String namespace, Path files) {
             Overview overview = new Overview(new Fabric8Kubernetes(operator), new JedisServers(), questions);
-            server = new RestServer(vertx, operator.getConfiguration(), overview,
+            server = new RestServer(
+                    vertx,
+                    operator.getConfiguration(),
+                    overview,
                     new RestServer.Settings("cache=" + namespace + "/cache", KeyPairFiles.in(files), "127.0.0.1", 0));
         }
 
@@ -62,35 +65,62 @@ class RestIT {
     @Core
     @Test
     void a_node_goes_into_maintenance_and_comes_back_by_the_documented_calls(@TempDir Path files) {
-        try (Scene scene = new Scene("valkey:9.1").withLedger(); Served served = new Served(scene.ground.account(), scene.ground.namespace,
-                files)) {
+        try (Scene scene = new Scene("valkey:9.1").withLedger();
+                Served served = new Served(scene.ground.account(), scene.ground.namespace, files)) {
             KubernetesClient admin = scene.ground.client;
             String namespace = scene.ground.namespace;
             Curl editor = served.as(token(admin, namespace, "editor", "get", "list", "create", "patch", "delete"));
             Curl viewer = served.as(token(admin, namespace, "viewer", "get", "list"));
-            admin.resource(new NamespaceBuilder().withNewMetadata().withName(namespace + "-b").endMetadata().build()).create();
-            Curl elsewhere = served.as(token(admin, namespace + "-b", "editor", "get", "list", "create", "patch", "delete"));
+            admin.resource(new NamespaceBuilder()
+                            .withNewMetadata()
+                            .withName(namespace + "-b")
+                            .endMetadata()
+                            .build())
+                    .create();
+            Curl elsewhere =
+                    served.as(token(admin, namespace + "-b", "editor", "get", "list", "create", "patch", "delete"));
 
-            assertEquals(List.of(403, 403, 401), List.of(viewer.post(ON, "{}").status(), elsewhere.post(ON, "{}").status(),
-                    served.as("wrong").post(ON, "{}").status()));
-            assertEquals(List.of(200, 403, 401), List.of(viewer.get("/v1/nodes").status(), elsewhere.get("/v1/nodes").status(),
-                    served.as("wrong").get("/v1/nodes").status()));
+            assertEquals(
+                    List.of(403, 403, 401),
+                    List.of(
+                            viewer.post(ON, "{}").status(),
+                            elsewhere.post(ON, "{}").status(),
+                            served.as("wrong").post(ON, "{}").status()));
+            assertEquals(
+                    List.of(200, 403, 401),
+                    List.of(
+                            viewer.get("/v1/nodes").status(),
+                            elsewhere.get("/v1/nodes").status(),
+                            served.as("wrong").get("/v1/nodes").status()));
             assertEquals(404, editor.post(ON.replace("/1/", "/7/"), "{}").status());
-            assertEquals(List.of(), admin.resources(dev.redismaintenance.api.NodeMaintenance.class).inNamespace(namespace).list()
-                    .getItems());
-            assertTrue(viewer.get("/v1/cluster/check").json().path("cluster_test_result").asBoolean());
+            assertEquals(
+                    List.of(),
+                    admin.resources(dev.redismaintenance.api.NodeMaintenance.class)
+                            .inNamespace(namespace)
+                            .list()
+                            .getItems());
+            assertTrue(viewer.get("/v1/cluster/check")
+                    .json()
+                    .path("cluster_test_result")
+                    .asBoolean());
 
             assertEquals(200, editor.post(ON, "{\"overwrite_snapshot\": true}").status());
             ends(scene, editor, ON, "completed");
             JsonNode status = viewer.get("/v1/nodes/status").json();
-            assertTrue(status.at("/1/in_maintenance").asBoolean() && status.at("/1/maintenance_snapshot/name").asText()
-                    .startsWith("maintenance-cache-0"), status::toString);
+            assertTrue(
+                    status.at("/1/in_maintenance").asBoolean()
+                            && status.at("/1/maintenance_snapshot/name")
+                                    .asText()
+                                    .startsWith("maintenance-cache-0"),
+                    status::toString);
             assertEquals(0, status.at("/1/master_shards").asInt());
 
             aRefusalIsFinal(scene, editor);
             assertEquals(200, editor.post(OFF, "{}").status());
             ends(scene, editor, OFF, "completed");
-            assertEquals("failed", editor.get(ON.replace("/1/", "/4/")).json().path("status").asText());
+            assertEquals(
+                    "failed",
+                    editor.get(ON.replace("/1/", "/4/")).json().path("status").asText());
             scene.assertRestored();
         }
     }
@@ -101,45 +131,102 @@ class RestIT {
         assertEquals(200, editor.post(other, "{}").status());
         ends(scene, editor, other, "failed");
         JsonNode failed = editor.get(other).json();
-        assertTrue(failed.path("error_message").asText().startsWith("given up before anything was changed: "), failed::toString);
+        assertTrue(
+                failed.path("error_message").asText().startsWith("given up before anything was changed: "),
+                failed::toString);
     }
 
     private static void ends(Scene scene, Curl caller, String path, String state) {
-        scene.awaitThat(path + " " + state, () -> caller.get(path).json().path("status").asText().equals(state));
+        scene.awaitThat(
+                path + " " + state,
+                () -> caller.get(path).json().path("status").asText().equals(state));
     }
 
     @Test
     void the_audit_log_of_the_api_server_names_the_caller(@TempDir Path files) throws Exception {
-        try (ControlPlane plane = ControlPlane.startAudited(); KubernetesClient admin = plane.client()) {
+        try (ControlPlane plane = ControlPlane.startAudited();
+                KubernetesClient admin = plane.client()) {
             Ground.install(admin);
-            admin.pods().inNamespace("default").resource(new io.fabric8.kubernetes.api.model.PodBuilder().withNewMetadata()
-                    .withName("cache-0").endMetadata()
-                    .withNewSpec().addNewContainer().withName("server").withImage("valkey:9.1").endContainer().endSpec().build()).create();
+            admin.pods()
+                    .inNamespace("default")
+                    .resource(new io.fabric8.kubernetes.api.model.PodBuilder()
+                            .withNewMetadata()
+                            .withName("cache-0")
+                            .endMetadata()
+                            .withNewSpec()
+                            .addNewContainer()
+                            .withName("server")
+                            .withImage("valkey:9.1")
+                            .endContainer()
+                            .endSpec()
+                            .build())
+                    .create();
             String token = token(admin, "default", "anna", "get", "list", "create", "patch");
             try (Served served = new Served(admin, "default", files)) {
                 assertEquals(200, served.as(token).post(ON, "{}").status());
             }
-            List<String> writes = Files.readAllLines(plane.auditLog()).stream().filter(line -> line.contains("rladmin-cache-0")
-                    || (line.contains("\"verb\":\"create\"") && line.contains("/nodemaintenances"))).toList();
-            assertTrue(!writes.isEmpty() && writes.stream()
-                    .allMatch(line -> line.contains("\"username\":\"system:serviceaccount:default:anna\"")), writes::toString);
+            List<String> writes = Files.readAllLines(plane.auditLog()).stream()
+                    .filter(line -> line.contains("rladmin-cache-0")
+                            || (line.contains("\"verb\":\"create\"") && line.contains("/nodemaintenances")))
+                    .toList();
+            assertTrue(
+                    !writes.isEmpty()
+                            && writes.stream()
+                                    .allMatch(line ->
+                                            line.contains("\"username\":\"system:serviceaccount:default:anna\"")),
+                    writes::toString);
         }
     }
 
     /** Of an account with these verbs on NodeMaintenances, which may also read what view may. */
     private static String token(KubernetesClient admin, String namespace, String name, String... verbs) {
-        admin.resource(new ServiceAccountBuilder().withNewMetadata().withNamespace(namespace).withName(name).endMetadata().build())
+        admin.resource(new ServiceAccountBuilder()
+                        .withNewMetadata()
+                        .withNamespace(namespace)
+                        .withName(name)
+                        .endMetadata()
+                        .build())
                 .create();
-        admin.resource(new RoleBuilder().withNewMetadata().withNamespace(namespace).withName(name).endMetadata()
-                .withRules(new PolicyRuleBuilder().withApiGroups("redis-maintenance.dev").withResources("nodemaintenances")
-                .withVerbs(verbs).build(),
-                        new PolicyRuleBuilder().withApiGroups("").withResources("pods", "configmaps").withVerbs("get", "list").build())
-                        .build()).create();
-        admin.resource(new RoleBindingBuilder().withNewMetadata().withNamespace(namespace).withName(name).endMetadata()
-                .withNewRoleRef("rbac.authorization.k8s.io", "Role", name)
-                .addNewSubject().withKind("ServiceAccount").withName(name).withNamespace(namespace).endSubject().build()).create();
-        return admin.serviceAccounts().inNamespace(namespace).withName(name)
-                .tokenRequest(new TokenRequestBuilder().withNewSpec().withExpirationSeconds(3600L).endSpec().build()).getStatus()
+        admin.resource(new RoleBuilder()
+                        .withNewMetadata()
+                        .withNamespace(namespace)
+                        .withName(name)
+                        .endMetadata()
+                        .withRules(
+                                new PolicyRuleBuilder()
+                                        .withApiGroups("redis-maintenance.dev")
+                                        .withResources("nodemaintenances")
+                                        .withVerbs(verbs)
+                                        .build(),
+                                new PolicyRuleBuilder()
+                                        .withApiGroups("")
+                                        .withResources("pods", "configmaps")
+                                        .withVerbs("get", "list")
+                                        .build())
+                        .build())
+                .create();
+        admin.resource(new RoleBindingBuilder()
+                        .withNewMetadata()
+                        .withNamespace(namespace)
+                        .withName(name)
+                        .endMetadata()
+                        .withNewRoleRef("rbac.authorization.k8s.io", "Role", name)
+                        .addNewSubject()
+                        .withKind("ServiceAccount")
+                        .withName(name)
+                        .withNamespace(namespace)
+                        .endSubject()
+                        .build())
+                .create();
+        return admin.serviceAccounts()
+                .inNamespace(namespace)
+                .withName(name)
+                .tokenRequest(new TokenRequestBuilder()
+                        .withNewSpec()
+                        .withExpirationSeconds(3600L)
+                        .endSpec()
+                        .build())
+                .getStatus()
                 .getToken();
     }
 }

@@ -18,9 +18,11 @@ class GivingUpIT {
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             scene.maintenances.on("firmware", "cache-3", spec -> spec.setGiveUpWhenRefused(true));
             scene.maintenances.awaitStalled("firmware", Reason.GivenUp);
-            new ShownOutput("docs/usage.md", scene.ground.api, scene.ground.namespace).check("GivingUpIT refused",
-                    "kubectl get rnm firmware",
-                    "kubectl get rnm firmware -o jsonpath='{.status.conditions[?(@.type==\"Ready\")].message}'");
+            new ShownOutput("docs/usage.md", scene.ground.api, scene.ground.namespace)
+                    .check(
+                            "GivingUpIT refused",
+                            "kubectl get rnm firmware",
+                            "kubectl get rnm firmware -o jsonpath='{.status.conditions[?(@.type==\"Ready\")].message}'");
             scene.maintenances.delete("patch");
             scene.maintenances.awaitGone("patch");
             // others go on meanwhile
@@ -28,7 +30,12 @@ class GivingUpIT {
             scene.maintenances.awaitReady("other", Reason.InMaintenance);
             scene.maintenances.delete("other");
             scene.maintenances.awaitGone("other");
-            assertEquals(Reason.GivenUp.name(), scene.maintenances.condition("firmware", ConditionType.Ready).orElseThrow().getReason());
+            assertEquals(
+                    Reason.GivenUp.name(),
+                    scene.maintenances
+                            .condition("firmware", ConditionType.Ready)
+                            .orElseThrow()
+                            .getReason());
             scene.assertRestored();
             scene.maintenances.delete("firmware");
             scene.maintenances.awaitGone("firmware");

@@ -27,7 +27,8 @@ import redis.clients.jedis.Jedis;
 
 /** Three primaries without replicas, all full: what becomes of the slots of one, and what do clients notice? */
 class FullCacheIT {
-    private static final String GET = "kubectl get rnm cache-1-kernel-patch -o jsonpath='{.status.conditions[?(@.type==\"Ready\")].message}'";
+    private static final String GET =
+            "kubectl get rnm cache-1-kernel-patch -o jsonpath='{.status.conditions[?(@.type==\"Ready\")].message}'";
     private Ground ground;
     private Maintenances maintenances;
 
@@ -45,8 +46,8 @@ class FullCacheIT {
     @ParameterizedTest
     @ValueSource(strings = {"redis:7.0", "redis:8.8", "valkey:9.1"})
     void the_others_take_its_slots_and_evict_and_clients_get_no_errors(String image) throws Exception {
-        try (RedisCluster cluster = cluster(image, "allkeys-lru",
-                40_000_000); RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {
+        try (RedisCluster cluster = cluster(image, "allkeys-lru", 40_000_000);
+                RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {
             Placement before = cluster.placement();
             maintenances.on("cache-1-kernel-patch", "cache-1");
             NodeMaintenance refused = maintenances.awaitStalled("cache-1-kernel-patch", Reason.InsufficientCapacity);
@@ -75,8 +76,8 @@ class FullCacheIT {
     @ParameterizedTest
     @ValueSource(strings = {"redis:7.0", "redis:8.8", "valkey:9.1"})
     void who_evicts_nothing_takes_slots_only_without_their_keys(String image) {
-        try (RedisCluster cluster = cluster(image, "noeviction",
-                60_000_000); RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {
+        try (RedisCluster cluster = cluster(image, "noeviction", 60_000_000);
+                RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {
             Placement before = cluster.placement();
             maintenances.on("patch", "cache-1", spec -> spec.setAllowKeyLoss(AllowKeyLoss.Evict));
             NodeMaintenance refused = maintenances.awaitStalled("patch", Reason.InsufficientCapacity);
@@ -87,8 +88,11 @@ class FullCacheIT {
             maintenances.awaitReady("patch", Reason.InMaintenance);
             assertTrue(cluster.placement().of(cluster.nodeId("cache-1")).slots().isEmpty());
             assertNoErrors(traffic.stop());
-            assertTrue(ground.client.v1().events().inNamespace(ground.namespace).list().getItems().stream()
-                    .anyMatch(e -> e.getReason().equals("SlotsMoved") && e.getMessage().contains("keys were deleted, because there was no memory for them")),
+            assertTrue(
+                    ground.client.v1().events().inNamespace(ground.namespace).list().getItems().stream()
+                            .anyMatch(e -> e.getReason().equals("SlotsMoved")
+                                    && e.getMessage()
+                                            .contains("keys were deleted, because there was no memory for them")),
                     "nobody was told");
             maintenances.delete("patch");
             maintenances.awaitGone("patch");
@@ -100,10 +104,11 @@ class FullCacheIT {
     @ParameterizedTest
     @ValueSource(strings = "valkey:9.1")
     void a_refusal_without_a_look_takes_nothing_back_that_was_said(String image) {
-        try (RedisCluster cluster = cluster(image, "noeviction", 100_000); RunningOperator operator = new RunningOperator(ground.account(),
-                ground.namespace)) {
+        try (RedisCluster cluster = cluster(image, "noeviction", 100_000);
+                RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {
             maintenances.on("fresh", "cache-2", spec -> spec.setOverrideGates(List.of("CapacityAvailable")));
-            Condition closed = ConditionList.find(maintenances.awaitStalled("fresh", Reason.InsufficientCapacity), ConditionType.Closed)
+            Condition closed = ConditionList.find(
+                            maintenances.awaitStalled("fresh", Reason.InsufficientCapacity), ConditionType.Closed)
                     .orElseThrow();
             assertEquals(ConditionStatus.Unknown, closed.getStatus());
             assertFalse(closed.getMessage().contains("no pod"), closed::getMessage);
@@ -111,8 +116,9 @@ class FullCacheIT {
             NodeMaintenance in = maintenances.awaitReady("patch", Reason.InMaintenance);
             maintenances.edit("patch", spec -> spec.setOverrideGates(List.of("CapacityAvailable")));
             NodeMaintenance told = maintenances.awaitStalled("patch", Reason.InsufficientCapacity);
-            assertEquals(ConditionList.find(in, ConditionType.Closed).orElseThrow().getMessage(), ConditionList.find(told,
-                    ConditionType.Closed).orElseThrow().getMessage());
+            assertEquals(
+                    ConditionList.find(in, ConditionType.Closed).orElseThrow().getMessage(),
+                    ConditionList.find(told, ConditionType.Closed).orElseThrow().getMessage());
             assertEquals(in.getStatus().getSnapshot(), told.getStatus().getSnapshot());
             assertEquals(in.getStatus().getSince(), told.getStatus().getSince());
         }
@@ -134,10 +140,21 @@ class FullCacheIT {
     }
 
     private RedisCluster cluster(String image, String policy, long bytes) {
-        RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image)
+        RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet)
+                .namespace(ground.namespace)
+                .name("cache")
+                .image(image)
                 .replicasPerPrimary(0)
-                .args("--cluster-node-timeout", "5000", "--save", "", "--maxmemory", policy.equals("noeviction") ? "32mb" : "12mb",
-                        "--maxmemory-policy", policy).create();
+                .args(
+                        "--cluster-node-timeout",
+                        "5000",
+                        "--save",
+                        "",
+                        "--maxmemory",
+                        policy.equals("noeviction") ? "32mb" : "12mb",
+                        "--maxmemory-policy",
+                        policy)
+                .create();
         cluster.loadData(bytes);
         if (!policy.equals("noeviction")) {
             cluster.pods().forEach(pod -> assertTrue(evicted(cluster, pod) > 0, pod + " is not full"));
@@ -147,8 +164,11 @@ class FullCacheIT {
 
     private static long evicted(RedisCluster cluster, String pod) {
         try (Jedis jedis = cluster.jedis(pod)) {
-            return jedis.info("stats").lines().filter(line -> line.startsWith("evicted_keys:"))
-                    .mapToLong(line -> Long.parseLong(line.substring(13).strip())).sum();
+            return jedis.info("stats")
+                    .lines()
+                    .filter(line -> line.startsWith("evicted_keys:"))
+                    .mapToLong(line -> Long.parseLong(line.substring(13).strip()))
+                    .sum();
         }
     }
 }

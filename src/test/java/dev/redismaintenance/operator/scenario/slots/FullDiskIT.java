@@ -52,7 +52,11 @@ class FullDiskIT {
     }
 
     private void start(int replicas) {
-        scene = new Scene("redis:8.0", spec -> spec.replicasPerPrimary(replicas).args("--appendonly", "yes").pods(this::withDisk));
+        scene = new Scene(
+                "redis:8.0",
+                spec -> spec.replicasPerPrimary(replicas)
+                        .args("--appendonly", "yes")
+                        .pods(this::withDisk));
     }
 
     private Pod withDisk(Pod pod) {
@@ -104,10 +108,15 @@ class FullDiskIT {
         long pid = scene.ground.kubelet.pid(scene.ground.namespace + "/cache-0").orElseThrow();
         scene.maintenances.on("patch", "cache-0");
         scene.maintenances.awaitStalled("patch", Reason.DiskFull);
-        String why = scene.maintenances.condition("patch", ConditionType.Ready).orElseThrow().getMessage();
+        String why = scene.maintenances
+                .condition("patch", ConditionType.Ready)
+                .orElseThrow()
+                .getMessage();
         assertTrue(why.contains("cannot write to the disk of pod cache-0 (aof_last_write_status:err)"), why);
         scene.awaitLooks();
-        assertEquals(pid, scene.ground.kubelet.pid(scene.ground.namespace + "/cache-0").orElseThrow());
+        assertEquals(
+                pid,
+                scene.ground.kubelet.pid(scene.ground.namespace + "/cache-0").orElseThrow());
         assertFalse(scene.closed("cache-0"));
     }
 }

@@ -52,7 +52,10 @@ class MemoryLimitsIT {
 
         scene.maintenances.on("patch", "cache-1", spec -> spec.setDemoteNode(true));
         scene.maintenances.awaitStalled("patch", Reason.NoEligibleReplica);
-        String why = scene.maintenances.condition("patch", ConditionType.Ready).orElseThrow().getMessage();
+        String why = scene.maintenances
+                .condition("patch", ConditionType.Ready)
+                .orElseThrow()
+                .getMessage();
         assertTrue(why.contains("cache-4: cannot hold the") && why.contains("maxmemory is 6.0 MiB"), why);
         scene.edit("patch", spec -> spec.setDemoteNode(null));
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
@@ -92,7 +95,9 @@ class MemoryLimitsIT {
         end();
         assertSentKeyByKey("cache-3");
         try (Jedis jedis = scene.cluster.jedis("cache-1")) {
-            assertEquals(720, jedis.exists(IntStream.range(0, 720).mapToObj(i -> TAG + i).toArray(String[]::new)));
+            assertEquals(
+                    720,
+                    jedis.exists(IntStream.range(0, 720).mapToObj(i -> TAG + i).toArray(String[]::new)));
         }
     }
 
@@ -105,9 +110,17 @@ class MemoryLimitsIT {
     }
 
     private static UnaryOperator<ClusterSpec> limited(UnaryOperator<ClusterSpec> more) {
-        return spec -> more.apply(spec).args("--save", "").pods(pod -> new PodBuilder(pod).editSpec().editFirstContainer()
-                .editOrNewResources().addToLimits("memory", new Quantity(String.valueOf(CONTAINER))).endResources()
-                .endContainer().endSpec().build());
+        return spec -> more.apply(spec)
+                .args("--save", "")
+                .pods(pod -> new PodBuilder(pod)
+                        .editSpec()
+                        .editFirstContainer()
+                        .editOrNewResources()
+                        .addToLimits("memory", new Quantity(String.valueOf(CONTAINER)))
+                        .endResources()
+                        .endContainer()
+                        .endSpec()
+                        .build());
     }
 
     private void end() {
@@ -151,7 +164,10 @@ class MemoryLimitsIT {
 
     private long peak(String pod) throws IOException {
         long pid = scene.ground.kubelet.pid(scene.ground.namespace + "/" + pod).orElseThrow();
-        return Files.readAllLines(Path.of("/proc", String.valueOf(pid), "status")).stream().filter(line -> line.startsWith("VmHWM"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10).findFirst().orElseThrow();
+        return Files.readAllLines(Path.of("/proc", String.valueOf(pid), "status")).stream()
+                .filter(line -> line.startsWith("VmHWM"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+                .findFirst()
+                .orElseThrow();
     }
 }

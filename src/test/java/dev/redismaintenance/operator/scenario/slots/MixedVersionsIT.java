@@ -39,11 +39,21 @@ class MixedVersionsIT {
         scene.maintenances.delete("updated");
         scene.maintenances.awaitGone("updated");
 
-        int before = scene.cluster.placement().of(scene.cluster.nodeId("cache-0")).slots().size();
+        int before = scene.cluster
+                .placement()
+                .of(scene.cluster.nodeId("cache-0"))
+                .slots()
+                .size();
         scene.maintenances.on("patch", "cache-1");
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         assertFalse(scene.servesSlots("cache-1"));
-        assertEquals(before, scene.cluster.placement().of(scene.cluster.nodeId("cache-0")).slots().size());
+        assertEquals(
+                before,
+                scene.cluster
+                        .placement()
+                        .of(scene.cluster.nodeId("cache-0"))
+                        .slots()
+                        .size());
         scene.maintenances.delete("patch");
         scene.maintenances.awaitGone("patch");
         scene.assertRestored();
@@ -54,7 +64,9 @@ class MixedVersionsIT {
         scene = new Scene("redis:7.0", spec -> with(spec, "cache-4", "redis:8.0")).withLedger();
         scene.maintenances.on("patch", "cache-1");
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
-        assertFalse(scene.servesSlots("cache-1") || scene.servesSlots("cache-4"), "they are with primaries of its own version");
+        assertFalse(
+                scene.servesSlots("cache-1") || scene.servesSlots("cache-4"),
+                "they are with primaries of its own version");
         scene.maintenances.delete("patch");
         scene.maintenances.awaitGone("patch");
         scene.assertRestored();

@@ -18,28 +18,38 @@ import java.util.TreeSet;
  * Which pods may go down at any moment, as a person reads it from what all maintenances say? Whoever had gates passed over answers for it.
  */
 public final class Released {
-    private Released() {
-    }
+    private Released() {}
 
     public static List<String> pods(World world) {
         List<NodeMaintenance> all = world.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE);
         Set<String> machines = new TreeSet<>();
-        all.stream().filter(m -> says(m) && Children.owner(m, all).filter(o -> !Intent.wants(o)).isEmpty())
+        all.stream()
+                .filter(m -> says(m)
+                        && Children.owner(m, all).filter(o -> !Intent.wants(o)).isEmpty())
                 .forEach(m -> machines.add(machine(world, m)));
-        return world.pods.known().stream().filter(pod -> machines.contains(world.pods.machineOf(pod))).toList();
+        return world.pods.known().stream()
+                .filter(pod -> machines.contains(world.pods.machineOf(pod)))
+                .toList();
     }
 
     private static boolean says(NodeMaintenance m) {
         Optional<Condition> ready = ConditionList.find(m, ConditionType.Ready);
-        return Intent.wants(m) && m.getSpec().getOverrideGates().isEmpty()
-                && ready.filter(c -> c.getStatus() == ConditionStatus.True && c.getReason().equals(Reason.InMaintenance.name()))
-                .isPresent();
+        return Intent.wants(m)
+                && m.getSpec().getOverrideGates().isEmpty()
+                && ready.filter(c -> c.getStatus() == ConditionStatus.True
+                                && c.getReason().equals(Reason.InMaintenance.name()))
+                        .isPresent();
     }
 
     /** Where its pod was when it began. */
     private static String machine(World world, NodeMaintenance m) {
-        return Intent.hasNodeName(m) ? m.getSpec().getNodeName() : world.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE).stream()
-                .flatMap(s -> s.placement().stream()).filter(p -> p.activation().equals(m.getMetadata().getUid())).findFirst()
-                .flatMap(Placement::machine).orElseGet(() -> world.pods.machineOf(m.getSpec().getPodName()));
+        return Intent.hasNodeName(m)
+                ? m.getSpec().getNodeName()
+                : world.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE).stream()
+                        .flatMap(s -> s.placement().stream())
+                        .filter(p -> p.activation().equals(m.getMetadata().getUid()))
+                        .findFirst()
+                        .flatMap(Placement::machine)
+                        .orElseGet(() -> world.pods.machineOf(m.getSpec().getPodName()));
     }
 }

@@ -23,8 +23,7 @@ public final class SafeOrder {
      * @param owns   by pod, whether it owns slots
      * @param here   by pod, whether it is on the machine
      */
-    private record State(List<Integer> shards, List<Boolean> owns, List<Boolean> here) {
-    }
+    private record State(List<Integer> shards, List<Boolean> owns, List<Boolean> here) {}
 
     private SafeOrder(int count, List<Boolean> bound) {
         this.count = count;
@@ -34,12 +33,19 @@ public final class SafeOrder {
     /** @param bound pods that can run on no other machine */
     public static boolean exists(Topology topology, List<String> there, Set<String> bound) {
         List<String> pods = topology.pods();
-        List<Integer> shards = pods.stream().map(pod -> topology.shards().stream().filter(s -> s.contains(pod)).findFirst()
-                .map(s -> pods.indexOf(s.get(0)))
-                .orElse(pods.indexOf(pod))).toList();
-        List<Boolean> owns = pods.stream().map(pod -> topology.shards().stream().anyMatch(s -> s.get(0).equals(pod))).toList();
+        List<Integer> shards = pods.stream()
+                .map(pod -> topology.shards().stream()
+                        .filter(s -> s.contains(pod))
+                        .findFirst()
+                        .map(s -> pods.indexOf(s.get(0)))
+                        .orElse(pods.indexOf(pod)))
+                .toList();
+        List<Boolean> owns = pods.stream()
+                .map(pod -> topology.shards().stream().anyMatch(s -> s.get(0).equals(pod)))
+                .toList();
         return new SafeOrder(pods.size(), pods.stream().map(bound::contains).toList())
-                .search(new State(shards, owns, pods.stream().map(there::contains).toList()));
+                .search(new State(
+                        shards, owns, pods.stream().map(there::contains).toList()));
     }
 
     private boolean search(State first) {
@@ -47,7 +53,8 @@ public final class SafeOrder {
         Deque<State> open = new ArrayDeque<>(seen);
         while (!open.isEmpty()) {
             State state = open.poll();
-            if (IntStream.range(0, count).noneMatch(i -> state.owns().get(i) && state.here().get(i))) {
+            if (IntStream.range(0, count)
+                    .noneMatch(i -> state.owns().get(i) && state.here().get(i))) {
                 return true;
             }
             next(state).stream().filter(seen::add).forEach(open::add);
@@ -67,8 +74,12 @@ public final class SafeOrder {
                 boolean other = a != b && s.owns().get(a);
                 if (other && s.shards().get(b) == a) {
                     int heir = b;
-                    all.add(new State(s.shards().stream().map(shard -> shard == pod ? heir : shard).toList(),
-                            with(with(s.owns(), a, false), b, true), s.here()));
+                    all.add(new State(
+                            s.shards().stream()
+                                    .map(shard -> shard == pod ? heir : shard)
+                                    .toList(),
+                            with(with(s.owns(), a, false), b, true),
+                            s.here()));
                 } else if (other && primary && s.shards().get(b) == b) {
                     all.add(new State(s.shards(), with(with(s.owns(), a, false), b, true), s.here()));
                 }

@@ -15,8 +15,12 @@ import org.junit.jupiter.api.Test;
 class ScaleFindingsTest {
     @Test
     void each_bar_holds_at_its_bound_and_is_missed_beyond_it() {
-        assertEquals(List.of(true, true, true), findings(90, 3, 256).bars().stream().map(Bar::held).toList());
-        assertEquals(List.of(false, false, false), findings(91, 3.1, 257).bars().stream().map(Bar::held).toList());
+        assertEquals(
+                List.of(true, true, true),
+                findings(90, 3, 256).bars().stream().map(Bar::held).toList());
+        assertEquals(
+                List.of(false, false, false),
+                findings(91, 3.1, 257).bars().stream().map(Bar::held).toList());
     }
 
     @Test
@@ -27,9 +31,15 @@ class ScaleFindingsTest {
 
     /** One round is an outlier, which the median leaves out. */
     private static ScaleFindings findings(double ready, double secondsBeside, long peak) {
-        return new ScaleFindings(new Setup("an image", "an API server", 10_000, 5_000, Duration.ZERO), start(0, 3, 25),
-                start(3_000, 6, 30.3), start(30_000, ready, 33), start(35_000, ready, 34),
-                List.of(round(secondsBeside), round(60), round(secondsBeside)), peak, peak);
+        return new ScaleFindings(
+                new Setup("an image", "an API server", 10_000, 5_000, Duration.ZERO),
+                start(0, 3, 25),
+                start(3_000, 6, 30.3),
+                start(30_000, ready, 33),
+                start(35_000, ready, 34),
+                List.of(round(secondsBeside), round(60), round(secondsBeside)),
+                peak,
+                peak);
     }
 
     private static Start start(int pods, double ready, double heap) {

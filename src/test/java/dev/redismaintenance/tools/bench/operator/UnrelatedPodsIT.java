@@ -48,7 +48,9 @@ class UnrelatedPodsIT {
 
     @BeforeAll
     void maintainAloneAndThenStartBesideUnrelatedPods(@TempDir Path directory) throws Exception {
-        Assumptions.assumeTrue(ControlPlane.available() || Boolean.parseBoolean(System.getenv("REQUIRE_API_SERVER")), "make kube-binaries");
+        Assumptions.assumeTrue(
+                ControlPlane.available() || Boolean.parseBoolean(System.getenv("REQUIRE_API_SERVER")),
+                "make kube-binaries");
         cluster = KubernetesCluster.start(Optional.empty(), directory);
         open.add(cluster);
         try (OperatorRun alone = cluster.operator().start()) {
@@ -74,13 +76,19 @@ class UnrelatedPodsIT {
 
     @Test
     void pods_and_nodes_are_listed_in_pages() throws Exception {
-        List<Request> lists = cluster.operator().requests(run.begun(), Instant.now()).lists().all();
+        List<Request> lists =
+                cluster.operator().requests(run.begun(), Instant.now()).lists().all();
         for (String resource : List.of("pods", "nodes")) {
-            List<Request> whole = lists.stream().filter(list -> list.resource().equals(resource))
-                    .filter(list -> !list.hasParameter("labelSelector") && !list.hasParameter("fieldSelector")).toList();
-            assertEquals(List.of(), whole.stream().filter(list -> !list.hasParameter("limit")).toList());
+            List<Request> whole = lists.stream()
+                    .filter(list -> list.resource().equals(resource))
+                    .filter(list -> !list.hasParameter("labelSelector") && !list.hasParameter("fieldSelector"))
+                    .toList();
+            assertEquals(
+                    List.of(),
+                    whole.stream().filter(list -> !list.hasParameter("limit")).toList());
             // The API server may ignore a limit, so only a request for a further page proves that there were pages.
-            assertTrue(whole.isEmpty() || whole.stream().anyMatch(list -> list.hasParameter("continue")), whole::toString);
+            assertTrue(
+                    whole.isEmpty() || whole.stream().anyMatch(list -> list.hasParameter("continue")), whole::toString);
         }
         run.requireLive();
     }
@@ -123,7 +131,9 @@ class UnrelatedPodsIT {
         }
         // The operator checks once a second whether something has changed, so a reaction needs this long to show.
         TimeUnit.SECONDS.sleep(2);
-        return new Work(cluster.operator().requests(begin, Instant.now()).lists().counted(), reconciliations() - reconciliations,
+        return new Work(
+                cluster.operator().requests(begin, Instant.now()).lists().counted(),
+                reconciliations() - reconciliations,
                 serverRequests() - serverRequests);
     }
 
@@ -136,7 +146,10 @@ class UnrelatedPodsIT {
         long calls = 0;
         for (String pod : List.of("cache-1", "cache-4")) {
             try (Jedis jedis = cluster.servers().jedis(pod)) {
-                calls += READS.matcher(jedis.info("commandstats")).results().mapToLong(found -> Long.parseLong(found.group(1))).sum();
+                calls += READS.matcher(jedis.info("commandstats"))
+                        .results()
+                        .mapToLong(found -> Long.parseLong(found.group(1)))
+                        .sum();
             }
         }
         return calls;

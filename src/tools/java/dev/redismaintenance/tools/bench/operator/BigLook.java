@@ -39,8 +39,20 @@ final class BigLook {
 
     private record Answer(NodeReport report, String nodes) {
         NodeReport read() {
-            return new NodeReport(report.flavour(), report.version(), report.runId(), report.stateOk(), report.currentEpoch(), report.keys(), report.loading(),
-                    report.replication(), report.memory(), report.settings(), NodesText.parse(List.of(nodes)).get(0), report.way(), report.jobs());
+            return new NodeReport(
+                    report.flavour(),
+                    report.version(),
+                    report.runId(),
+                    report.stateOk(),
+                    report.currentEpoch(),
+                    report.keys(),
+                    report.loading(),
+                    report.replication(),
+                    report.memory(),
+                    report.settings(),
+                    NodesText.parse(List.of(nodes)).get(0),
+                    report.way(),
+                    report.jobs());
         }
     }
 
@@ -49,7 +61,7 @@ final class BigLook {
         InMemoryCluster cluster = new InMemoryCluster(topology);
         Pods pods = new Pods(topology, cluster);
         InMemoryKubernetes kubernetes = new InMemoryKubernetes(pods);
-        kubernetes.apply("patch", "cache-0", spec -> { });
+        kubernetes.apply("patch", "cache-0", spec -> {});
         try {
             for (String pod : pods.known()) {
                 NodeReport report = cluster.report(new Endpoint(cluster.ip(pod), 6379, ConnectionSettings.PLAIN));
@@ -59,14 +71,26 @@ final class BigLook {
         } catch (ServerException e) {
             throw new IllegalStateException(e);
         }
-        SlotWorkers workers = new SlotWorkers(new MemorySlotWork(cluster, new CallCounter(0), () -> { }), Runnable::run, Clock.systemUTC(), namespace -> true);
-        observer = new Observer(listed(kubernetes, pods), servers(), workers, new ForeignFailovers(), new OthersAtWork(namespace -> true), Runnable::run, 0);
+        SlotWorkers workers = new SlotWorkers(
+                new MemorySlotWork(cluster, new CallCounter(0), () -> {}),
+                Runnable::run,
+                Clock.systemUTC(),
+                namespace -> true);
+        observer = new Observer(
+                listed(kubernetes, pods),
+                servers(),
+                workers,
+                new ForeignFailovers(),
+                new OthersAtWork(namespace -> true),
+                Runnable::run,
+                0);
     }
 
     Observation take() {
         try {
             Observation seen = observer.look(resource, List.of(resource), false, NOW);
-            if (seen.situation().view().all().size() != answers.size() || !seen.situation().view().agreed()) {
+            if (seen.situation().view().all().size() != answers.size()
+                    || !seen.situation().view().agreed()) {
                 throw new IllegalStateException("not all were seen");
             }
             return seen;
@@ -76,18 +100,21 @@ final class BigLook {
     }
 
     private Servers servers() {
-        return (Servers) Proxy.newProxyInstance(Servers.class.getClassLoader(), new Class<?>[] {Servers.class}, (proxy, method, args) -> {
-            if (!method.getName().equals("report")) {
-                throw new UnsupportedOperationException(method.getName());
-            }
-            return answers.get(((Endpoint) args[0]).host()).read();
-        });
+        return (Servers) Proxy.newProxyInstance(
+                Servers.class.getClassLoader(), new Class<?>[] {Servers.class}, (proxy, method, args) -> {
+                    if (!method.getName().equals("report")) {
+                        throw new UnsupportedOperationException(method.getName());
+                    }
+                    return answers.get(((Endpoint) args[0]).host()).read();
+                });
     }
 
     /** The pods as they were listed once: what the simulation takes to make them up is not to be measured. */
     private static Kubernetes listed(InMemoryKubernetes kubernetes, Pods pods) {
         var all = pods.all();
-        return (Kubernetes) Proxy.newProxyInstance(Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class},
+        return (Kubernetes) Proxy.newProxyInstance(
+                Kubernetes.class.getClassLoader(),
+                new Class<?>[] {Kubernetes.class},
                 (proxy, method, args) -> method.getName().equals("pods") ? all : method.invoke(kubernetes, args));
     }
 }

@@ -23,7 +23,8 @@ final class EtcdCopies {
     private static final int BATCH = 100;
 
     private final URI etcd;
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     EtcdCopies(URI etcd) {
         this.etcd = etcd;
@@ -37,9 +38,18 @@ final class EtcdCopies {
         }
         String value = new String(found.binaryValue(), StandardCharsets.ISO_8859_1);
         for (int from = 0; from < copies.size(); from += BATCH) {
-            post("txn", Map.of("success", copies.subList(from, Math.min(from + BATCH, copies.size())).stream()
-                    .map(texts -> Map.of("key", encoded(replaced(key, texts)), "value", encoded(replaced(value, texts))))
-                    .map(put -> Map.of("requestPut", put)).toList()));
+            post(
+                    "txn",
+                    Map.of(
+                            "success",
+                            copies.subList(from, Math.min(from + BATCH, copies.size())).stream()
+                                    .map(texts -> Map.of(
+                                            "key",
+                                            encoded(replaced(key, texts)),
+                                            "value",
+                                            encoded(replaced(value, texts))))
+                                    .map(put -> Map.of("requestPut", put))
+                                    .toList()));
         }
     }
 
@@ -60,8 +70,10 @@ final class EtcdCopies {
     }
 
     private JsonNode post(String call, Map<String, Object> body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(etcd.resolve("/v3/kv/" + call)).timeout(Duration.ofMinutes(1))
-                .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body))).build();
+        HttpRequest request = HttpRequest.newBuilder(etcd.resolve("/v3/kv/" + call))
+                .timeout(Duration.ofMinutes(1))
+                .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)))
+                .build();
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() != 200) {
             throw new IOException("etcd refused " + call + ": " + response.body());

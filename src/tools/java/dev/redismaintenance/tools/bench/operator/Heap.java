@@ -13,20 +13,26 @@ import org.awaitility.Awaitility;
 final class Heap {
     /** The process must have been started with this option. It has no effect until the signal comes. */
     static final String OPTION = "-XX:+PrintClassHistogram";
+
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)\\n");
     /** A full collection leaves some dead space uncompacted, which newer versions of Java list as objects. */
     private static final Pattern FILLER = Pattern.compile("(\\d+) +\\S*jdk\\.internal\\.vm\\.Filler");
 
-    private Heap() {
-    }
+    private Heap() {}
 
     /** MiB of the objects that survive a full collection. */
     static double live(OperatorRun run) throws IOException, InterruptedException {
         int known = run.log().length();
         Program.run("", List.of("sh", "-c", "kill -QUIT " + run.pid()));
-        String bytes = Awaitility.await("a histogram of the heap").atMost(Duration.ofMinutes(1))
-                .until(() -> TOTAL.matcher(run.log().substring(known)).results().findFirst(), Optional::isPresent).orElseThrow().group(1);
-        long gaps = FILLER.matcher(run.log().substring(known)).results().mapToLong(filler -> Long.parseLong(filler.group(1))).sum();
+        String bytes = Awaitility.await("a histogram of the heap")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> TOTAL.matcher(run.log().substring(known)).results().findFirst(), Optional::isPresent)
+                .orElseThrow()
+                .group(1);
+        long gaps = FILLER.matcher(run.log().substring(known))
+                .results()
+                .mapToLong(filler -> Long.parseLong(filler.group(1)))
+                .sum();
         return (Long.parseLong(bytes) - gaps) / 1048576.0;
     }
 }

@@ -17,7 +17,12 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** A control plane of its own with three workers, six servers on them, and the operator installed in automatic mode. */
-record KubernetesCluster(ControlPlane api, KubernetesClient client, TestKubelet kubelet, RedisCluster servers, OperatorUnderTest operator)
+record KubernetesCluster(
+        ControlPlane api,
+        KubernetesClient client,
+        TestKubelet kubelet,
+        RedisCluster servers,
+        OperatorUnderTest operator)
         implements AutoCloseable {
     static final String NAMESPACE = "cache";
     static final String VALUES = "nodeName: { allowed: true }, automatic: { enabled: true }";
@@ -31,8 +36,7 @@ record KubernetesCluster(ControlPlane api, KubernetesClient client, TestKubelet 
      * @param requests of the operator
      * @param bytes    that the API server has sent in lists
      */
-    record Maintenance(double seconds, int requests, long bytes) {
-    }
+    record Maintenance(double seconds, int requests, long bytes) {}
 
     /** The parameters are those of {@link OperatorUnderTest}. */
     static KubernetesCluster start(Optional<Path> image, Path directory) throws IOException {
@@ -40,18 +44,31 @@ record KubernetesCluster(ControlPlane api, KubernetesClient client, TestKubelet 
         KubernetesClient client = api.client();
         Ground.install(client);
         TestKubelet.Builder workers = TestKubelet.on(client).ignoring(UnrelatedPod.LABEL);
-        IntStream.range(0, UnrelatedNodes.WORKERS).forEach(i -> workers.node(UnrelatedNodes.name(i), "zone-" + "abc".charAt(i)));
+        IntStream.range(0, UnrelatedNodes.WORKERS)
+                .forEach(i -> workers.node(UnrelatedNodes.name(i), "zone-" + "abc".charAt(i)));
         TestKubelet kubelet = workers.start();
-        RedisCluster servers = RedisCluster.on(client, kubelet).namespace(NAMESPACE).name("cache").image(Population.IMAGE).primaries(3)
-                .replicasPerPrimary(1).args("--save", "", "--cluster-node-timeout", "15000", "--repl-diskless-sync-delay", "0")
-                .pods(KubernetesCluster::gatedAndAutomatic).create();
+        RedisCluster servers = RedisCluster.on(client, kubelet)
+                .namespace(NAMESPACE)
+                .name("cache")
+                .image(Population.IMAGE)
+                .primaries(3)
+                .replicasPerPrimary(1)
+                .args("--save", "", "--cluster-node-timeout", "15000", "--repl-diskless-sync-delay", "0")
+                .pods(KubernetesCluster::gatedAndAutomatic)
+                .create();
         OperatorUnderTest operator = new OperatorUnderTest(api, client, WITH_HEAP_OPTION, image, directory);
         return new KubernetesCluster(api, client, kubelet, servers, operator);
     }
 
     private static Pod gatedAndAutomatic(Pod pod) {
-        return new PodBuilder(pod).editMetadata().addToAnnotations("redis-maintenance.dev/automatic", "true").endMetadata()
-                .editSpec().addNewReadinessGate("redis-maintenance.dev/in-service").endSpec().build();
+        return new PodBuilder(pod)
+                .editMetadata()
+                .addToAnnotations("redis-maintenance.dev/automatic", "true")
+                .endMetadata()
+                .editSpec()
+                .addNewReadinessGate("redis-maintenance.dev/in-service")
+                .endSpec()
+                .build();
     }
 
     EtcdCopies etcd() {
@@ -96,7 +113,9 @@ record KubernetesCluster(ControlPlane api, KubernetesClient client, TestKubelet 
 
     @Override
     public void close() {
-        try (api; client; kubelet) {
+        try (api;
+                client;
+                kubelet) {
             servers.close();
         }
     }

@@ -6,18 +6,24 @@ import java.util.stream.Stream;
 
 /** The parts of the benchmark. Each can be run alone, and then replaces only its own text on the page. */
 enum Part {
-    RESOURCES, UNRELATED;
+    RESOURCES,
+    UNRELATED;
 
     static final String UNRELATED_HEADING = "\n## Beside unrelated pods\n";
 
     /** @param words as in {@code BENCH_PARTS}; none means all */
     static List<Part> of(String words) {
-        return words.isBlank() ? List.of(values()) : Stream.of(words.strip().split("[\\s,]+")).map(Part::named).toList();
+        return words.isBlank()
+                ? List.of(values())
+                : Stream.of(words.strip().split("[\\s,]+")).map(Part::named).toList();
     }
 
     private static Part named(String word) {
-        return Stream.of(values()).filter(part -> part.name().toLowerCase(Locale.ROOT).equals(word)).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("BENCH_PARTS: \"" + word + "\" is neither resources nor unrelated"));
+        return Stream.of(values())
+                .filter(part -> part.name().toLowerCase(Locale.ROOT).equals(word))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "BENCH_PARTS: \"" + word + "\" is neither resources nor unrelated"));
     }
 
     /** The page with this text in place of the part's old one. */

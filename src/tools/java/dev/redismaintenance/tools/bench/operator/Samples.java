@@ -7,8 +7,11 @@ record Samples(String text) {
 
     /** The sum of a metric's samples that have all these labels, each as {@code name="value"}. A metric that is absent is an error. */
     long sum(String metric, String... labels) {
-        return (long) text.lines().filter(line -> line.startsWith(metric + "{") && Stream.of(labels).allMatch(line::contains))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).reduce(Double::sum)
+        return (long) text.lines()
+                .filter(line ->
+                        line.startsWith(metric + "{") && Stream.of(labels).allMatch(line::contains))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .reduce(Double::sum)
                 .orElseThrow(() -> new IllegalStateException("there is no metric " + metric));
     }
 }

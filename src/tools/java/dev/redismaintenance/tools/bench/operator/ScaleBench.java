@@ -41,8 +41,10 @@ final class ScaleBench {
     }
 
     ScaleFindings run() throws Exception {
-        try (KubernetesCluster empty = KubernetesCluster.start(OperatorUnderTest.image(), Path.of("target/image/bench-empty"));
-                KubernetesCluster large = KubernetesCluster.start(OperatorUnderTest.image(), Path.of("target/image/bench-large"))) {
+        try (KubernetesCluster empty =
+                        KubernetesCluster.start(OperatorUnderTest.image(), Path.of("target/image/bench-empty"));
+                KubernetesCluster large =
+                        KubernetesCluster.start(OperatorUnderTest.image(), Path.of("target/image/bench-large"))) {
             UnrelatedNodes nodes = UnrelatedNodes.create(large.client(), large.etcd(), pods / 15);
             UnrelatedPods unrelated = new UnrelatedPods(large.client(), large.etcd(), nodes.withWorkers());
             unrelated.growTo(pods / 10);
@@ -58,15 +60,21 @@ final class ScaleBench {
                     Start most = startedAmidChanges(large, inLarge, listed, unrelated, nodes);
                     List<Round> measured = rounds(empty, large, unrelated, nodes);
                     inLarge.requireLive();
-                    Setup setup = new Setup(large.operator().description(), large.api().description(), podBytes, nodes.bytes(),
+                    Setup setup = new Setup(
+                            large.operator().description(),
+                            large.api().description(),
+                            podBytes,
+                            nodes.bytes(),
                             Duration.between(begin, Instant.now()));
-                    return new ScaleFindings(setup, alone, few, many, most, measured, inLarge.peakResident(), inLarge.anonymous());
+                    return new ScaleFindings(
+                            setup, alone, few, many, most, measured, inLarge.peakResident(), inLarge.anonymous());
                 }
             }
         }
     }
 
-    private Start startAndEnd(KubernetesCluster cluster, UnrelatedPods unrelated, UnrelatedNodes nodes) throws Exception {
+    private Start startAndEnd(KubernetesCluster cluster, UnrelatedPods unrelated, UnrelatedNodes nodes)
+            throws Exception {
         say(unrelated.count() + " pods are there");
         long listed = cluster.listedBytes();
         try (OperatorRun run = cluster.operator().start()) {
@@ -76,7 +84,8 @@ final class ScaleBench {
         }
     }
 
-    private Start startedAmidChanges(KubernetesCluster cluster, OperatorRun run, long listed, UnrelatedPods unrelated, UnrelatedNodes nodes)
+    private Start startedAmidChanges(
+            KubernetesCluster cluster, OperatorRun run, long listed, UnrelatedPods unrelated, UnrelatedNodes nodes)
             throws Exception {
         try (UnrelatedChanges changes = changes(unrelated, nodes)) {
             Start start = started(cluster, run, listed, unrelated.count(), nodes.withWorkers());
@@ -86,7 +95,8 @@ final class ScaleBench {
     }
 
     /** @param listed the bytes of lists before the process began */
-    private Start started(KubernetesCluster cluster, OperatorRun run, long listed, int unrelated, int nodes) throws Exception {
+    private Start started(KubernetesCluster cluster, OperatorRun run, long listed, int unrelated, int nodes)
+            throws Exception {
         double ready = run.awaitReady(START).toNanos() / 1e9;
         double load = Machine.load();
         cluster.maintenances().on("fresh", "nobody-0");
@@ -96,14 +106,23 @@ final class ScaleBench {
         cluster.maintenances().awaitGone("fresh");
         TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
         run.requireLive();
-        Start start = new Start(unrelated, nodes, ready, answered, Usage.of(run.pid()).cpuSeconds(), cluster.listedBytes() - listed,
-                Heap.live(run), run.peakResident(), load);
+        Start start = new Start(
+                unrelated,
+                nodes,
+                ready,
+                answered,
+                Usage.of(run.pid()).cpuSeconds(),
+                cluster.listedBytes() - listed,
+                Heap.live(run),
+                run.peakResident(),
+                load);
         say(start);
         return start;
     }
 
     /** The first round does not count, because each process loads its classes in it. */
-    private List<Round> rounds(KubernetesCluster empty, KubernetesCluster large, UnrelatedPods unrelated, UnrelatedNodes nodes)
+    private List<Round> rounds(
+            KubernetesCluster empty, KubernetesCluster large, UnrelatedPods unrelated, UnrelatedNodes nodes)
             throws Exception {
         List<Round> all = new ArrayList<>();
         for (int i = 0; i <= rounds; i++) {

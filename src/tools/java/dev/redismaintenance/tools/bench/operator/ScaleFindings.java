@@ -17,16 +17,23 @@ import java.util.stream.Stream;
  * @param peakResident MiB of the process of {@code most}, after its maintenances
  * @param anonymous    MiB of that process at the end that are no pages of files
  */
-record ScaleFindings(Setup setup, Start alone, Start few, Start many, Start most, List<Round> rounds, long peakResident,
+record ScaleFindings(
+        Setup setup,
+        Start alone,
+        Start few,
+        Start many,
+        Start most,
+        List<Round> rounds,
+        long peakResident,
         long anonymous) {
     /** Kubernetes supports no more pods in one cluster. */
     static final int LARGEST = 150_000;
+
     private static final double READY_SECONDS = 90;
     private static final double RATIO = 1.5;
     private static final double LIMIT_MIB = 256;
 
-    record Setup(String operator, String api, int podBytes, int nodeBytes, Duration took) {
-    }
+    record Setup(String operator, String api, int podBytes, int nodeBytes, Duration took) {}
 
     /**
      * @param ready    seconds until the readiness probe passes
@@ -34,13 +41,19 @@ record ScaleFindings(Setup setup, Start alone, Start few, Start many, Start most
      * @param cpu      seconds of processor time until the heap is measured
      * @param heap     MiB that survive a full collection
      */
-    record Start(int pods, int nodes, double ready, double answered, double cpu, long listedBytes, double heap, long peakResident,
-            double load) {
-    }
+    record Start(
+            int pods,
+            int nodes,
+            double ready,
+            double answered,
+            double cpu,
+            long listedBytes,
+            double heap,
+            long peakResident,
+            double load) {}
 
     /** @param changes of unrelated pods in a second, during {@code beside} */
-    record Round(Maintenance alone, Maintenance beside, double changes, double load) {
-    }
+    record Round(Maintenance alone, Maintenance beside, double changes, double load) {}
 
     List<Start> starts() {
         return List.of(alone, few, many, most);
@@ -52,7 +65,8 @@ record ScaleFindings(Setup setup, Start alone, Start few, Start many, Start most
     }
 
     double ratio() {
-        return median(round -> round.beside().seconds()) / median(round -> round.alone().seconds());
+        return median(round -> round.beside().seconds())
+                / median(round -> round.alone().seconds());
     }
 
     /** MiB of heap for each further pod. A negative slope is noise. */
@@ -65,12 +79,15 @@ record ScaleFindings(Setup setup, Start alone, Start few, Start many, Start most
     }
 
     double readyAt(int pods) {
-        return many.ready() + Math.max(0, many.ready() - few.ready()) / (many.pods() - few.pods()) * (pods - many.pods());
+        return many.ready()
+                + Math.max(0, many.ready() - few.ready()) / (many.pods() - few.pods()) * (pods - many.pods());
     }
 
     List<Bar> bars() {
-        long peak = Stream.of(many.peakResident(), peakResident).max(Long::compare).orElseThrow();
-        return List.of(bar("ready beside " + many.pods() + " pods, s", many.ready(), READY_SECONDS),
+        long peak =
+                Stream.of(many.peakResident(), peakResident).max(Long::compare).orElseThrow();
+        return List.of(
+                bar("ready beside " + many.pods() + " pods, s", many.ready(), READY_SECONDS),
                 bar("a maintenance beside " + most.pods() + " pods, times as long as alone", ratio(), RATIO),
                 bar("memory beside these pods, MiB resident at most", (double) peak, LIMIT_MIB));
     }

@@ -70,8 +70,7 @@ final class ScalePage {
             %d MiB were anonymous.
             """;
 
-    private ScalePage() {
-    }
+    private ScalePage() {}
 
     static String text(ScaleFindings findings) {
         return Part.UNRELATED_HEADING + method(findings) + starts(findings) + maintenances(findings);
@@ -79,33 +78,77 @@ final class ScalePage {
 
     private static String method(ScaleFindings f) {
         Setup setup = f.setup();
-        return Text.of(METHOD, LocalDate.now(ZoneOffset.UTC), Machine.commit(), f.many().pods(), f.rounds().size(),
-                setup.took().toSeconds(), setup.operator(), Machine.description(), setup.api(), KubernetesCluster.VALUES, Population.IMAGE,
-                setup.podBytes() / 1e3, setup.nodeBytes() / 1e3, UnrelatedPods.IN_A_NAMESPACE, UnrelatedChanges.NODES_A_SECOND,
-                UnrelatedChanges.PODS_A_SECOND, f.bars().stream().map(String::valueOf).collect(Collectors.joining("\n")));
+        return Text.of(
+                METHOD,
+                LocalDate.now(ZoneOffset.UTC),
+                Machine.commit(),
+                f.many().pods(),
+                f.rounds().size(),
+                setup.took().toSeconds(),
+                setup.operator(),
+                Machine.description(),
+                setup.api(),
+                KubernetesCluster.VALUES,
+                Population.IMAGE,
+                setup.podBytes() / 1e3,
+                setup.nodeBytes() / 1e3,
+                UnrelatedPods.IN_A_NAMESPACE,
+                UnrelatedChanges.NODES_A_SECOND,
+                UnrelatedChanges.PODS_A_SECOND,
+                f.bars().stream().map(String::valueOf).collect(Collectors.joining("\n")));
     }
 
     private static String starts(ScaleFindings f) {
-        return Text.of(STARTS, ScaleBench.SETTLE_SECONDS, f.starts().stream().map(ScalePage::row).collect(Collectors.joining()),
-                f.most().pods() - f.many().pods(), f.few().pods(), f.many().pods(), f.heapPerPod() * 1048576, ScaleFindings.LARGEST,
-                f.heapAt(ScaleFindings.LARGEST), f.readyAt(ScaleFindings.LARGEST));
+        return Text.of(
+                STARTS,
+                ScaleBench.SETTLE_SECONDS,
+                f.starts().stream().map(ScalePage::row).collect(Collectors.joining()),
+                f.most().pods() - f.many().pods(),
+                f.few().pods(),
+                f.many().pods(),
+                f.heapPerPod() * 1048576,
+                ScaleFindings.LARGEST,
+                f.heapAt(ScaleFindings.LARGEST),
+                f.readyAt(ScaleFindings.LARGEST));
     }
 
     private static String row(Start s) {
-        return Text.of("| %,d | %,d | %.1f | %.1f | %.1f | %.0f | %.1f | %d | %.1f |\n", s.pods(), s.nodes(), s.ready(), s.answered(),
-                s.cpu(), s.listedBytes() / 1e6, s.heap(), s.peakResident(), s.load());
+        return Text.of(
+                "| %,d | %,d | %.1f | %.1f | %.1f | %.0f | %.1f | %d | %.1f |\n",
+                s.pods(),
+                s.nodes(),
+                s.ready(),
+                s.answered(),
+                s.cpu(),
+                s.listedBytes() / 1e6,
+                s.heap(),
+                s.peakResident(),
+                s.load());
     }
 
     private static String maintenances(ScaleFindings f) {
-        return Text.of(MAINTENANCES, f.rounds().size(), f.median(Round::changes), f.median(Round::load),
-                f.most().pods(), f.most().pods() - f.many().pods(),
-                f.median(r -> r.alone().seconds()), f.median(r -> r.beside().seconds()),
-                each(f, r -> r.alone().seconds()), each(f, r -> r.beside().seconds()),
-                f.median(r -> r.alone().requests()), f.median(r -> r.beside().requests()),
-                f.median(r -> r.alone().bytes() / 1e3), f.median(r -> r.beside().bytes() / 1e3), f.peakResident(), f.anonymous());
+        return Text.of(
+                MAINTENANCES,
+                f.rounds().size(),
+                f.median(Round::changes),
+                f.median(Round::load),
+                f.most().pods(),
+                f.most().pods() - f.many().pods(),
+                f.median(r -> r.alone().seconds()),
+                f.median(r -> r.beside().seconds()),
+                each(f, r -> r.alone().seconds()),
+                each(f, r -> r.beside().seconds()),
+                f.median(r -> r.alone().requests()),
+                f.median(r -> r.beside().requests()),
+                f.median(r -> r.alone().bytes() / 1e3),
+                f.median(r -> r.beside().bytes() / 1e3),
+                f.peakResident(),
+                f.anonymous());
     }
 
     private static String each(ScaleFindings f, ToDoubleFunction<Round> what) {
-        return f.rounds().stream().map(round -> Text.of("%.1f", what.applyAsDouble(round))).collect(Collectors.joining(", "));
+        return f.rounds().stream()
+                .map(round -> Text.of("%.1f", what.applyAsDouble(round)))
+                .collect(Collectors.joining(", "));
     }
 }

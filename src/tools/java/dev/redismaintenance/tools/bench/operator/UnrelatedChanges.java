@@ -22,13 +22,17 @@ final class UnrelatedChanges implements AutoCloseable {
 
     /** @param newest every second change is of a pod from this number on, such as those in the servers' namespace */
     UnrelatedChanges(UnrelatedPods pods, int newest, UnrelatedNodes nodes) {
-        running = clock.scheduleAtFixedRate(() -> {
-            int turn = turns.getAndIncrement();
-            Change change = Change.values()[turn % Change.values().length];
-            pods.change(random.nextInt(pods.count()), change, random.nextInt(1_000_000));
-            pods.change(random.nextInt(newest, pods.count()), change, random.nextInt(1_000_000));
-            nodes.heartbeat(random.nextInt(nodes.withWorkers()));
-        }, 0, 1000 / NODES_A_SECOND, TimeUnit.MILLISECONDS);
+        running = clock.scheduleAtFixedRate(
+                () -> {
+                    int turn = turns.getAndIncrement();
+                    Change change = Change.values()[turn % Change.values().length];
+                    pods.change(random.nextInt(pods.count()), change, random.nextInt(1_000_000));
+                    pods.change(random.nextInt(newest, pods.count()), change, random.nextInt(1_000_000));
+                    nodes.heartbeat(random.nextInt(nodes.withWorkers()));
+                },
+                0,
+                1000 / NODES_A_SECOND,
+                TimeUnit.MILLISECONDS);
     }
 
     /** How many pods it has changed. A busy machine does not reach the rate. */

@@ -32,10 +32,20 @@ final class UnrelatedNodes {
         this.count = count;
     }
 
-    static UnrelatedNodes create(KubernetesClient client, EtcdCopies etcd, int count) throws IOException, InterruptedException {
+    static UnrelatedNodes create(KubernetesClient client, EtcdCopies etcd, int count)
+            throws IOException, InterruptedException {
         String uid = client.resource(manifest(WORKERS)).create().getMetadata().getUid();
-        etcd.copy("/registry/minions/" + name(WORKERS), IntStream.range(WORKERS + 1, WORKERS + count)
-                .mapToObj(i -> Map.of(name(WORKERS), name(i), address(WORKERS), address(i), uid, UUID.randomUUID().toString())).toList());
+        etcd.copy(
+                "/registry/minions/" + name(WORKERS),
+                IntStream.range(WORKERS + 1, WORKERS + count)
+                        .mapToObj(i -> Map.of(
+                                name(WORKERS),
+                                name(i),
+                                address(WORKERS),
+                                address(i),
+                                uid,
+                                UUID.randomUUID().toString()))
+                        .toList());
         return new UnrelatedNodes(client, count);
     }
 
@@ -59,24 +69,54 @@ final class UnrelatedNodes {
 
     /** One of them reports its status, as its kubelet does every few minutes. */
     void heartbeat(int turn) {
-        String patch = Text.of("{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"lastHeartbeatTime\":\"%s\"}]}}",
+        String patch = Text.of(
+                "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"lastHeartbeatTime\":\"%s\"}]}}",
                 Instant.now().truncatedTo(ChronoUnit.SECONDS));
-        client.resource(manifest(WORKERS + turn % count)).subresource("status").patch(PatchContext.of(PatchType.STRATEGIC_MERGE), patch);
+        client.resource(manifest(WORKERS + turn % count))
+                .subresource("status")
+                .patch(PatchContext.of(PatchType.STRATEGIC_MERGE), patch);
     }
 
     private static Node manifest(int number) {
-        Map<String, Quantity> size = Map.of("cpu", new Quantity("8"), "memory", new Quantity("32Gi"), "pods", new Quantity("110"));
-        return new NodeBuilder().withNewMetadata().withName(name(number))
-                .withLabels(Map.of("kubernetes.io/hostname", name(number), "kubernetes.io/os", "linux", "kubernetes.io/arch", "amd64",
-                        "topology.kubernetes.io/zone", "zone-a", "node.kubernetes.io/instance-type", "standard-8"))
-                .endMetadata().withNewStatus().withCapacity(size).withAllocatable(size)
-                .addNewAddress().withType("InternalIP").withAddress(address(number)).endAddress()
-                .withConditions(Stream.of("MemoryPressure", "DiskPressure", "PIDPressure", "Ready").map(UnrelatedNodes::condition).toList())
-                .withImages(IntStream.range(0, IMAGES).mapToObj(UnrelatedNodes::image).toList()).endStatus().build();
+        Map<String, Quantity> size =
+                Map.of("cpu", new Quantity("8"), "memory", new Quantity("32Gi"), "pods", new Quantity("110"));
+        return new NodeBuilder()
+                .withNewMetadata()
+                .withName(name(number))
+                .withLabels(Map.of(
+                        "kubernetes.io/hostname",
+                        name(number),
+                        "kubernetes.io/os",
+                        "linux",
+                        "kubernetes.io/arch",
+                        "amd64",
+                        "topology.kubernetes.io/zone",
+                        "zone-a",
+                        "node.kubernetes.io/instance-type",
+                        "standard-8"))
+                .endMetadata()
+                .withNewStatus()
+                .withCapacity(size)
+                .withAllocatable(size)
+                .addNewAddress()
+                .withType("InternalIP")
+                .withAddress(address(number))
+                .endAddress()
+                .withConditions(Stream.of("MemoryPressure", "DiskPressure", "PIDPressure", "Ready")
+                        .map(UnrelatedNodes::condition)
+                        .toList())
+                .withImages(IntStream.range(0, IMAGES)
+                        .mapToObj(UnrelatedNodes::image)
+                        .toList())
+                .endStatus()
+                .build();
     }
 
     private static NodeCondition condition(String type) {
-        return new NodeConditionBuilder().withType(type).withStatus(type.equals("Ready") ? "True" : "False").build();
+        return new NodeConditionBuilder()
+                .withType(type)
+                .withStatus(type.equals("Ready") ? "True" : "False")
+                .build();
     }
 
     private static ContainerImage image(int number) {

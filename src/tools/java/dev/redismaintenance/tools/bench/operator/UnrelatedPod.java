@@ -23,36 +23,66 @@ public final class UnrelatedPod {
     /** A pod that never runs has no status to speak of, so more variables bring it to the same size. */
     private static final int VARIABLES_WITHOUT_STATUS = 40;
 
-    private UnrelatedPod() {
-    }
+    private UnrelatedPod() {}
 
     /** One for a real cluster. No scheduler is responsible for it, and it has no owner whose absence would get it collected. */
     public static Pod pending(String namespace, int number) {
-        return manifest(namespace, number, VARIABLES_WITHOUT_STATUS).editSpec().withSchedulerName("none").endSpec().build();
+        return manifest(namespace, number, VARIABLES_WITHOUT_STATUS)
+                .editSpec()
+                .withSchedulerName("none")
+                .endSpec()
+                .build();
     }
 
     /** One of a ReplicaSet, bound to this Kubernetes Node. */
     static Pod bound(String namespace, int number, int node) {
         return manifest(namespace, number, VARIABLES)
-                .editMetadata().addNewOwnerReference().withApiVersion("apps/v1").withKind("ReplicaSet").withName("web-5d9c7b6f4")
-                .withUid("00000000-0000-0000-0000-000000000002").withController(true).endOwnerReference().endMetadata()
-                .editSpec().withNodeName(UnrelatedNodes.name(node)).endSpec().build();
+                .editMetadata()
+                .addNewOwnerReference()
+                .withApiVersion("apps/v1")
+                .withKind("ReplicaSet")
+                .withName("web-5d9c7b6f4")
+                .withUid("00000000-0000-0000-0000-000000000002")
+                .withController(true)
+                .endOwnerReference()
+                .endMetadata()
+                .editSpec()
+                .withNodeName(UnrelatedNodes.name(node))
+                .endSpec()
+                .build();
     }
 
     /** What a kubelet reports of a running pod. */
     static PodStatus running(int number, int node) {
-        return new PodStatusBuilder().withPhase("Running").withQosClass("Burstable").withStartTime(STARTED)
-                .withHostIP(UnrelatedNodes.address(node)).withPodIP(address(number))
-                .withConditions(Stream.of("PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled")
-                        .map(UnrelatedPod::condition).toList())
-                .addNewContainerStatus().withName("web").withImage(IMAGE).withImageID(IMAGE + "@sha256:" + "5e".repeat(32))
-                .withContainerID("containerd://" + "c0".repeat(32)).withReady(true).withStarted(true).withRestartCount(0)
-                .withNewState().withNewRunning(STARTED).endState().endContainerStatus().build();
+        return new PodStatusBuilder()
+                .withPhase("Running")
+                .withQosClass("Burstable")
+                .withStartTime(STARTED)
+                .withHostIP(UnrelatedNodes.address(node))
+                .withPodIP(address(number))
+                .withConditions(Stream.of(
+                                "PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled")
+                        .map(UnrelatedPod::condition)
+                        .toList())
+                .addNewContainerStatus()
+                .withName("web")
+                .withImage(IMAGE)
+                .withImageID(IMAGE + "@sha256:" + "5e".repeat(32))
+                .withContainerID("containerd://" + "c0".repeat(32))
+                .withReady(true)
+                .withStarted(true)
+                .withRestartCount(0)
+                .withNewState()
+                .withNewRunning(STARTED)
+                .endState()
+                .endContainerStatus()
+                .build();
     }
 
     /** The size of a pod as the API server sends it. */
     public static int bytes(KubernetesClient client, String namespace, int number) {
-        return client.raw("/api/v1/namespaces/" + namespace + "/pods/" + name(number)).length();
+        return client.raw("/api/v1/namespaces/" + namespace + "/pods/" + name(number))
+                .length();
     }
 
     /** All names have the same length, as {@link EtcdCopies} needs it. */
@@ -66,26 +96,69 @@ public final class UnrelatedPod {
     }
 
     private static PodCondition condition(String type) {
-        return new PodConditionBuilder().withType(type).withStatus("True").withLastTransitionTime(STARTED).build();
+        return new PodConditionBuilder()
+                .withType(type)
+                .withStatus("True")
+                .withLastTransitionTime(STARTED)
+                .build();
     }
 
     private static EnvVar variable(int number) {
-        return new EnvVar(Text.of("SHOP_SERVICE_%02d_URL", number), Text.of("http://service-%02d.shop.svc:8080/api/v2", number), null);
+        return new EnvVar(
+                Text.of("SHOP_SERVICE_%02d_URL", number),
+                Text.of("http://service-%02d.shop.svc:8080/api/v2", number),
+                null);
     }
 
     private static PodBuilder manifest(String namespace, int number, int variables) {
-        return new PodBuilder().withNewMetadata().withNamespace(namespace).withName(name(number))
-                .withLabels(Map.of(LABEL, "true", "app", "web", "app.kubernetes.io/name", "web", "pod-template-hash", "5d9c7b6f4"))
-                .withAnnotations(Map.of("prometheus.io/scrape", "true", "checksum/config", "ab".repeat(32),
-                        "example.com/log-rules", "{\"type\":\"exclude\",\"pattern\":\"GET /healthz\"},".repeat(20)))
-                .endMetadata().withNewSpec().withAutomountServiceAccountToken(false)
-                .addNewVolume().withName("config").withNewConfigMap().withName("web").endConfigMap().endVolume()
-                .addNewContainer().withName("web").withImage(IMAGE).withArgs("--config", "/etc/web/config.yaml")
-                .addNewPort().withName("http").withContainerPort(8080).endPort()
-                .withEnv(IntStream.range(0, variables).mapToObj(UnrelatedPod::variable).toList())
-                .withNewResources().addToRequests("cpu", new Quantity("100m")).addToLimits("memory", new Quantity("512Mi")).endResources()
-                .withNewReadinessProbe().withNewHttpGet().withPath("/healthz").withNewPort("http").endHttpGet().endReadinessProbe()
-                .addNewVolumeMount().withName("config").withMountPath("/etc/web").endVolumeMount()
-                .endContainer().endSpec();
+        return new PodBuilder()
+                .withNewMetadata()
+                .withNamespace(namespace)
+                .withName(name(number))
+                .withLabels(Map.of(
+                        LABEL, "true", "app", "web", "app.kubernetes.io/name", "web", "pod-template-hash", "5d9c7b6f4"))
+                .withAnnotations(Map.of(
+                        "prometheus.io/scrape",
+                        "true",
+                        "checksum/config",
+                        "ab".repeat(32),
+                        "example.com/log-rules",
+                        "{\"type\":\"exclude\",\"pattern\":\"GET /healthz\"},".repeat(20)))
+                .endMetadata()
+                .withNewSpec()
+                .withAutomountServiceAccountToken(false)
+                .addNewVolume()
+                .withName("config")
+                .withNewConfigMap()
+                .withName("web")
+                .endConfigMap()
+                .endVolume()
+                .addNewContainer()
+                .withName("web")
+                .withImage(IMAGE)
+                .withArgs("--config", "/etc/web/config.yaml")
+                .addNewPort()
+                .withName("http")
+                .withContainerPort(8080)
+                .endPort()
+                .withEnv(IntStream.range(0, variables)
+                        .mapToObj(UnrelatedPod::variable)
+                        .toList())
+                .withNewResources()
+                .addToRequests("cpu", new Quantity("100m"))
+                .addToLimits("memory", new Quantity("512Mi"))
+                .endResources()
+                .withNewReadinessProbe()
+                .withNewHttpGet()
+                .withPath("/healthz")
+                .withNewPort("http")
+                .endHttpGet()
+                .endReadinessProbe()
+                .addNewVolumeMount()
+                .withName("config")
+                .withMountPath("/etc/web")
+                .endVolumeMount()
+                .endContainer()
+                .endSpec();
     }
 }

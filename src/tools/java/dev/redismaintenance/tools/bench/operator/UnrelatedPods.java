@@ -20,7 +20,12 @@ final class UnrelatedPods {
     static final int IN_A_NAMESPACE = 300;
 
     /** What happens to pods all the time. */
-    enum Change { ANNOTATION, LABEL, RESTART, REPLACEMENT }
+    enum Change {
+        ANNOTATION,
+        LABEL,
+        RESTART,
+        REPLACEMENT
+    }
 
     private final KubernetesClient client;
     private final EtcdCopies etcd;
@@ -47,7 +52,12 @@ final class UnrelatedPods {
     void growTo(int total) throws IOException, InterruptedException {
         while (count() < total) {
             String namespace = "team-" + count();
-            client.resource(new NamespaceBuilder().withNewMetadata().withName(namespace).endMetadata().build()).create();
+            client.resource(new NamespaceBuilder()
+                            .withNewMetadata()
+                            .withName(namespace)
+                            .endMetadata()
+                            .build())
+                    .create();
             add(namespace, Math.min(IN_A_NAMESPACE, total - count()));
         }
     }
@@ -57,14 +67,27 @@ final class UnrelatedPods {
         int first = count();
         namespaces.addAll(Collections.nCopies(more, namespace));
         String uid = create(first).getMetadata().getUid();
-        etcd.copy("/registry/pods/" + namespace + "/" + UnrelatedPod.name(first), IntStream.range(first + 1, count())
-                .mapToObj(i -> Map.of(uid, UUID.randomUUID().toString(),
-                        UnrelatedPod.name(first), UnrelatedPod.name(i),
-                        UnrelatedPod.address(first), UnrelatedPod.address(i),
-                        UnrelatedNodes.name(first % nodes), UnrelatedNodes.name(i % nodes),
-                        UnrelatedNodes.address(first % nodes), UnrelatedNodes.address(i % nodes))).toList());
-        String last = "/api/v1/namespaces/" + namespace + "/pods/" + UnrelatedPod.name(count() - 1) + "?resourceVersion=0";
-        Awaitility.await(last).pollInterval(Duration.ofMillis(20)).atMost(Duration.ofMinutes(2)).until(() -> client.raw(last) != null);
+        etcd.copy(
+                "/registry/pods/" + namespace + "/" + UnrelatedPod.name(first),
+                IntStream.range(first + 1, count())
+                        .mapToObj(i -> Map.of(
+                                uid,
+                                UUID.randomUUID().toString(),
+                                UnrelatedPod.name(first),
+                                UnrelatedPod.name(i),
+                                UnrelatedPod.address(first),
+                                UnrelatedPod.address(i),
+                                UnrelatedNodes.name(first % nodes),
+                                UnrelatedNodes.name(i % nodes),
+                                UnrelatedNodes.address(first % nodes),
+                                UnrelatedNodes.address(i % nodes)))
+                        .toList());
+        String last =
+                "/api/v1/namespaces/" + namespace + "/pods/" + UnrelatedPod.name(count() - 1) + "?resourceVersion=0";
+        Awaitility.await(last)
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> client.raw(last) != null);
     }
 
     /** @param turn makes the change differ from earlier ones */
@@ -72,7 +95,8 @@ final class UnrelatedPods {
         Pod pod = manifest(number);
         PatchContext merge = PatchContext.of(PatchType.STRATEGIC_MERGE);
         switch (change) {
-            case ANNOTATION -> client.resource(pod).patch(merge, "{\"metadata\":{\"annotations\":{\"turn\":\"" + turn + "\"}}}");
+            case ANNOTATION ->
+                client.resource(pod).patch(merge, "{\"metadata\":{\"annotations\":{\"turn\":\"" + turn + "\"}}}");
             case LABEL -> client.resource(pod).patch(merge, "{\"metadata\":{\"labels\":{\"turn\":\"" + turn + "\"}}}");
             case RESTART -> client.resource(pod).subresource("status").patch(merge, """
                     {"status":{"conditions":[{"type":"Ready","status":"False"}],
