@@ -24,9 +24,7 @@
     <helm-java.version>0.0.21</helm-java.version>
     <surefire.version>3.5.4</surefire.version>
     <test.jvm>-Xmx1g -XX:+UseSerialGC</test.jvm>
-    <!-- The optimizing compiler costs more CPU than it saves, unless all seeds run (measured on two cores). -->
-    <quick.jit>-XX:TieredStopAtLevel=1</quick.jit>
-    <unit.jit/>
+    <test.jit/>
     <tests.tier>all</tests.tier>
     <it.groups/>
     <format.files>none</format.files>
@@ -198,7 +196,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>${test.jvm} ${unit.jit}</argLine>
+          <argLine>${test.jvm} ${test.jit}</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
@@ -210,7 +208,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>${test.jvm} ${quick.jit}</argLine>
+          <argLine>${test.jvm} ${test.jit}</argLine>
           <groups>${it.groups}</groups>
           <!-- Scenarios wait much of their time. Each process has servers, addresses and an API server of its own. -->
           <forkCount>${it.forks}</forkCount>
@@ -242,7 +240,8 @@
       <properties>
         <tests.tier>short</tests.tier>
         <it.groups>core</it.groups>
-        <unit.jit>${quick.jit}</unit.jit>
+        <!-- The optimizing compiler costs more CPU than it saves in a run of a few minutes (measured on two cores). -->
+        <test.jit>-XX:TieredStopAtLevel=1</test.jit>
       </properties>
     </profile>
     <profile>

@@ -32,7 +32,7 @@ final class ClusterForming {
     void form() {
         Map<String, Map<String, String>> before = new LinkedHashMap<>();
         cluster.pods().forEach(pod -> before.put(pod, cluster.settings(pod, HASTE.keySet().toArray(String[]::new))));
-        cluster.pods().forEach(pod -> set(pod, HASTE));
+        cluster.pods().forEach(pod -> cluster.configure(pod, HASTE));
         try {
             join();
         } catch (IllegalStateException | JedisException e) {
@@ -41,13 +41,7 @@ final class ClusterForming {
             cluster.pods().forEach(this::reset);
             join();
         } finally {
-            before.forEach(this::set);
-        }
-    }
-
-    private void set(String pod, Map<String, String> settings) {
-        try (Jedis jedis = cluster.jedis(pod)) {
-            jedis.configSet(settings);
+            before.forEach(cluster::configure);
         }
     }
 

@@ -61,6 +61,11 @@ final class PodRunner {
         return server;
     }
 
+    /** Returns the pod's address from the time when its status has it until the pod is gone. */
+    synchronized Optional<String> reportedAddress() {
+        return Optional.ofNullable(pod.getStatus()).map(PodStatus::getPodIP).filter(ip -> !ip.isEmpty() && !gone && !finished());
+    }
+
     Path log() {
         return files.log();
     }

@@ -87,8 +87,13 @@ public final class RedisCluster implements AutoCloseable {
     }
 
     public String ip(String pod) {
-        return pod(pod).map(p -> p.getStatus().getPodIP()).filter(ip -> !ip.isEmpty())
+        return knownIp(pod).or(() -> pod(pod).map(p -> p.getStatus().getPodIP()).filter(ip -> !ip.isEmpty()))
                 .orElseThrow(() -> new IllegalStateException(pod + " has no address"));
+    }
+
+    /** As the kubelet knows it. */
+    Optional<String> knownIp(String pod) {
+        return spec.kubelet().address(namespace(), pod);
     }
 
     public HostAndPort address(String pod) {
@@ -155,6 +160,28 @@ public final class RedisCluster implements AutoCloseable {
     public void awaitHealthy(Duration bound) {
         ClusterHealth health = new ClusterHealth(this);
         Waiting.untilNothing("healthy cluster", bound, health::trouble);
+    }
+
+    /**
+     * Returns once all other nodes mark this silent replica as failed. Their node timeout is short meanwhile: gossip takes up to twice the
+     * timeout, and tests that must not have a failover use a long one.
+     */
+    public void awaitFailed(String replica) {
+        List<String> others = pods().stream().filter(pod -> !pod.equals(replica)).toList();
+        Map<String, String> before = settings(others.get(0), "cluster-node-timeout");
+        others.forEach(pod -> configure(pod, Map.of("cluster-node-timeout", "5000")));
+        try {
+            Waiting.until(replica + " to be marked as failed", Duration.ofSeconds(60), () -> others.stream()
+                    .allMatch(pod -> view(pod).stream().anyMatch(line -> line.hasAny("fail"))));
+        } finally {
+            others.forEach(pod -> configure(pod, before));
+        }
+    }
+
+    void configure(String pod, Map<String, String> settings) {
+        try (Jedis jedis = jedis(pod)) {
+            jedis.configSet(settings);
+        }
     }
 
     public Map<String, String> settings(String pod, String... names) {

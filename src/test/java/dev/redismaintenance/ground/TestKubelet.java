@@ -90,6 +90,11 @@ public final class TestKubelet implements AutoCloseable {
         return runner(podName).server().pid();
     }
 
+    /** Returns the address of a pod that it runs. It needs no request to the API server, which would cost more than most questions to a server. */
+    Optional<String> address(String namespace, String podName) {
+        return Optional.ofNullable(runners.get(namespace + "/" + podName)).flatMap(PodRunner::reportedAddress);
+    }
+
     /** The last lines of what the pod's server wrote, also before it was recreated. */
     public String log(String podName) {
         return Sandbox.tail(runner(podName).log(), 60);

@@ -1,7 +1,5 @@
 package dev.redismaintenance.ground;
 
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,14 +35,14 @@ public final class Testimony {
         return new Testimony(views);
     }
 
-    public static Testimony of(KubernetesClient client, RedisCluster cluster) {
+    public static Testimony of(RedisCluster cluster) {
         JedisClientConfig access = DefaultJedisClientConfig.builder().from(cluster.access()).connectionTimeoutMillis(SOON_MILLIS).socketTimeoutMillis(SOON_MILLIS).build();
         Map<String, String> said = new LinkedHashMap<>();
-        for (Pod pod : client.pods().inNamespace(cluster.namespace()).list().getItems()) {
-            String ip = Optional.ofNullable(pod.getStatus()).map(s -> s.getPodIP()).orElse("");
-            if (cluster.pods().contains(pod.getMetadata().getName()) && ip != null && !ip.isEmpty()) {
-                try (Jedis jedis = new Jedis(new HostAndPort(ip, cluster.port(pod.getMetadata().getName())), access)) {
-                    said.put(pod.getMetadata().getName(), jedis.clusterNodes());
+        for (String pod : cluster.pods()) {
+            Optional<String> ip = cluster.knownIp(pod);
+            if (ip.isPresent()) {
+                try (Jedis jedis = new Jedis(new HostAndPort(ip.get(), cluster.port(pod)), access)) {
+                    said.put(pod, jedis.clusterNodes());
                 } catch (JedisException silent) {
                     // it says nothing
                 }

@@ -25,7 +25,8 @@ class PodHintsReaderTest {
 
     private static Optional<String> failing(String containerStatuses) {
         return read(
-                        "{initContainers: [{name: copy}], containers: [{name: metrics, image: exporter}, {name: server, image: 'valkey:9.1'}]}",
+                        "{initContainers: [{name: copy}], containers: [{name: metrics, "
+                                + "image: exporter}, {name: server, image: 'valkey:9.1'}]}",
                         "{phase: Running, " + containerStatuses + "}")
                 .failing();
     }
@@ -35,11 +36,13 @@ class PodHintsReaderTest {
             delimiter = '|',
             value = {
                 "{waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1}}"
-                        + "|waits: CrashLoopBackOff; it last ended with exit code 1; its log says why: kubectl logs -n cache cache-1 -c server",
+                        + "|waits: CrashLoopBackOff; it last ended with exit code 1; "
+                        + "its log says why: kubectl logs -n cache cache-1 -c server",
                 "{terminated: {exitCode: 137, reason: OOMKilled}}"
                         + "|ended with exit code 137, OOMKilled; its log says why: kubectl logs -n cache cache-1 -c server",
                 "{waiting: {reason: ImagePullBackOff, message: Back-off pulling image b}}"
-                        + "|waits: ImagePullBackOff, Back-off pulling image b; fix what it names; kubectl describe pod -n cache cache-1 has the details"
+                        + "|waits: ImagePullBackOff, Back-off pulling image b; fix what it "
+                        + "names; kubectl describe pod -n cache cache-1 has the details"
             })
     void a_server_that_does_not_run_is_told_with_where_to_look(String state, String words) {
         assertEquals(
@@ -95,7 +98,8 @@ class PodHintsReaderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "env: [{name: REDIS_PASSWORD, valueFrom: {secretKeyRef: {name: auth, key: redis-password}}}]|REDIS_PASSWORD|auth|redis-password",
+                "env: [{name: REDIS_PASSWORD, valueFrom: {secretKeyRef: {name: auth, "
+                        + "key: redis-password}}}]|REDIS_PASSWORD|auth|redis-password",
                 "env: [{name: REDISCLI_AUTH, valueFrom: {secretKeyRef: {name: auth, key: pw}}}]|REDISCLI_AUTH|auth|pw",
                 "env: [{name: VALKEY_PASSWORD_FILE, value: /secrets/pw}], volumeMounts: [{name: s, mountPath: "
                         + "/secrets}]|VALKEY_PASSWORD_FILE|mounted|pw",

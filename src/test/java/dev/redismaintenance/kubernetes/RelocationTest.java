@@ -153,7 +153,8 @@ class RelocationTest {
         assertEquals(
                 possible
                         ? "pod cache-0 can run on worker-2"
-                        : "no other Kubernetes Node can take pod cache-0: worker-2 (with a taint that the pod does not tolerate); add one that "
+                        : "no other Kubernetes Node can take pod cache-0: worker-2 (with "
+                                + "a taint that the pod does not tolerate); add one that "
                                 + "can",
                 answer.message());
     }
@@ -210,7 +211,8 @@ class RelocationTest {
                 Kind.POSSIBLE,
                 of("affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, "
                                 + "preference: "
-                                + "{matchExpressions: [{key: gpu, operator: Exists}]}}]}}, topologySpreadConstraints: [{maxSkew: 1, whenUnsatisfiable: "
+                                + "{matchExpressions: [{key: gpu, operator: Exists}]}}]}}, topologySpreadConstraints: "
+                                + "[{maxSkew: 1, whenUnsatisfiable: "
                                 + "ScheduleAnyway, "
                                 + "topologyKey: gpu, labelSelector: {}}]")
                         .kind());

@@ -28,10 +28,12 @@ class StandstillTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "waiting: {reason: ImagePullBackOff, message: Back-off pulling image a} | container server waits: ImagePullBackOff, Back-off "
+                "waiting: {reason: ImagePullBackOff, message: Back-off pulling image "
+                        + "a} | container server waits: ImagePullBackOff, Back-off "
                         + "pulling image a",
                 "waiting: {reason: CreateContainerConfigError} | container server waits: CreateContainerConfigError",
-                "terminated: {exitCode: 137, reason: OOMKilled, message: 'password=x'} | container server ended with exit code 137, OOMKilled"
+                "terminated: {exitCode: 137, reason: OOMKilled, message: 'password=x'} "
+                        + "| container server ended with exit code 137, OOMKilled"
             })
     void what_the_kubelet_says_of_a_container_is_told_and_not_what_the_program_wrote(String state, String told) {
         assertEquals(Optional.of(told), of("containerStatuses: [{name: server, state: {" + state + "}}]"));
@@ -45,7 +47,8 @@ class StandstillTest {
         assertEquals(
                 Optional.of("container server waits: CrashLoopBackOff, back-off 10s; it last ended with exit code 1"),
                 of("containerStatuses: [{name: server, "
-                        + "state: {waiting: {reason: CrashLoopBackOff, message: back-off 10s}}, lastState: {terminated: {exitCode: 1, message: "
+                        + "state: {waiting: {reason: CrashLoopBackOff, message: back-off "
+                        + "10s}}, lastState: {terminated: {exitCode: 1, message: "
                         + "'password=x'}}}]"));
     }
 
@@ -56,7 +59,8 @@ class StandstillTest {
                 Optional.empty(),
                 of("conditions: [{type: PodScheduled, status: 'True'}], initContainerStatuses: [{name: init, "
                         + "state: {terminated: {exitCode: 0}}}], "
-                        + "containerStatuses: [{name: server, state: {waiting: {reason: ContainerCreating}}}, {name: sidecar, state: {running: "
+                        + "containerStatuses: [{name: server, state: {waiting: {reason: "
+                        + "ContainerCreating}}}, {name: sidecar, state: {running: "
                         + "{}}}]"));
     }
 }

@@ -69,7 +69,8 @@ final class MoversChoice {
                         new Trouble(
                                 Reason.NotReadyElsewhere,
                                 shard
-                                        + " was already evicted for that and has returned. The events of this NodeMaintenance say why it did not "
+                                        + " was already evicted for that and has returned. The "
+                                        + "events of this NodeMaintenance say why it did not "
                                         + "become ready elsewhere. To try again, delete this NodeMaintenance and create it again"));
                 continue;
             }

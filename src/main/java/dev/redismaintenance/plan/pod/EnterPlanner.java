@@ -116,7 +116,8 @@ public final class EnterPlanner {
                     Reason.SnapshotMissing,
                     "pod " + request.podName()
                             + " is in maintenance, but its snapshot " + m.snapshot()
-                            + " no longer exists. Create it again, set overwriteSnapshot: true to record the present state instead, or mode: Off "
+                            + " no longer exists. Create it again, set overwriteSnapshot: "
+                            + "true to record the present state instead, or mode: Off "
                             + "with skipShardsRestore: true"));
         }
         if (s.trouble().isPresent()) {

@@ -52,7 +52,8 @@ public final class Unclosed {
             return trouble.message();
         }
         return trouble.message() + ". The other " + (others == 1 ? "node accepts" : others + " nodes accept")
-                + " this login, so keep it: what was set with ACL SETUSER or CONFIG SET requirepass is lost when a server restarts. Set it there again, and save it in "
+                + " this login, so keep it: what was set with ACL SETUSER or CONFIG SET requirepass "
+                + "is lost when a server restarts. Set it there again, and save it in "
                 + "the configuration or the ACL file of the server (ACL SAVE)";
     }
 }

@@ -139,7 +139,8 @@ final class WayOut {
                 .map(why -> Decisions.refuse(
                         Reason.DiskFull,
                         target.name() + " " + why
-                                + " and would stop at the next change of the cluster. Free disk space in this pod. Until then only an in-sync replica can "
+                                + " and would stop at the next change of the cluster. Free disk "
+                                + "space in this pod. Until then only an in-sync replica can "
                                 + "take over: "
                                 + candidates.whyNone()));
     }

@@ -101,10 +101,12 @@ class DiagnosisTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{port: 6379}|reads REDIS_PASSWORD from the Secret cache-auth, key 'redis-password'. To use it, set auth: {secretName: cache-auth, "
+                "{port: 6379}|reads REDIS_PASSWORD from the Secret cache-auth, key "
+                        + "'redis-password'. To use it, set auth: {secretName: cache-auth, "
                         + "passwordKey: redis-password}",
                 "{port: 6379, auth: {secretName: mine}}|To use it, set auth: {secretName: cache-auth, passwordKey: redis-password}",
-                "{port: 6379, auth: {secretName: cache-auth, passwordKey: redis-password}}|reads REDIS_PASSWORD from the same Secret, but only "
+                "{port: 6379, auth: {secretName: cache-auth, passwordKey: redis-password}}|reads "
+                        + "REDIS_PASSWORD from the same Secret, but only "
                         + "when its container starts"
             })
     void where_the_pod_itself_takes_the_password_from_a_secret_that_is_named(String connection, String words)

@@ -30,7 +30,8 @@ class RladminTest {
             cd "${0%/*}"
             echo "$*" | head -n 1 >> asked
             case " $* " in
-            *" create "*) [ ! -e late ] || { touch there; echo 'Error (AlreadyExists)' >&2; exit 1; }; cat > created; touch there; echo created ;;
+            *" create "*) [ ! -e late ] || { touch there; echo 'Error (AlreadyExists)' >&2; exit 1; }
+                cat > created; touch there; echo created ;;
             *" patch "*) touch there; printf '%s' "${!#}" > patched; [ ! -e after ] || mv after one ;;
             *" delete "*) rm -f there ;;
             *" get pods "*) cat pods ;;
@@ -238,7 +239,8 @@ class RladminTest {
                 REFUSED.replace("GateRefused", "GivenUp")
                         .replace(
                                 "\"QuorumSafe: no majority would stay",
-                                "\"given up before anything was changed: QuorumSafe: no majority would stay (GateRefused). To try again, change this NodeMaintenance"));
+                                "\"given up before anything was changed: QuorumSafe: no majority would "
+                                        + "stay (GateRefused). To try again, change this NodeMaintenance"));
         assertEquals(
                 result.err(), rladmin.run("node", "2", "maintenance_mode", "on").err());
     }

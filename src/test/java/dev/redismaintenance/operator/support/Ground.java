@@ -52,9 +52,15 @@ public final class Ground implements AutoCloseable {
     public Ground(int machines) {
         api = ControlPlane.shared();
         client = api.client();
-        install(client);
+        if (!servesMaintenances()) {
+            install(client);
+        }
         client.namespaces().resource(new NamespaceBuilder().withNewMetadata().withName(namespace).endMetadata().build()).create();
         kubelet = TestKubelet.on(client).nodes(machines).start();
+    }
+
+    private boolean servesMaintenances() {
+        return client.raw("/apis/redis-maintenance.dev/v1alpha1/namespaces/default/nodemaintenances?resourceVersion=0") != null;
     }
 
     /** A client of the operator's own ServiceAccount, with the rights that the chart gives it for this namespace and no others. */

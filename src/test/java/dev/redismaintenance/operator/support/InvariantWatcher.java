@@ -86,7 +86,7 @@ public final class InvariantWatcher implements AutoCloseable {
     private void once() {
         Map<String, Integer> before = Map.copyOf(calm);
         Set<String> closed = closed();
-        Testimony testimony = Testimony.of(client, cluster);
+        Testimony testimony = Testimony.of(cluster);
         // whose mark came or went meanwhile is closed by the one and open by the other
         closed.retainAll(closed());
         broken.addAll(testimony.broken(closed));

@@ -21,6 +21,11 @@ import org.awaitility.Awaitility;
 
 /** What a person does with NodeMaintenances in one namespace, and what they see. */
 public final class Maintenances {
+    /** For states that last. Requests to the API server are the largest cost of a scenario (measured). */
+    private static final Duration POLL = Duration.ofMillis(200);
+    /** For states that may pass. */
+    private static final Duration QUICK_POLL = Duration.ofMillis(50);
+
     private final KubernetesClient client;
     private final String namespace;
 
@@ -74,11 +79,11 @@ public final class Maintenances {
 
     /** Waits until the operator has answered this generation with Ready=True for this reason. */
     public NodeMaintenance awaitReady(String name, Enum<?> reason) {
-        return await(name, "Ready=True " + reason, m -> has(m, ConditionType.Ready, ConditionStatus.True, reason));
+        return await(name, "Ready=True " + reason, POLL, m -> has(m, ConditionType.Ready, ConditionStatus.True, reason));
     }
 
     public NodeMaintenance awaitStalled(String name, Enum<?> reason) {
-        return await(name, "Stalled=True " + reason, m -> has(m, ConditionType.Stalled, ConditionStatus.True, reason));
+        return await(name, "Stalled=True " + reason, POLL, m -> has(m, ConditionType.Stalled, ConditionStatus.True, reason));
     }
 
     /** Waits until slots are on their way and have been counted. */
@@ -87,8 +92,12 @@ public final class Maintenances {
     }
 
     public NodeMaintenance await(String name, String what, Predicate<NodeMaintenance> seen) {
+        return await(name, what, QUICK_POLL, seen);
+    }
+
+    private NodeMaintenance await(String name, String what, Duration interval, Predicate<NodeMaintenance> seen) {
         Awaitility.await(name + ": " + what + "; seen: " + get(name).map(NodeMaintenance::getStatus)).atMost(Duration.ofSeconds(90))
-                .pollInterval(Duration.ofMillis(50)).untilAsserted(() -> {
+                .pollDelay(Duration.ZERO).pollInterval(interval).untilAsserted(() -> {
                     NodeMaintenance m = get(name).orElseThrow(() -> new AssertionError(name + " does not exist"));
                     if (m.getStatus() == null || !Objects.equals(m.getStatus().getObservedGeneration(), m.getMetadata().getGeneration()) || !seen.test(m)) {
                         throw new AssertionError("not yet " + what + ": " + m.getStatus());
@@ -98,7 +107,7 @@ public final class Maintenances {
     }
 
     public void awaitGone(String name) {
-        Awaitility.await(name + " gone").atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(50)).untilAsserted(() -> {
+        Awaitility.await(name + " gone").atMost(Duration.ofSeconds(90)).pollInterval(POLL).untilAsserted(() -> {
             Optional<NodeMaintenance> m = get(name);
             if (m.isPresent()) {
                 throw new AssertionError("still there: " + m.get().getStatus());

@@ -11,7 +11,6 @@ import dev.redismaintenance.tools.bench.Stage.Seat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
@@ -52,13 +51,8 @@ final class Copy {
 
     /** As the operator does: one that sees the cluster out of order would answer CLUSTERDOWN, and one that is behind would let clients wait. */
     private void awaitReady(Seat replica, Seat primary) throws ServerException, TimeoutException {
-        long end = System.nanoTime() + BOUND.toNanos();
-        while (!ready(servers.report(replica.endpoint()), servers.report(primary.endpoint()))) {
-            if (System.nanoTime() > end) {
-                throw new TimeoutException("the replica is not ready to take over");
-            }
-            LockSupport.parkNanos(Look.INTERVAL.toNanos());
-        }
+        Look.until("the replica is not ready to take over", BOUND,
+                () -> ready(servers.report(replica.endpoint()), servers.report(primary.endpoint())));
     }
 
     private static boolean ready(NodeReport replica, NodeReport primary) {

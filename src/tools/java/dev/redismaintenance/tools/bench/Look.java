@@ -1,8 +1,8 @@
 package dev.redismaintenance.tools.bench;
 
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -10,13 +10,17 @@ import org.awaitility.core.ConditionTimeoutException;
 final class Look {
     static final Duration INTERVAL = Duration.ofMillis(5);
 
-    private Look() {
-    }
+    private Look() {}
 
-    static void until(String what, Duration bound, BooleanSupplier done) throws TimeoutException {
+    static void until(String what, Duration bound, Callable<Boolean> done) throws TimeoutException {
         try {
-            Awaitility.await(what).pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO).pollInterval(INTERVAL)
-                    .atMost(bound).until(done::getAsBoolean);
+            Awaitility.await(what)
+                    .pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(INTERVAL)
+                    .atMost(bound)
+                    .until(done);
         } catch (ConditionTimeoutException e) {
             throw new TimeoutException(what + ": not within " + bound.toSeconds() + " s");
         }

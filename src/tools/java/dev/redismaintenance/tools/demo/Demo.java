@@ -21,11 +21,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A maintenance from beginning to end: a cluster of six pods with data and live traffic, the packaged operator, the sample
@@ -210,19 +211,16 @@ public final class Demo {
     }
 
     static boolean watch(Screen screen, OperatorProcess operator, Predicate<Optional<NodeMaintenance>> reached) throws IOException {
-        Instant end = Instant.now().plus(BOUND);
-        while (Instant.now().isBefore(end) && operator.running()) {
-            if (reached.test(screen.refresh())) {
+        try {
+            Awaitility.await().pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(40))
+                    .atMost(BOUND).until(() -> !operator.running() || reached.test(screen.refresh()));
+            if (operator.running()) {
                 return true;
             }
-            try {
-                Thread.sleep(40);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
-            }
+            System.out.println("the operator has ended; its log:");
+        } catch (ConditionTimeoutException e) {
+            System.out.println("not reached within " + BOUND.toSeconds() + " s; the operator's log:");
         }
-        System.out.println("not reached within " + BOUND.toSeconds() + " s; the operator's log:");
         Files.readAllLines(operator.log()).forEach(System.out::println);
         return false;
     }

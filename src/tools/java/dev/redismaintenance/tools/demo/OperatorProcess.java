@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 
 /** The packaged operator as a process of its own, as it runs in its container. */
 public final class OperatorProcess implements AutoCloseable {
@@ -74,13 +76,9 @@ public final class OperatorProcess implements AutoCloseable {
 
     /** Waits until it watches the API; false when it ended instead. */
     public boolean awaitStarted() throws IOException, InterruptedException {
-        while (process.isAlive()) {
-            if (Files.readString(log).contains("controller started")) {
-                return true;
-            }
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
-        return false;
+        Awaitility.await("the start of the operator").dontCatchUncaughtExceptions().atMost(Duration.ofMinutes(3))
+                .until(() -> !process.isAlive() || Files.readString(log).contains("controller started"));
+        return process.isAlive();
     }
 
     /** Where it answers HTTP; empty as long as it does not yet. */

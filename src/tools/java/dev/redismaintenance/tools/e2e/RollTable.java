@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
 /** The rows of those whose machines were all serviced, as Markdown. */
 final class RollTable {
     private static final String HEAD = """
-            | pods | each machine goes by | machines serviced | lost writes | longest time without a write | errors | attempts of each drain | roles and slots as before | pods on their machines | any machine may be lost |
+            | pods | each machine goes by | machines serviced | lost writes | longest time without a write | errors | \
+            attempts of each drain | roles and slots as before | pods on their machines | any machine may be lost |
             |---|---|---|---|---|---|---|---|---|---|
             """;
 

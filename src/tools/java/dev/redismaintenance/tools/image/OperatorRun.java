@@ -13,7 +13,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** One run of the operator with a Java of its own, against a real API server: how soon is it ready, and what memory does it take? */
 public final class OperatorRun implements AutoCloseable {
@@ -42,17 +43,21 @@ public final class OperatorRun implements AutoCloseable {
 
     /** @param bound counts from the start of the process */
     public Duration awaitReady(Duration bound) throws IOException, InterruptedException {
-        while (System.nanoTime() - started < bound.toNanos()) {
-            if (!process.running()) {
-                throw new IOException("the operator has ended:\n" + log());
-            }
-            Optional<URI> address = process.http();
-            if (address.isPresent() && ready(address.get())) {
-                return Duration.ofNanos(System.nanoTime() - started);
-            }
-            TimeUnit.MILLISECONDS.sleep(20);
+        try {
+            Awaitility.await().pollInSameThread().dontCatchUncaughtExceptions().pollInterval(Duration.ofMillis(20))
+                    .atMost(bound.minusNanos(System.nanoTime() - started)).until(this::ready);
+        } catch (ConditionTimeoutException e) {
+            throw new IOException("not ready after " + bound.toSeconds() + " s:\n" + log(), e);
         }
-        throw new IOException("not ready after " + bound.toSeconds() + " s:\n" + log());
+        return Duration.ofNanos(System.nanoTime() - started);
+    }
+
+    private boolean ready() throws IOException, InterruptedException {
+        if (!process.running()) {
+            throw new IOException("the operator has ended:\n" + log());
+        }
+        Optional<URI> address = process.http();
+        return address.isPresent() && ready(address.get());
     }
 
     private boolean ready(URI address) throws InterruptedException {

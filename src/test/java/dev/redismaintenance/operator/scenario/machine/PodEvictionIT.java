@@ -217,7 +217,8 @@ class PodEvictionIT {
                   capacity: {storage: 1Gi}
                   accessModes: [ReadWriteOnce]
                   local: {path: /data}
-                  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [nobodys]}]}]}}
+                  nodeAffinity:
+                    required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [nobodys]}]}]}
                 """.formatted(volume)).create();
         ground.client.resource("""
                 apiVersion: v1

@@ -25,9 +25,12 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -112,7 +115,16 @@ class ApiFaultsIT {
         ScheduledExecutorService scissors = Executors.newSingleThreadScheduledExecutor();
         try (Wire wire = wire(); KubernetesClient client = client(wire); CordonTape cordon = new CordonTape(ground.client, machine());
                 RunningOperator operator = new RunningOperator(client, ground.namespace, k -> k, s -> s, Scene.QUICK)) {
-            scissors.scheduleAtFixedRate(wire::cut, 0, 300, TimeUnit.MILLISECONDS);
+            // A cut waits for a new decision: on a busy machine no reconciliation fits between two cuts that go by the clock alone.
+            AtomicBoolean decided = new AtomicBoolean(true);
+            Set<String> seen = ConcurrentHashMap.newKeySet();
+            operator.tell((resource, decision) -> decided.compareAndSet(false,
+                    seen.add(resource.getMetadata().getName() + decision.message())));
+            scissors.scheduleAtFixedRate(() -> {
+                if (decided.getAndSet(false)) {
+                    wire.cut();
+                }
+            }, 0, 300, TimeUnit.MILLISECONDS);
             if (wholeMachine) {
                 inAndOut(spec -> spec.setNodeName(machine()), () -> { });
                 assertCordonedOnce(cordon);

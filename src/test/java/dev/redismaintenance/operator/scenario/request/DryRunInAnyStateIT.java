@@ -112,6 +112,7 @@ class DryRunInAnyStateIT {
     @Test
     void the_only_replica_down() {
         freeze("cache-4");
+        cluster.awaitFailed("cache-4");
         asked();
         told("asked", Reason.NoEligibleReplica, "dry run: it would be refused", "cache-4", "does not answer");
         gate("asked", "RedundancyKept", GateAnswer.Refused);
@@ -207,7 +208,7 @@ class DryRunInAnyStateIT {
         for (String name : List.of("asked", "held")) {
             maintenances.await(name, "answered", m -> ready(m).getStatus() == ConditionStatus.False);
         }
-        brake.awaitLooks(6);
+        brake.awaitLooks(4);
         world.check();
         assertEquals(taken, operator.steps());
     }

@@ -534,9 +534,7 @@ class RefusalsIT {
         ground.kubelet.freeze(ground.namespace + "/cache-4");
         awaitUnready("cache-4");
         // one that is silent for a moment is waited for
-        try (Jedis primary = cache.jedis("cache-1")) {
-            Awaitility.await("held for failed").atMost(Duration.ofSeconds(60)).until(() -> primary.clusterNodes().matches("(?s).*slave,fail[ ,].*"));
-        }
+        cache.awaitFailed("cache-4");
         refused("cache-1", spec -> spec.setDemoteNode(true), Reason.NoEligibleReplica, "cache-4", "does not answer");
     }
 

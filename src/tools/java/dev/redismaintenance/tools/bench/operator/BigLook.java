@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One look at a big cluster, as the loop takes it. What the servers would answer was written down before; how each stands in the cluster is read from its
- * text each time, as from the network.
+ * One look at a big cluster, as the loop takes it. What the servers would answer was written down before; how each stands in the
+ * cluster is read from its text each time, as from the network.
  */
 final class BigLook {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
