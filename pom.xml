@@ -28,6 +28,7 @@
     <tests.tier>all</tests.tier>
     <it.groups/>
     <format.files>none</format.files>
+    <unit.forks>1</unit.forks>
     <it.forks>4</it.forks>
   </properties>
 
@@ -197,6 +198,7 @@
         <version>${surefire.version}</version>
         <configuration>
           <argLine>${test.jvm} ${test.jit}</argLine>
+          <forkCount>${unit.forks}</forkCount>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
@@ -240,6 +242,7 @@
       <properties>
         <tests.tier>short</tests.tier>
         <it.groups>core</it.groups>
+        <unit.forks>2</unit.forks>
         <!-- The optimizing compiler costs more CPU than it saves in a run of a few minutes (measured on two cores). -->
         <test.jit>-XX:TieredStopAtLevel=1</test.jit>
       </properties>

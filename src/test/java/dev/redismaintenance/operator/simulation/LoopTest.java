@@ -20,6 +20,7 @@ import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.ServerException.Kind;
+import dev.redismaintenance.tier.Variants;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -280,7 +281,7 @@ class LoopTest {
 
     /** @param whole the Kubernetes Node on which the pod is, in place of the pod */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Variants({"false", "true"})
     void a_refusal_for_lack_of_room_stands_while_the_slots_are_counted_again(boolean whole) {
         World full = new World(Topology.of(3, 0, 0));
         MaintenanceLoop loop = full.operator();

@@ -13,6 +13,7 @@ import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.plan.SlotPlan;
+import dev.redismaintenance.tier.Seeds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ class DestinationsTest {
 
     @Test
     void whatever_the_cluster_each_slot_goes_to_one_taker_or_is_unplaced_and_nobody_gets_more_than_there_is_room_for() {
-        for (int seed = 0; seed < 300; seed++) {
+        Seeds.from(0, 300).forAll(seed -> {
             Random random = new Random(seed);
             Simulation simulation = new Simulation(Topology.of(2 + random.nextInt(6), random.nextInt(2), random.nextInt(3)));
             for (var pod : simulation.pods().all()) {
@@ -102,6 +103,6 @@ class DestinationsTest {
             assertEquals(source.slots(), seen, "seed " + seed);
             assertEquals(source.slots().count(), count, "no slot twice, seed " + seed);
             assertEquals(plan, plan(simulation, "cache-0", bytes::get), "the same again, seed " + seed);
-        }
+        });
     }
 }
