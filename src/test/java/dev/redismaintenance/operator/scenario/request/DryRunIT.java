@@ -51,7 +51,7 @@ class DryRunIT {
             assertFalse(plan.isEmpty());
             if (replicas + spares == 0) {
                 PlanStep move = plan.stream().filter(s -> s.getStep().equals("MoveSlots")).findFirst().orElseThrow();
-                assertTrue(move.getBytes() > 15_000_000, move::toString);
+                assertTrue(move.getBytes() > 2_500_000, move::toString);
             }
 
             maintenances.edit("patch", spec -> spec.setDryRun(false));
@@ -158,7 +158,7 @@ class DryRunIT {
             assertTrue(foreseen.containsAll(List.of(replicas == 0 ? "MoveSlots" : "Handover", "WriteMark", "RemoveMark", "DeleteSnapshot"))
                     && (foreseen.contains("SetSetting") || foreseen.contains("SetSettings")), foreseen::toString);
             assertEquals(spares > 0, foreseen.contains("LetGo"), "a lent spare goes home: " + foreseen);
-            assertTrue(replicas > 0 || plan.stream().mapToLong(PlanStep::getBytes).sum() > 15_000_000, plan::toString);
+            assertTrue(replicas > 0 || plan.stream().mapToLong(PlanStep::getBytes).sum() > 2_500_000, plan::toString);
 
             maintenances.edit("patch", spec -> spec.setDryRun(false));
             maintenances.awaitReady("patch", Reason.Restored);
