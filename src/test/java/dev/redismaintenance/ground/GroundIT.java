@@ -51,7 +51,7 @@ class GroundIT {
     @Test
     void trafficOnAQuietClusterLosesNothing() {
         try (RedisCluster cluster = cluster("redis:7.0").create(); Traffic traffic = Traffic.on(cluster).start()) {
-            Waiting.pause(Duration.ofSeconds(3));
+            traffic.awaitWrites(1600);
             Traffic.Report report = traffic.stop();
             assertTrue(report.acknowledged() > 1500, report.toString());
             assertEquals(List.of(0L, 0L, 0L), List.of(report.lost(), report.stale(), report.failed()), report.toString());
