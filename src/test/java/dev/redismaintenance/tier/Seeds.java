@@ -28,13 +28,22 @@ public record Seeds(long first, int cases, List<Long> failedOnce) {
 
     /** Checks the cases in parallel. A failure names its seed. */
     public void forAll(LongConsumer property) {
-        selected().parallelStream().forEach(seed -> {
-            try {
-                property.accept(seed);
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("-Dproperties.seed=" + seed + ": " + e.getMessage(), e);
-            }
-        });
+        // The calling thread throws: ForkJoinTask would replace an error of another thread by one without a message.
+        Optional<AssertionError> failure = selected().parallelStream()
+                .flatMap(seed -> failure(property, seed).stream())
+                .findAny();
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    private static Optional<AssertionError> failure(LongConsumer property, long seed) {
+        try {
+            property.accept(seed);
+            return Optional.empty();
+        } catch (AssertionError | RuntimeException e) {
+            return Optional.of(new AssertionError("-Dproperties.seed=" + seed + ": " + e.getMessage(), e));
+        }
     }
 
     /**
