@@ -15,7 +15,7 @@ spec:
     - name: traffic
       image: ${OPERATOR_IMAGE}
       imagePullPolicy: IfNotPresent
-      command: [${JAVA}, -cp, "/traffic/traffic.jar:/app/lib/main/*:/app/lib/boot/*", dev.redismaintenance.tools.e2e.LiveTraffic]
+      command: [${JAVA}, -cp, "/traffic/*:/app/lib/main/*:/app/lib/boot/*", dev.redismaintenance.tools.e2e.LiveTraffic]
       args: ["${SEEDS}", "${OPERATIONS}", "${MEGABYTES}"]
       env:
         # names are looked up again after a second, since pods come back at new addresses

@@ -3,11 +3,15 @@ package dev.redismaintenance.ground;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Has something happened within a bound, and what was still missing if not? */
 public final class Waiting {
+    private static final Duration INTERVAL = Duration.ofMillis(50);
 
     /** What was waited for can never come. */
     static final class Hopeless extends IllegalStateException {
@@ -19,27 +23,34 @@ public final class Waiting {
     private Waiting() {
     }
 
-    /** Asks until nothing is missing any more. Any exception of the question but {@link Hopeless} counts as an answer. */
+    /**
+     * Asks until nothing is missing any more, and returns how long that took. Any exception of the question but {@link Hopeless} counts as an
+     * answer. The error says what was missing at last.
+     */
     public static Duration untilNothing(String what, Duration bound, Supplier<Optional<String>> missing) {
-        // Awaitility is not used: the traffic pod of the end-to-end tests runs this class without the test libraries.
         long began = System.nanoTime();
-        long end = began + bound.toNanos();
-        while (true) {
-            Optional<String> answer;
-            try {
-                answer = missing.get();
-            } catch (Hopeless e) {
-                throw e;
-            } catch (RuntimeException e) {
-                answer = Optional.of(String.valueOf(e.getMessage()));
+        AtomicReference<Optional<String>> last = new AtomicReference<>(Optional.of("no answer"));
+        try {
+            Awaitility.await().pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO).pollInterval(INTERVAL).atMost(bound)
+                    .until(() -> {
+                        last.set(answer(missing));
+                        return last.get().isEmpty();
+                    });
+        } catch (ConditionTimeoutException e) {
+            if (last.get().isPresent()) {
+                throw new IllegalStateException(what + ": not within " + bound.toSeconds() + " s: " + last.get().get(), e);
             }
-            if (answer.isEmpty()) {
-                return Duration.ofNanos(System.nanoTime() - began);
-            }
-            if (System.nanoTime() > end || Thread.currentThread().isInterrupted()) {
-                throw new IllegalStateException(what + ": not within " + bound.toSeconds() + " s: " + answer.get());
-            }
-            pause(Duration.ofMillis(50));
+        }
+        return Duration.ofNanos(System.nanoTime() - began);
+    }
+
+    private static Optional<String> answer(Supplier<Optional<String>> missing) {
+        try {
+            return missing.get();
+        } catch (Hopeless e) {
+            throw e;
+        } catch (RuntimeException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 

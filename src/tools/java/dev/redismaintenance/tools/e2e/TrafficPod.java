@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,8 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.hamcrest.Matcher;
 
 /** The client in its pod, as seen from here: started, asked how far it is, told to stop. Its program is {@link LiveTraffic}. */
 final class TrafficPod {
@@ -42,7 +45,10 @@ final class TrafficPod {
         this.name = name;
     }
 
-    /** Its classes as a jar in a ConfigMap: those of the ground, in which the ledger is, and {@link LiveTraffic}'s. */
+    /**
+     * Its classes as a jar in a ConfigMap: those of the ground, in which the ledger is, and {@link LiveTraffic}'s. The ledger waits with
+     * Awaitility, which the operator's image lacks, so that library and Hamcrest come along.
+     */
     static void provide(KubernetesClient client) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JarOutputStream jar = new JarOutputStream(bytes)) {
@@ -56,8 +62,16 @@ final class TrafficPod {
                 }
             }
         }
+        Map<String, String> jars = Map.of("traffic.jar", Base64.getEncoder().encodeToString(bytes.toByteArray()),
+                "awaitility.jar", jarOf(Awaitility.class), "hamcrest.jar", jarOf(Matcher.class));
         client.configMaps().inNamespace(Kube.NAMESPACE).resource(new ConfigMapBuilder().withNewMetadata().withName("traffic").endMetadata()
-                .withBinaryData(Map.of("traffic.jar", Base64.getEncoder().encodeToString(bytes.toByteArray()))).build()).create();
+                .withBinaryData(jars).build()).create();
+    }
+
+    private static String jarOf(Class<?> type) throws IOException {
+        try (InputStream jar = type.getProtectionDomain().getCodeSource().getLocation().openStream()) {
+            return Base64.getEncoder().encodeToString(jar.readAllBytes());
+        }
     }
 
     static TrafficPod start(Options options, Client client) {
@@ -92,7 +106,7 @@ final class TrafficPod {
 
     /** What it has found, every key read back. */
     Told stop() {
-        Kube.in("exec", name, "--", options.java(), "-cp", "/traffic/traffic.jar:/app/lib/main/*", LiveTraffic.class.getName(), "stop");
+        Kube.in("exec", name, "--", options.java(), "-cp", "/traffic/*:/app/lib/main/*", LiveTraffic.class.getName(), "stop");
         Waiting.untilNothing("the end of " + name, BOUND, () -> {
             String phase = Kube.in("get", "pod", name, "-o", "jsonpath={.status.phase}");
             return phase.equals("Succeeded") || phase.equals("Failed") ? Optional.empty() : Optional.of(phase);
