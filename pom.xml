@@ -197,7 +197,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>${test.jvm} ${test.jit}</argLine>
+          <!-- Property tests make much garbage. They take a sixth less time in a heap that starts at its full size (measured). -->
+          <argLine>${test.jvm} -Xms1g ${test.jit}</argLine>
           <forkCount>${unit.forks}</forkCount>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>

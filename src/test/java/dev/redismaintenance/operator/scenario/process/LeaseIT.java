@@ -115,7 +115,7 @@ class LeaseIT {
     private static RedisCluster cluster(Ground ground, String image) {
         RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image).primaries(3)
                 .replicasPerPrimary(0).args("--cluster-node-timeout", "5000", "--appendonly", "yes", "--appendfsync", "no", "--save", "").create();
-        cluster.loadData(100_000_000);
+        cluster.loadDataForLongMove();
         return cluster;
     }
 }

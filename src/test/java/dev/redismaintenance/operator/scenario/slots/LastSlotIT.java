@@ -74,7 +74,7 @@ class LastSlotIT {
         RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image)
                 .primaries(3).replicasPerPrimary(1).layout("worker-1", "worker-2", "worker-3", "worker-4", "worker-5", "worker-6")
                 .args("--cluster-node-timeout", "3000", "--repl-diskless-sync-delay", "0").create();
-        cluster.loadData(100_000_000);
+        cluster.loadDataForLongMove();
         return cluster;
     }
 }

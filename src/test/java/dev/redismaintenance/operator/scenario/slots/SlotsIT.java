@@ -198,12 +198,11 @@ class SlotsIT {
         }
     }
 
-    /** The packaged operator, SIGKILL: nobody closes what it had open. */
-    @ParameterizedTest
-    @ValueSource(strings = {"redis:8.8", "valkey:9.1"})
-    void a_new_operator_goes_on_where_the_one_that_was_killed_in_the_middle_left_off(String image) throws Exception {
+    /** The packaged operator, SIGKILL: nobody closes what it had open. {@link SlotsKilledIT} kills an operator on each kind of server. */
+    @Test
+    void a_new_operator_goes_on_where_the_one_that_was_killed_in_the_middle_left_off() throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
-        try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0)); Traffic traffic = Traffic.on(cluster).start()) {
+        try (RedisCluster cluster = cluster("valkey:9.1", spec -> spec.replicasPerPrimary(0)); Traffic traffic = Traffic.on(cluster).start()) {
             cluster.loadDataForLongMove();
             Placement before = cluster.placement();
             try (OperatorProcess first = OperatorProcess.start(ground.accountKubeconfig(), ground.namespace)) {
