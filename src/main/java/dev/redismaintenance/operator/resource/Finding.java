@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.resource;
 
+import dev.redismaintenance.plan.pod.InService;
 import java.util.Optional;
 
 /**
@@ -53,13 +54,10 @@ public enum Finding {
     BeingMoved("A spare node is taking over the replica role."),
     IsPrimary("The node still has the primary role."),
     // EndpointsRebound
-    OutOfService(
-            "The readiness gate redis-maintenance.dev/in-service of the pod is not True: Services send it no clients."),
-    InService(
-            "The readiness gate redis-maintenance.dev/in-service of the pod is True: Services send it clients while it is ready."),
-    NotApplicable(
-            "The pod does not declare the readiness gate redis-maintenance.dev/in-service; clients follow the redirections of the "
-                    + "cluster."),
+    OutOfService("The readiness gate redis-maintenance.dev/in-service of the pod is not True: Services send it no clients."),
+    InService("The readiness gate redis-maintenance.dev/in-service of the pod is True: Services send it clients while it is ready."),
+    NotApplicable("The pod does not declare the readiness gate redis-maintenance.dev/in-service; clients follow the redirections of the "
+            + "cluster."),
     // Restored
     AsRecorded("The cluster was read again, and everything is as recorded in the snapshot."),
     WithDifferences(
@@ -68,9 +66,8 @@ public enum Finding {
     LeftInPlace(
             "The shards stay where they are, because skipShardsRestore is set.",
             "To restore the roles, run CLUSTER FAILOVER on each former primary that is a replica now. The event lists them."),
-    EndedElsewhere(
-            "The maintenance was ended elsewhere, so this resource cannot confirm the restore. Check the other NodeMaintenance of "
-                    + "this pod."),
+    EndedElsewhere("The maintenance was ended elsewhere, so this resource cannot confirm the restore. Check the other NodeMaintenance of "
+            + "this pod."),
     NotYet("Something is not yet as recorded in the snapshot."),
     // Overdue
     ClosedForLong(

@@ -72,69 +72,42 @@ public final class EnterPlanner {
     public static Decision decide(Situation situation, Request request) {
         EnterPlanner planner = new EnterPlanner(situation, request);
         return Stream.<Supplier<Optional<Decision>>>of(
-                        planner::find,
-                        planner::admit,
-                        planner::snapshot,
-                        planner::close,
-                        planner::reunite,
-                        planner::mend,
-                        planner::finishHalfWay,
-                        planner::giveUpSlots,
-                        planner::gatherReplicas,
-                        planner::moveReplicaDuty)
-                .flatMap(step -> step.get().stream())
-                .findFirst()
-                .orElseGet(planner::settle);
+                        planner::find, planner::admit, planner::snapshot, planner::close, planner::reunite, planner::mend,
+                        planner::finishHalfWay, planner::giveUpSlots, planner::gatherReplicas, planner::moveReplicaDuty)
+                .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
     }
 
     private Optional<Decision> find() {
-        if (s.recorded().isPresent()
-                && s.node().isPresent()
-                && !s.recorded().get().placement().node().equals(s.node().get())
+        if (s.recorded().isPresent() && s.node().isPresent() && !s.recorded().get().placement().node().equals(s.node().get())
                 && !(request.overwriteSnapshot() && !s.begun())) {
-            return Optional.of(
-                    s.begun()
-                            ? new Succession(s, s.recorded().get()).claim(request.podName())
-                            : Decisions.refuse(
-                                    Reason.SnapshotUnusable,
-                                    "the snapshot " + s.recorded().get().snapshot()
-                                            + " of an earlier maintenance belongs to node "
-                                            + s.recorded()
-                                                    .get()
-                                                    .placement()
-                                                    .node()
-                                                    .brief() + ", but pod " + request.podName() + " is now node "
-                                            + s.node().get().brief() + ". Delete it, or set overwriteSnapshot: true"));
+            return Optional.of(s.begun()
+                    ? new Succession(s, s.recorded().get()).claim(request.podName())
+                    : Decisions.refuse(Reason.SnapshotUnusable, "the snapshot " + s.recorded().get().snapshot()
+                            + " of an earlier maintenance belongs to node "
+                            + s.recorded().get().placement().node().brief() + ", but pod " + request.podName() + " is now node "
+                            + s.node().get().brief() + ". Delete it, or set overwriteSnapshot: true"));
         }
         if (s.begun()) {
             return Optional.empty();
         }
-        Optional<Mark> unrecorded =
-                s.mark().filter(m -> s.recorded().isEmpty() && !m.snapshot().isEmpty() && !request.overwriteSnapshot());
+        Optional<Mark> unrecorded = s.mark().filter(m -> s.recorded().isEmpty() && !m.snapshot().isEmpty() && !request.overwriteSnapshot());
         if (unrecorded.isPresent()) {
-            return unrecorded.map(m -> Decisions.refuse(
-                    Reason.SnapshotMissing,
-                    "pod " + request.podName()
-                            + " is in maintenance, but its snapshot " + m.snapshot()
-                            + " no longer exists. Create it again, set overwriteSnapshot: "
-                            + "true to record the present state instead, or mode: Off "
-                            + "with skipShardsRestore: true"));
+            return unrecorded.map(m -> Decisions.refuse(Reason.SnapshotMissing, "pod " + request.podName()
+                    + " is in maintenance, but its snapshot " + m.snapshot()
+                    + " no longer exists. Create it again, set overwriteSnapshot: true to record the present state instead, or mode: Off "
+                    + "with skipShardsRestore: true"));
         }
         if (s.trouble().isPresent()) {
             return s.trouble().map(Trouble::beforeBeginning);
         }
         if (s.target().filter(t -> !t.reachable()).isPresent()) {
             // seen a moment apart from the others of its machine
-            return Optional.of(
-                    Decisions.wait(Reason.WaitingForPod, "pod " + request.podName() + " does not answer yet"));
+            return Optional.of(Decisions.wait(Reason.WaitingForPod, "pod " + request.podName() + " does not answer yet"));
         }
         // a node that knows no other and owns nothing is nobody's member, although it counts itself as one
-        return s.target().filter(t -> !t.isolated() || t.voter()).isPresent()
-                ? Optional.empty()
-                : Optional.of(Decisions.refuse(
-                        Reason.NotAClusterMember,
-                        "the server in pod " + request.podName()
-                                + " is not a member of a cluster. The maintenance starts when it has joined one"));
+        return s.target().filter(t -> !t.isolated() || t.voter()).isPresent() ? Optional.empty()
+                : Optional.of(Decisions.refuse(Reason.NotAClusterMember, "the server in pod " + request.podName()
+                        + " is not a member of a cluster. The maintenance starts when it has joined one"));
     }
 
     private Optional<Decision> admit() {
@@ -151,76 +124,49 @@ public final class EnterPlanner {
         if (left.isPresent()) {
             return left;
         }
-        return target.voter()
-                ? new WayOut(s, request, target, departure).admit()
-                : Decisions.blocked(
-                        Moment.STEP,
-                        Decisions.ask(s, s.view(), departure.admission(request.scope()), departure.touched()),
-                        Reason.GateRefused);
+        return target.voter() ? new WayOut(s, request, target, departure).admit()
+                : Decisions.blocked(Moment.STEP, Decisions.ask(s, s.view(), departure.admission(request.scope()), departure.touched()),
+                Reason.GateRefused);
     }
 
     private Optional<Decision> snapshot() {
         if (s.recorded().isEmpty()) {
-            return Optional.of(Decisions.act(
-                    new Step.TakeSnapshot(Optional.empty()),
-                    Reason.TakingSnapshot,
+            return Optional.of(Decisions.act(new Step.TakeSnapshot(Optional.empty()), Reason.TakingSnapshot,
                     "recording roles, slots and settings in a snapshot" + sideCars()));
         }
         Recorded recorded = s.recorded().get();
         return !recorded.thisActivation() && request.overwriteSnapshot()
-                ? Optional.of(Decisions.act(
-                        new Step.TakeSnapshot(Optional.of(recorded.snapshot())),
-                        Reason.TakingSnapshot,
+                ? Optional.of(Decisions.act(new Step.TakeSnapshot(Optional.of(recorded.snapshot())), Reason.TakingSnapshot,
                         "replacing the snapshot " + recorded.snapshot() + " of an earlier maintenance"))
                 : Optional.empty();
     }
 
     /** Told once, and here: what a crash loop comes to say later would change the status each time. */
     private String sideCars() {
-        List<String> pods = s.view().all().stream()
-                .flatMap(m -> m.pod().stream())
-                .filter(p -> !p.sideCars().isEmpty())
-                .map(p -> p.name() + " (" + String.join(", ", p.sideCars()) + ")")
-                .sorted()
-                .toList();
-        return pods.isEmpty()
-                ? ""
-                : "; not ready only because of a sidecar, which does not prevent the maintenance: "
-                        + pods.stream().limit(SIDE_CARS_TOLD).collect(Collectors.joining(", "))
-                        + (pods.size() > SIDE_CARS_TOLD ? " and " + (pods.size() - SIDE_CARS_TOLD) + " more" : "");
+        List<String> pods = s.view().all().stream().flatMap(m -> m.pod().stream()).filter(p -> !p.sideCars().isEmpty())
+                .map(p -> p.name() + " (" + String.join(", ", p.sideCars()) + ")").sorted().toList();
+        return pods.isEmpty() ? "" : "; not ready only because of a sidecar, which does not prevent the maintenance: "
+                + pods.stream().limit(SIDE_CARS_TOLD).collect(Collectors.joining(", "))
+                + (pods.size() > SIDE_CARS_TOLD ? " and " + (pods.size() - SIDE_CARS_TOLD) + " more" : "");
     }
 
     private Optional<Decision> close() {
         if (s.pod().isPresent() && s.mark().filter(m -> !m.open() && m.whole()).isEmpty()) {
             String since = s.mark().flatMap(Mark::time).orElse(request.since());
-            return Optional.of(Decisions.act(
-                    new Step.WriteMark(new Mark(
-                            request.name(),
-                            request.reason(),
-                            since,
-                            s.recorded().orElseThrow().snapshot(),
-                            false)),
-                    Reason.Closing,
-                    "labelling pod " + request.podName() + " as in maintenance"));
+            return Optional.of(Decisions.act(new Step.WriteMark(new Mark(request.name(), request.reason(), since, s.recorded().orElseThrow().snapshot(), false)),
+                    Reason.Closing, "labelling pod " + request.podName() + " as in maintenance"));
         }
-        return s.target()
-                .filter(Member::reachable)
-                .flatMap(t ->
-                        differing(t, Setting.ALLOW_REPLICA_MIGRATION, Setting.given(Setting.ALLOW_REPLICA_MIGRATION)));
+        return s.target().filter(Member::reachable)
+                .flatMap(t -> differing(t, Setting.ALLOW_REPLICA_MIGRATION, Setting.given(Setting.ALLOW_REPLICA_MIGRATION)));
     }
 
     private static boolean diskSeemsFull(Member m) {
-        return m.diskTrouble().isPresent()
-                || m.report().filter(r -> r.persistence().ended()).isPresent();
+        return m.diskTrouble().isPresent() || m.report().filter(r -> r.persistence().ended()).isPresent();
     }
 
     private Optional<Decision> differing(Member node, String name, String wanted) {
-        return node.report()
-                .flatMap(r -> r.setting(name))
-                .filter(actual -> !actual.equals(wanted))
-                .map(actual -> Decisions.act(
-                        new Step.SetSetting(node.id(), name, wanted),
-                        Reason.Closing,
+        return node.report().flatMap(r -> r.setting(name)).filter(actual -> !actual.equals(wanted))
+                .map(actual -> Decisions.act(new Step.SetSetting(node.id(), name, wanted), Reason.Closing,
                         "setting " + name + " to " + wanted + " on " + node.name()));
     }
 
@@ -229,27 +175,19 @@ public final class EnterPlanner {
     }
 
     private Optional<Decision> mend() {
-        return s.node()
-                .flatMap(id -> Membership.mend(s, id))
+        return s.node().flatMap(id -> Membership.mend(s, id))
                 .or(() -> s.recorded().flatMap(r -> new Succession(s, r).goOn()))
-                .or(() -> s.loans().stream()
-                        .flatMap(l -> Membership.mend(s, l.spare()).stream())
-                        .findFirst());
+                .or(() -> s.loans().stream().flatMap(l -> Membership.mend(s, l.spare()).stream()).findFirst());
     }
 
     private Optional<Decision> finishHalfWay() {
-        boolean failedOver =
-                s.slots().moving() && s.target().filter(Member::voter).isEmpty();
-        return LeftOpen.finishOurs(s, Reason.MovingSlots)
-                .or(() -> LeftOpen.finish(s, departure.steps(), departure.touched()))
-                .or(() -> failedOver
-                        ? Optional.of(Decisions.wait(Reason.MovingSlots, "slots are moving"))
-                        : Optional.empty());
+        boolean failedOver = s.slots().moving() && s.target().filter(Member::voter).isEmpty();
+        return LeftOpen.finishOurs(s, Reason.MovingSlots).or(() -> LeftOpen.finish(s, departure.steps(), departure.touched()))
+                .or(() -> failedOver ? Optional.of(Decisions.wait(Reason.MovingSlots, "slots are moving")) : Optional.empty());
     }
 
     private Optional<Decision> giveUpSlots() {
-        return s.target()
-                .filter(Member::voter)
+        return s.target().filter(Member::voter)
                 .flatMap(voter -> Unclosed.refuses(s).or(() -> new WayOut(s, request, voter, departure).next()));
     }
 
@@ -259,48 +197,31 @@ public final class EnterPlanner {
 
     private Optional<Decision> moveReplicaDuty() {
         // a pod that moves takes its duty with it
-        Optional<Member> replica = s.target()
-                .filter(m -> m.role() == Role.REPLICA
-                        && request.evictHaReplica()
-                        && request.relief() != Relief.NEVER
-                        && request.scope() != Scope.MOVE
-                        // told to let go, it would end
-                        && !diskSeemsFull(m));
+        Optional<Member> replica = s.target().filter(m -> m.role() == Role.REPLICA && request.evictHaReplica()
+                && request.relief() != Relief.NEVER && request.scope() != Scope.MOVE
+                // told to let go, it would end
+                && !diskSeemsFull(m));
         // a primary without slots has no data that a copy would be of
-        Optional<Member> primary =
-                replica.flatMap(Member::primary).flatMap(s.view()::member).filter(Member::voter);
+        Optional<Member> primary = replica.flatMap(Member::primary).flatMap(s.view()::member).filter(Member::voter);
         if (primary.isEmpty() || (request.relief() == Relief.WHEN_LAST && hasOther(primary.get(), replica.get()))) {
             return Optional.empty();
         }
         Member target = replica.get();
         Member source = primary.get();
-        StandIn standIn = new StandIn(
-                s,
-                departure.steps(),
-                source,
-                target.id(),
+        StandIn standIn = new StandIn(s, departure.steps(), source, target.id(),
                 "replace " + target.name() + " as a replica of " + source.name());
         Optional<Decision> next = standIn.next();
         if (next.isPresent() || standIn.lent().isEmpty() || !target.reachable()) {
             return next;
         }
-        return Optional.of(Decisions.gated(
-                s,
-                s.view().afterReplicate(target.id(), Optional.empty()),
-                departure.steps(),
-                new TreeSet<>(List.of(source.id(), target.id())),
-                new Step.LetGo(target.id()),
-                Reason.MovingReplicaDuty,
-                target.name() + " stops replicating; " + standIn.lent().get().name()
-                        + " has replaced it as a replica"));
+        return Optional.of(Decisions.gated(s, s.view().afterReplicate(target.id(), Optional.empty()), departure.steps(),
+                new TreeSet<>(List.of(source.id(), target.id())), new Step.LetGo(target.id()), Reason.MovingReplicaDuty,
+                target.name() + " stops replicating; " + standIn.lent().get().name() + " has replaced it as a replica"));
     }
 
     private boolean hasOther(Member primary, Member replica) {
-        return s.view().replicasOf(primary.id()).stream()
-                .anyMatch(r -> !r.id().equals(replica.id())
-                        && r.inSync()
-                        && !r.failing()
-                        && !departure.release().leaving().contains(r.id()));
+        return s.view().replicasOf(primary.id()).stream().anyMatch(r -> !r.id().equals(replica.id()) && r.inSync() && !r.failing()
+                && !departure.release().leaving().contains(r.id()));
     }
 
     private Decision settle() {
@@ -313,67 +234,38 @@ public final class EnterPlanner {
         Optional<Decision> blocked = Decisions.blocked(Moment.IN_MAINTENANCE, verdicts, Reason.NoLongerSafe);
         return switch (request.scope()) {
             case MACHINE -> blocked.orElseGet(() -> released(node, safety, verdicts));
-            case PART ->
-                blocked.map(d -> d instanceof Decision.Wait
-                                ? d
-                                : new Decision.Wait(
-                                        Reason.WaitingForRelease,
-                                        "pod " + request.podName()
-                                                + " owns no slot, but its Kubernetes Node must not be shut down yet: "
-                                                + d.message(),
-                                        verdicts))
-                        .orElseGet(() -> released(node, safety, verdicts));
-            case MOVE ->
-                blocked.orElseGet(() -> new Decision.Wait(
-                        Reason.WaitingForRelease,
-                        "pod " + request.podName()
-                                + " owns no slot and its shard has another copy; it may move to another Kubernetes Node",
-                        verdicts));
+            case PART -> blocked.map(d -> d instanceof Decision.Wait ? d
+                    : new Decision.Wait(Reason.WaitingForRelease, "pod " + request.podName()
+                    + " owns no slot, but its Kubernetes Node must not be shut down yet: " + d.message(), verdicts))
+                    .orElseGet(() -> released(node, safety, verdicts));
+            case MOVE -> blocked.orElseGet(() -> new Decision.Wait(Reason.WaitingForRelease, "pod " + request.podName()
+                    + " owns no slot and its shard has another copy; it may move to another Kubernetes Node", verdicts));
         };
     }
 
     private Decision released(NodeId node, List<Verdict> safety, List<Verdict> verdicts) {
-        String overridden = safety.stream()
-                .filter(v -> v.answer() == Verdict.Answer.Overridden)
-                .map(v -> v.gate() + " is " + v.message())
-                .collect(Collectors.joining("; "));
-        return new Decision.Done(
-                Reason.InMaintenance,
-                overridden.isEmpty()
-                        ? "pod " + request.podName() + " owns no slot and every shard has an in-sync copy elsewhere; "
-                                + machine() + " may be serviced" + serving(node)
-                                + (s.target()
-                                                .filter(EnterPlanner::diskSeemsFull)
-                                                .isPresent()
-                                        ? "; the disk of the pod may be full, because its server cannot write to it"
-                                        : "")
-                        : "pod " + request.podName()
-                                + " owns no slot, but not all safety checks passed. Whoever overrode them decided that the "
-                                + "machine may be serviced: "
-                                + overridden,
-                verdicts);
+        String overridden = safety.stream().filter(v -> v.answer() == Verdict.Answer.Overridden).map(v -> v.gate() + " is "
+                + v.message()).collect(Collectors.joining("; "));
+        return new Decision.Done(Reason.InMaintenance, overridden.isEmpty()
+                ? "pod " + request.podName() + " owns no slot and every shard has an in-sync copy elsewhere; " + machine() + " may be serviced" + serving(node)
+                + (s.target().filter(EnterPlanner::diskSeemsFull).isPresent()
+                        ? "; the disk of the pod may be full, because its server cannot write to it" : "")
+                : "pod " + request.podName() + " owns no slot, but not all safety checks passed. Whoever overrode them decided that the "
+                        + "machine may be serviced: "
+                + overridden, verdicts);
     }
 
     /** Their shards have a copy elsewhere too, but would fail over without a handover. */
     private String serving(NodeId node) {
-        List<String> others = s.machineOfTarget().stream()
-                .filter(id -> !id.equals(node))
-                .flatMap(id -> s.view().member(id).stream())
-                .filter(Member::voter)
-                .map(Member::name)
-                .sorted()
-                .toList();
-        return others.isEmpty()
-                ? ""
-                : " once these primaries on it are in maintenance too: " + String.join(", ", others);
+        List<String> others = s.machineOfTarget().stream().filter(id -> !id.equals(node)).flatMap(id -> s.view().member(id).stream())
+                .filter(Member::voter).map(Member::name).sorted().toList();
+        return others.isEmpty() ? "" : " once these primaries on it are in maintenance too: " + String.join(", ", others);
     }
 
     private String machine() {
         Optional<String> now = s.pod().flatMap(PodFacts::kubernetesNode);
-        return s.began()
-                .filter(began -> now.isPresent() && !now.get().equals(began))
-                .map(began ->
-                        "it now runs on Kubernetes Node " + now.get() + ", and " + began + ", where it ran before,")
-                .orElse("the machine");
+        return s.began().filter(began -> now.isPresent() && !now.get().equals(began))
+                .map(began -> "it now runs on Kubernetes Node " + now.get() + ", and " + began
+                        + ", where it ran before,").orElse("the machine");
     }
 }

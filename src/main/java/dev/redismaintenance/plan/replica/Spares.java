@@ -45,14 +45,11 @@ final class Spares {
 
     /** The spare, as the loan to be recorded. */
     Optional<Loan> best() {
-        return view.all().stream()
-                .filter(this::fits)
+        return view.all().stream().filter(this::fits)
                 .min(Comparator.comparing((Member m) -> m.role() == Role.REPLICA)
                         .thenComparing(m -> avoided.contains(m.id()))
                         .thenComparing(m -> m.onMachineOf(primary))
-                        .thenComparing(m -> m.pod()
-                                .flatMap(PodFacts::zone)
-                                .equals(primary.pod().flatMap(PodFacts::zone)))
+                        .thenComparing(m -> m.pod().flatMap(PodFacts::zone).equals(primary.pod().flatMap(PodFacts::zone)))
                         .thenComparing(Member::id))
                 .map(m -> new Loan(m.id(), m.primary()));
     }
@@ -63,59 +60,38 @@ final class Spares {
     }
 
     private boolean fits(Member m) {
-        if (!m.available()
-                || gone.contains(m.id())
-                || lent.contains(m.id())
-                || m.id().equals(primary.id())
-                || m.replicaOf(primary.id())
-                || Room.cannotFork(primary).isPresent()
-                || !able(m)) {
+        if (!m.available() || gone.contains(m.id()) || lent.contains(m.id()) || m.id().equals(primary.id()) || m.replicaOf(primary.id())
+                || Room.cannotFork(primary).isPresent() || !able(m)) {
             return false;
         }
-        return m.role() == Role.PRIMARY
-                ? empty(m)
-                : !staysByOwner(m) && m.primary().filter(p -> canGiveAway(p, m)).isPresent();
+        return m.role() == Role.PRIMARY ? empty(m) : !staysByOwner(m) && m.primary().filter(p -> canGiveAway(p, m)).isPresent();
     }
 
     private boolean able(Member m) {
-        return hasRoom(m)
-                && Fitness.cannotWrite(m).isEmpty()
-                && m.report().filter(r -> r.persistence().ended()).isEmpty()
-                && !Fitness.keptByOwner(m, primary)
-                && Fitness.follows(m, primary)
+        return hasRoom(m) && Fitness.cannotWrite(m).isEmpty() && m.report().filter(r -> r.persistence().ended()).isEmpty()
+                && !Fitness.keptByOwner(m, primary) && Fitness.follows(m, primary)
                 && Fitness.follows(primary, m);
     }
 
     /** Its owner wants no replica to leave its shard. The snapshot has the owner's word: since then maintenance may have set the same. */
     private boolean staysByOwner(Member m) {
         String name = Setting.ALLOW_REPLICA_MIGRATION;
-        return recorded.flatMap(r -> r.placement().setting(m.id(), name))
-                .or(() -> m.report().flatMap(r -> r.setting(name)))
-                .filter("no"::equals)
-                .isPresent();
+        return recorded.flatMap(r -> r.placement().setting(m.id(), name)).or(() -> m.report().flatMap(r -> r.setting(name)))
+                .filter("no"::equals).isPresent();
     }
 
     private boolean empty(Member m) {
-        return m.slots().isEmpty()
-                && m.report().filter(r -> r.keys() == 0).isPresent()
-                && view.replicasOf(m.id()).isEmpty();
+        return m.slots().isEmpty() && m.report().filter(r -> r.keys() == 0).isPresent() && view.replicasOf(m.id()).isEmpty();
     }
 
     private boolean canGiveAway(NodeId itsPrimary, Member m) {
         List<Member> others = view.replicasOf(itsPrimary).stream()
-                .filter(r -> !r.id().equals(m.id()) && r.inSync() && !r.failing() && !gone.contains(r.id()))
-                .toList();
+                .filter(r -> !r.id().equals(m.id()) && r.inSync() && !r.failing() && !gone.contains(r.id())).toList();
         Optional<Member> left = view.member(itsPrimary);
         boolean heir = others.stream()
-                .anyMatch(r -> Fitness.cannotWrite(r).isEmpty()
-                        && left.filter(p -> Fitness.keptByOwner(r, p)).isEmpty());
-        int demanded = left.flatMap(Member::report)
-                .flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE))
-                .map(Integer::parseInt)
-                .orElse(0);
-        return heir
-                && others.size() >= demanded
-                && left.flatMap(Room::cannotFork).isEmpty();
+                .anyMatch(r -> Fitness.cannotWrite(r).isEmpty() && left.filter(p -> Fitness.keptByOwner(r, p)).isEmpty());
+        int demanded = left.flatMap(Member::report).flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE)).map(Integer::parseInt).orElse(0);
+        return heir && others.size() >= demanded && left.flatMap(Room::cannotFork).isEmpty();
     }
 
     boolean hasRoom(Member m) {

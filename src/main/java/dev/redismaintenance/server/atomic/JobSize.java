@@ -17,7 +17,6 @@ final class JobSize {
     static final long KEYS = 40_000;
     /** Of what a forked process copies, and what is lost with a job that fails. */
     static final long BYTES = 256L << 20;
-
     static final long BYTES_OF_REDIS = 1L << 30;
     private static final int SMALLEST = 12;
 

@@ -25,7 +25,6 @@ public record WayAnswers(MoveWay way, List<SlotJob> jobs) {
     private static final List<Integer> SOUND_WITH_THREADS = List.of(9, 1, 2);
     /** The same of the 9.0 that goes on beside 9.1. */
     private static final List<Integer> SOUND_9_0 = List.of(9, 0, 6);
-
     private static final String MODULE = "module:";
     private static final String STANDS_IT = "handle-atomic-slot-migration";
 
@@ -41,11 +40,9 @@ public record WayAnswers(MoveWay way, List<SlotJob> jobs) {
         try {
             if (!(valkey instanceof Reply.Failure)) {
                 boolean of90 = version.startsWith("9.0.") && !tls.equals("yes");
-                boolean unsound = !ioThreads.equals("1")
-                        && flavour.equals("valkey")
-                        && before(version, of90 ? SOUND_9_0 : SOUND_WITH_THREADS);
-                return new WayAnswers(
-                        unsound ? MoveWay.KEY_BY_KEY : MoveWay.ATOMIC_FROM_SOURCE, SlotJobsText.ofValkey(valkey));
+                boolean unsound = !ioThreads.equals("1") && flavour.equals("valkey") && before(version, of90 ? SOUND_9_0
+                        : SOUND_WITH_THREADS);
+                return new WayAnswers(unsound ? MoveWay.KEY_BY_KEY : MoveWay.ATOMIC_FROM_SOURCE, SlotJobsText.ofValkey(valkey));
             }
             if (!(redis instanceof Reply.Failure)) {
                 return new WayAnswers(MoveWay.ATOMIC_FROM_TARGET, SlotJobsText.ofRedis(redis));
@@ -58,8 +55,8 @@ public record WayAnswers(MoveWay way, List<SlotJob> jobs) {
 
     /** @param info the server's {@code INFO}, with its modules */
     WayAnswers beside(String info) {
-        boolean refuses = way == MoveWay.ATOMIC_FROM_SOURCE
-                && info.lines().anyMatch(line -> line.startsWith(MODULE) && !line.contains(STANDS_IT));
+        boolean refuses = way == MoveWay.ATOMIC_FROM_SOURCE && info.lines()
+                .anyMatch(line -> line.startsWith(MODULE) && !line.contains(STANDS_IT));
         return refuses ? new WayAnswers(MoveWay.KEY_BY_KEY, jobs) : this;
     }
 
@@ -68,8 +65,7 @@ public record WayAnswers(MoveWay way, List<SlotJob> jobs) {
         if (!version.matches("\\d+\\.\\d+\\.\\d+")) {
             return false;
         }
-        List<Integer> numbers =
-                Arrays.stream(version.split("\\.")).map(Integer::valueOf).toList();
+        List<Integer> numbers = Arrays.stream(version.split("\\.")).map(Integer::valueOf).toList();
         for (int i = 0; i < other.size(); i++) {
             if (!numbers.get(i).equals(other.get(i))) {
                 return numbers.get(i) < other.get(i);

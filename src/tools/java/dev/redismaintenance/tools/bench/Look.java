@@ -10,17 +10,13 @@ import org.awaitility.core.ConditionTimeoutException;
 final class Look {
     static final Duration INTERVAL = Duration.ofMillis(5);
 
-    private Look() {}
+    private Look() {
+    }
 
     static void until(String what, Duration bound, Callable<Boolean> done) throws TimeoutException {
         try {
-            Awaitility.await(what)
-                    .pollInSameThread()
-                    .dontCatchUncaughtExceptions()
-                    .pollDelay(Duration.ZERO)
-                    .pollInterval(INTERVAL)
-                    .atMost(bound)
-                    .until(done);
+            Awaitility.await(what).pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO).pollInterval(INTERVAL)
+                    .atMost(bound).until(done);
         } catch (ConditionTimeoutException e) {
             throw new TimeoutException(what + ": not within " + bound.toSeconds() + " s");
         }

@@ -78,10 +78,7 @@ final class Match {
     private Measurement measure(Contender contender, Direction direction, Stages.Set set, int round) throws Exception {
         double load = Machine.load();
         Machine.Ticks before = Machine.Ticks.now();
-        try (Traffic traffic = Traffic.on(set.stage().cluster())
-                .opsPerSecond(CLIENT_OPS)
-                .keys(CLIENT_KEYS)
-                .start()) {
+        try (Traffic traffic = Traffic.on(set.stage().cluster()).opsPerSecond(CLIENT_OPS).keys(CLIENT_KEYS).start()) {
             traffic.awaitWrites(CLIENT_OPS / 4);
             traffic.forgetFelt();
             long begin = System.nanoTime();
@@ -90,27 +87,16 @@ final class Match {
             traffic.awaitWrites(CLIENT_OPS / 10);
             Traffic.Report report = traffic.stop();
             traffic.deleteKeys();
-            return new Measurement(
-                    server,
-                    contender.name(),
-                    direction,
-                    round,
-                    (end - begin) / 1e9,
-                    counting.toNanos() / 1e9,
-                    (long) (set.bytes() * contender.part()),
-                    load,
-                    Machine.Ticks.now().stolenSince(before),
-                    report);
+            return new Measurement(server, contender.name(), direction, round, (end - begin) / 1e9, counting.toNanos() / 1e9,
+                    (long) (set.bytes() * contender.part()), load, Machine.Ticks.now().stolenSince(before), report);
         }
     }
 
     private static void check(Contender contender, Direction direction, Stage stage) {
-        List<String> slots =
-                stage.cluster().placement().of(stage.x().id().value()).slots();
+        List<String> slots = stage.cluster().placement().of(stage.x().id().value()).slots();
         SlotRanges expected = direction == Direction.OUT ? contender.left() : Stage.ALL_OF_X;
         if (!SlotRanges.parse(String.join(" ", slots)).equals(expected)) {
-            throw new IllegalStateException(
-                    contender.name() + " " + direction + " left " + stage.x().pod() + " with the slots " + slots);
+            throw new IllegalStateException(contender.name() + " " + direction + " left " + stage.x().pod() + " with the slots " + slots);
         }
     }
 
@@ -119,11 +105,8 @@ final class Match {
         stage.cluster().awaitHealthy(BOUND);
         for (String pod : stage.cluster().pods()) {
             try (Jedis jedis = stage.cluster().jedis(pod)) {
-                Look.until(
-                        pod + " at rest",
-                        BOUND,
-                        () -> jedis.info("memory").contains("lazyfree_pending_objects:0")
-                                && jedis.info("persistence").contains("rdb_bgsave_in_progress:0"));
+                Look.until(pod + " at rest", BOUND, () -> jedis.info("memory").contains("lazyfree_pending_objects:0")
+                        && jedis.info("persistence").contains("rdb_bgsave_in_progress:0"));
                 PastJobs.forget(jedis);
             }
         }

@@ -19,8 +19,7 @@ record Ratio(String server, String against, Direction direction, double value) {
         for (String server : options.servers()) {
             for (Direction direction : Direction.values()) {
                 List.of(TOOL, "cli-atomic", BY_HAND, HandImport.NAME, RESYNC)
-                        .forEach(against ->
-                                of(results, server, against, direction).ifPresent(all::add));
+                        .forEach(against -> of(results, server, against, direction).ifPresent(all::add));
             }
         }
         return all;
@@ -29,8 +28,7 @@ record Ratio(String server, String against, Direction direction, double value) {
     static Optional<Ratio> of(Results results, String server, String against, Direction direction) {
         OptionalDouble ours = results.rate(server, against.equals(RESYNC) ? "ours-spare" : "ours", direction);
         OptionalDouble other = results.rate(server, against, against.equals(RESYNC) ? Direction.OUT : direction);
-        return ours.isEmpty() || other.isEmpty()
-                ? Optional.empty()
+        return ours.isEmpty() || other.isEmpty() ? Optional.empty()
                 : Optional.of(new Ratio(server, against, direction, ours.getAsDouble() / other.getAsDouble()));
     }
 

@@ -25,8 +25,7 @@ public final class E2e {
         Options options = Options.fromEnvironment();
         Results results;
         List<String> failures;
-        try (KubernetesClient client = new KubernetesClientBuilder().build();
-                Installation installation = Installation.of(client, options)) {
+        try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
             results = e2e.told(client, options);
             failures = e2e.failures;
@@ -45,17 +44,10 @@ public final class E2e {
     private Results told(KubernetesClient client, Options options) {
         List<Trial> trials = options.stories().contains(Stories.MACHINE) ? Trial.all(options) : List.of();
         List<Roll> rolls = options.stories().contains(Stories.ROLLING) ? Roll.all(options) : List.of();
-        return new Results(
-                Pages.where(client),
-                trials.stream()
-                        .flatMap(trial -> tried(
-                                trial,
-                                () -> new Story(client, options, trial, "cache-" + (trials.indexOf(trial) + 1)).run())
-                                .stream())
-                        .toList(),
-                rolls.stream()
-                        .flatMap(roll -> tried(roll, () -> new RollingStory(client, options, roll).run()).stream())
-                        .toList());
+        return new Results(Pages.where(client),
+                trials.stream().flatMap(trial -> tried(trial,
+                () -> new Story(client, options, trial, "cache-" + (trials.indexOf(trial) + 1)).run()).stream()).toList(),
+                rolls.stream().flatMap(roll -> tried(roll, () -> new RollingStory(client, options, roll).run()).stream()).toList());
     }
 
     private <R> Optional<R> tried(Object what, Supplier<R> story) {

@@ -10,15 +10,14 @@ public final class Options {
      * collector with threads of its own nor the second compiler. The heap may take half of the container's limit; the rest is for classes,
      * threads and the C library. These need about 125 MiB, so under a small limit such as the chart's the heap gets only 40 %.
      */
-    public static final String JAVA =
-            "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=50 -XX:MinRAMPercentage=40";
-
+    public static final String JAVA = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=50 -XX:MinRAMPercentage=40";
     static final Map<String, String> ENVIRONMENT = Map.of("JDK_JAVA_OPTIONS", JAVA);
 
     /** Where no container's limit holds: Java is told the one that the chart sets. */
     public static final String WITHIN_THE_CHARTS_LIMIT = JAVA + " -XX:MaxRAM=256m";
 
-    private Options() {}
+    private Options() {
+    }
 
     static List<String> command(String java) {
         return List.of(java, "-jar", "quarkus-run.jar");

@@ -59,24 +59,17 @@ class NodePolicyIT {
             automatic.getMetadata().setLabels(Map.of(Automatic.LABEL, "true"));
             refused(() -> anna.resource(automatic).create());
             ground.account().resource(automatic).create();
-            NodeMaintenance his =
-                    omar.resource(request(ground, "his", "worker-1")).create();
+            NodeMaintenance his = omar.resource(request(ground, "his", "worker-1")).create();
             for (KubernetesClient user : List.of(anna, omar)) {
                 for (String labels : List.of("null", automatic("null"), automatic("'false'"), automatic("'True'"))) {
                     refused(LABEL_STAYS, () -> patch(user, automatic, "{'metadata': {'labels': " + labels + "}}"));
                 }
-                refused(
-                        LABEL_STAYS,
-                        () -> user.resource(request(ground, "automatic", "worker-1"))
-                                .update());
+                refused(LABEL_STAYS, () -> user.resource(request(ground, "automatic", "worker-1")).update());
                 refused(LABEL_STAYS, () -> patch(user, his, "{'metadata': {'labels': " + automatic("'true'") + "}}"));
             }
             // the status is a subresource of its own, and a write to it leaves the labels alone
             named(ground.account(), automatic).subresource("status").patch(MERGE, "{\"metadata\": {\"labels\": null}}");
-            patch(
-                    anna,
-                    automatic,
-                    "{'metadata': {'labels': {'team': 'a'}, 'annotations': {'note': 'b'}, 'finalizers': ['a.example/b']}}");
+            patch(anna, automatic, "{'metadata': {'labels': {'team': 'a'}, 'annotations': {'note': 'b'}, 'finalizers': ['a.example/b']}}");
             edit(anna, automatic, spec -> spec.setMode(Mode.Off));
             refused(() -> edit(anna, automatic, NodePolicyIT::on));
             named(anna, automatic).delete();
@@ -97,9 +90,7 @@ class NodePolicyIT {
             refused(() -> edit(anna, once, spec -> spec.setMode(Mode.Enter)));
             refused(() -> edit(anna, once, spec -> spec.setGiveUpWhenRefused(false)));
             String begun = "{\"status\": {\"since\": \"2026-01-01T00:00:00Z\"}}";
-            refused(
-                    "nodemaintenances/status",
-                    () -> named(anna, once).subresource("status").patch(MERGE, begun));
+            refused("nodemaintenances/status", () -> named(anna, once).subresource("status").patch(MERGE, begun));
             patch(anna, once, "{'metadata': {'annotations': {'note': 'no new attempt'}}}");
             edit(anna, once, spec -> spec.setMode(Mode.Off));
             edit(omar, once, NodePolicyIT::on);
@@ -120,20 +111,15 @@ class NodePolicyIT {
                 KubernetesClient omar = ground.user("omar", "create", "get", "update", "patch")) {
             mayPatch(ground, "omar", "worker-1");
             List<HasMetadata> policy = policy(ground);
-            Runnable probe = () ->
-                    anna.resource(request(ground, "probe", "worker-1")).dryRun().create();
+            Runnable probe = () -> anna.resource(request(ground, "probe", "worker-1")).dryRun().create();
             try {
-                Awaitility.await("the policy is in force")
-                        .atMost(Duration.ofSeconds(30))
-                        .untilAsserted(() -> refused(probe));
+                Awaitility.await("the policy is in force").atMost(Duration.ofSeconds(30)).untilAsserted(() -> refused(probe));
                 story.with(ground, anna, omar);
             } finally {
                 policy.forEach(o -> ground.client.resource(o).delete());
             }
             // the API server follows a moment later, and the next test would take the old policy for its own
-            Awaitility.await("the policy is gone")
-                    .atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertDoesNotThrow(probe::run));
+            Awaitility.await("the policy is gone").atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertDoesNotThrow(probe::run));
         }
     }
 
@@ -146,17 +132,15 @@ class NodePolicyIT {
     }
 
     private static Resource<NodeMaintenance> named(KubernetesClient user, NodeMaintenance m) {
-        return user.resources(NodeMaintenance.class)
-                .inNamespace(m.getMetadata().getNamespace())
-                .withName(m.getMetadata().getName());
+        return user.resources(NodeMaintenance.class).inNamespace(m.getMetadata().getNamespace()).withName(m.getMetadata().getName());
     }
 
-    private static void sheMayStopWhatHeHasBegunAndNotLetItGoOn(
-            KubernetesClient anna, KubernetesClient omar, NodeMaintenance his) {
+    private static void sheMayStopWhatHeHasBegunAndNotLetItGoOn(KubernetesClient anna, KubernetesClient omar, NodeMaintenance his) {
         edit(anna, his, spec -> spec.setReason("kernel patch"));
         anna.resource(his).fieldManager("git").forceConflicts().serverSideApply();
-        for (Consumer<NodeMaintenanceSpec> stop : List.<Consumer<NodeMaintenanceSpec>>of(
-                spec -> spec.setMode(Mode.Off), spec -> spec.setMode(Mode.Leave), spec -> spec.setDryRun(true))) {
+        for (Consumer<NodeMaintenanceSpec> stop : List.<Consumer<NodeMaintenanceSpec>>of(spec -> spec.setMode(Mode.Off),
+                spec -> spec.setMode(Mode.Leave),
+                spec -> spec.setDryRun(true))) {
             edit(anna, his, stop);
             edit(anna, his, spec -> spec.setReason("kernel patch, later"));
             refused(() -> edit(anna, his, NodePolicyIT::on));
@@ -189,10 +173,7 @@ class NodePolicyIT {
 
     private static NodeMaintenance request(Ground ground, String name, String node) {
         NodeMaintenance m = new NodeMaintenance();
-        m.setMetadata(new ObjectMetaBuilder()
-                .withNamespace(ground.namespace)
-                .withName(name)
-                .build());
+        m.setMetadata(new ObjectMetaBuilder().withNamespace(ground.namespace).withName(name).build());
         m.setSpec(new NodeMaintenanceSpec());
         m.getSpec().setNodeName(node);
         return m;
@@ -206,31 +187,10 @@ class NodePolicyIT {
 
     private static void mayPatch(Ground ground, String user, String node) {
         String name = ground.namespace + "-" + user;
-        ground.client
-                .resource(new ClusterRoleBuilder()
-                        .withNewMetadata()
-                        .withName(name)
-                        .endMetadata()
-                        .withRules(new PolicyRuleBuilder()
-                                .withApiGroups("")
-                                .withResources("nodes")
-                                .withResourceNames(node)
-                                .withVerbs("patch")
-                                .build())
-                        .build())
-                .create();
-        ground.client
-                .resource(new ClusterRoleBindingBuilder()
-                        .withNewMetadata()
-                        .withName(name)
-                        .endMetadata()
-                        .withNewRoleRef("rbac.authorization.k8s.io", "ClusterRole", name)
-                        .addNewSubject()
-                        .withKind("User")
-                        .withName(user)
-                        .withApiGroup("rbac.authorization.k8s.io")
-                        .endSubject()
-                        .build())
-                .create();
+        ground.client.resource(new ClusterRoleBuilder().withNewMetadata().withName(name).endMetadata()
+                .withRules(new PolicyRuleBuilder().withApiGroups("").withResources("nodes").withResourceNames(node).withVerbs("patch").build()).build()).create();
+        ground.client.resource(new ClusterRoleBindingBuilder().withNewMetadata().withName(name).endMetadata()
+                .withNewRoleRef("rbac.authorization.k8s.io", "ClusterRole", name)
+                .addNewSubject().withKind("User").withName(user).withApiGroup("rbac.authorization.k8s.io").endSubject().build()).create();
     }
 }
