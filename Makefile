@@ -1,6 +1,7 @@
 # Everything a person needs; the scripts behind it are in hack/.
 .DEFAULT_GOAL := help
 MVN ?= mvn -B
+TEST_TOOLS := get-servers kube-binaries promtool rest-tools
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -18,17 +19,18 @@ rest-tools: ## a client of Redis Enterprise's API and a sender of random request
 	@hack/tools.sh rest-tools
 
 test-tools: ## all four, and one summary of what is missing; that is an error with REQUIRE_SERVERS=true and REQUIRE_API_SERVER=true
-	@hack/tools.sh get-servers kube-binaries promtool rest-tools
+	@hack/tools.sh $(TEST_TOOLS)
 
 test: test-tools ## test-fast, the CRD and the chart, and the core scenarios on real servers and a real API server
 	@MVN="$(MVN)" hack/test.sh -Pshort verify
 
-test-all: test-tools ## every test, every seed and every server; SEED=NUMBER starts the property tests at another seed
+test-all: ## every test, every seed and every server; SEED=NUMBER starts the property tests at another seed
+	@hack/tools.sh $(TEST_TOOLS) argocd
 	@echo "test-all: property tests start at $(if $(SEED),seed $(SEED),their fixed seeds)"
 	@MVN="$(MVN)" hack/test.sh $(if $(SEED),-Dproperties.first=$(SEED)) verify
 
-gitops: ## tries the recipes with argocd and Flux's kustomize-controller of the PATH; FLUX_CRDS=DIR
-	@hack/tools.sh get-servers kube-binaries gitops-tools
+gitops: ## tries the recipes with argocd (PATH or conda-forge) and Flux's kustomize-controller (PATH); FLUX_CRDS=DIR
+	@hack/tools.sh get-servers kube-binaries argocd flux
 	REQUIRE_API_SERVER=true $(MVN) test-compile failsafe:integration-test failsafe:verify -Dit.test='FluxIT,ArgoCdIT'
 
 test-fast: ## the tests that need no server, with a twentieth of the seeds

@@ -33,7 +33,7 @@ class ArgoCdIT {
 
     /** The lines that {@code argocd admin settings resource-overrides} prints. It reads files and calls no server. */
     private List<String> ask(String question, NodeMaintenance m, String... more) {
-        Path program = ToolCache.installed("argocd");
+        Path program = ToolCache.program("argocd", "argocd-cli/bin/argocd", "gitops");
         try {
             // The settings are a patch, and the tool takes a whole ConfigMap.
             Path settings = Files.writeString(files.resolve("argocd-cm.yaml"),
