@@ -33,6 +33,17 @@ class WaysInUseTest {
         assertTrue(ways.begins(transfer('e', 'f', 10, 11), MoveWay.KEY_BY_KEY), "two others");
     }
 
+    @Test
+    void key_by_key_a_source_gives_to_one_target_at_a_time_and_a_target_takes_from_several() {
+        Transfer first = transfer('a', 'b', 1, 7);
+        Transfer second = transfer('a', 'c', 8, 9);
+        assertTrue(ways.begins(first, MoveWay.KEY_BY_KEY));
+        assertFalse(ways.begins(second, MoveWay.KEY_BY_KEY), "the epochs of b and c could collide");
+        ways.ended(first);
+        assertTrue(ways.begins(second, MoveWay.KEY_BY_KEY));
+        assertTrue(ways.begins(transfer('b', 'c', 1, 7), MoveWay.KEY_BY_KEY));
+    }
+
     private static Transfer transfer(char from, char to, int first, int last) {
         return new Transfer(new NodeId(String.valueOf(from).repeat(40)), new NodeId(String.valueOf(to).repeat(40)), SlotRanges.of(first, last));
     }

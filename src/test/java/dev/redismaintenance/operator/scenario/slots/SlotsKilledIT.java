@@ -28,7 +28,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientPauseMode;
 
 /**
- * Whoever is killed while slots move, operator, source or target: it all ends as it should, and no acknowledged write is lost. Two transfers go on at a time where a server
+ * Whoever is killed while slots move, operator, source or target: it all ends as it should, and no acknowledged write is lost. Two transfers are allowed at a time where a server
  * is killed or replaced: one by one, it may be another one's turn.
  */
 class SlotsKilledIT {
@@ -187,7 +187,8 @@ class SlotsKilledIT {
                     spec.setDemoteNode(false);
                     spec.setMaxConcurrentMoves(2);
                 });
-                Awaitility.await("moving").atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20)).until(this::moving);
+                Awaitility.await("moving").atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20))
+                        .until(() -> moving() && (!image.equals("redis:7.0") || importing(cluster)));
                 replace.accept(cluster, traffic);
                 try (Traffic afterwards = Traffic.on(cluster).opsPerSecond(500).start()) {
                     maintenances.awaitReady("patch", Reason.InMaintenance);
@@ -206,6 +207,13 @@ class SlotsKilledIT {
             assertEquals(before, cluster.placement());
             assertNoSlotHalfWay(cluster);
             assertEquals(keys, cluster.keys(), "each key once, and where its slot is");
+        }
+    }
+
+    /** Key by key the targets take turns, and the other one may be first. */
+    private static boolean importing(RedisCluster cluster) {
+        try (Jedis target = cluster.jedis(TARGET)) {
+            return target.clusterNodes().contains("-<-");
         }
     }
 
