@@ -84,7 +84,8 @@ C
 # so that signals and process ids mean the program.
 debian_wrapper() {
   local root=$1/$2 file=$1/bin/$4 loader libs
-  loader=$(cd "$root" && shopt -s nullglob && set -- usr/lib*/ld-linux*.so.* lib*/ld-linux*.so.* && echo "$1")
+  # The link in lib64 is not used: in bookworm it is absolute, and would lead to this machine's loader.
+  loader=$(cd "$root" && shopt -s nullglob && set -- {usr/,}lib/*-linux-gnu*/ld-linux*.so.* && echo "$1")
   libs=$(cd "$root" && shopt -s nullglob && printf ':$root/%s' usr/lib/*-linux-gnu* lib/*-linux-gnu*)
   mkdir -p "$1/bin"
   printf '#!/bin/sh\nroot=${0%%/*}/../%s\nexec "$root/%s" --library-path "%s" "$root/usr/bin/%s" "$@"\n' \
