@@ -33,41 +33,48 @@ class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS).importPackages("dev.redismaintenance");
 
-    /** The house: of its own packages each may use these, and no other. */
+    /** The packages that each package may use. A name that ends in ".." includes the packages below it. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
-            entry("api"), entry("cluster"), entry("threads"), entry("log"), entry("metrics", "api"), entry("snapshot", "cluster"),
-            entry("kubernetes", "api", "cluster", "snapshot", "threads"),
-            entry("gate", "cluster"),
-            entry("plan", "cluster", "gate"),
-            entry("plan.settings", "cluster", "gate", "plan"),
-            entry("plan.replica", "cluster", "gate", "plan", "plan.settings"),
-            entry("plan.member", "cluster", "gate", "plan", "plan.settings"),
-            entry("plan.slots", "cluster", "gate", "plan", "plan.settings", "plan.replica"),
-            entry("plan.pod", "cluster", "gate", "plan", "plan.settings", "plan.replica", "plan.member", "plan.slots"),
-            entry("plan.rehearsal", "cluster", "gate", "plan", "plan.pod"),
-            entry("plan.machine", "cluster", "gate", "plan", "plan.rehearsal"),
-            entry("server", "cluster"),
-            entry("server.reply", "cluster", "server"),
-            entry("server.wire", "cluster", "server", "server.reply"),
-            entry("server.slots", "cluster", "server", "server.reply", "server.wire"),
-            entry("server.atomic", "cluster", "server", "server.reply", "server.wire", "server.slots"),
-            entry("server.keybykey", "cluster", "server", "server.reply", "server.wire", "server.slots"),
-            entry("server.client", "cluster", "server", "server.reply", "server.wire", "server.slots", "server.atomic", "server.keybykey"),
-            entry("operator.resource", "api", "cluster", "gate", "plan"),
-            entry("operator.connect", "api", "cluster", "kubernetes", "plan", "server"),
-            entry("operator.underway", "cluster", "gate", "kubernetes", "plan", "server"),
-            entry("operator.observe", "api", "cluster", "gate", "kubernetes", "snapshot", "plan", "plan.pod", "plan.machine", "server",
+            entry("api"), entry("cluster"), entry("threads"), entry("log"), entry("metrics", "api"), entry("snapshot", "cluster.."),
+            entry("cluster.text"), entry("cluster.slots", "cluster"), entry("cluster.node", "cluster", "cluster.slots"),
+            entry("cluster.pod", "cluster.text"), entry("cluster.view", "cluster", "cluster.slots", "cluster.node", "cluster.pod"),
+            entry("kubernetes", "api", "cluster..", "snapshot"),
+            entry("kubernetes.node", "cluster..", "kubernetes"),
+            entry("kubernetes.pod", "cluster..", "kubernetes", "kubernetes.node"),
+            entry("kubernetes.scheduling", "cluster..", "kubernetes", "kubernetes.node", "kubernetes.pod"),
+            entry("kubernetes.watch", "cluster..", "snapshot", "threads", "kubernetes", "kubernetes.node", "kubernetes.pod",
+                    "kubernetes.scheduling"),
+            entry("kubernetes.client", "api", "cluster..", "snapshot", "kubernetes.."),
+            entry("gate", "cluster.."),
+            entry("plan", "cluster..", "gate"),
+            entry("plan.settings", "cluster..", "gate", "plan"),
+            entry("plan.replica", "cluster..", "gate", "plan", "plan.settings"),
+            entry("plan.member", "cluster..", "gate", "plan", "plan.settings"),
+            entry("plan.slots", "cluster..", "gate", "plan", "plan.settings", "plan.replica"),
+            entry("plan.pod", "cluster..", "gate", "plan", "plan.settings", "plan.replica", "plan.member", "plan.slots"),
+            entry("plan.rehearsal", "cluster..", "gate", "plan", "plan.pod"),
+            entry("plan.machine", "cluster..", "gate", "plan", "plan.rehearsal"),
+            entry("server", "cluster.."),
+            entry("server.reply", "cluster..", "server"),
+            entry("server.wire", "cluster..", "server", "server.reply"),
+            entry("server.slots", "cluster..", "server", "server.reply", "server.wire"),
+            entry("server.atomic", "cluster..", "server", "server.reply", "server.wire", "server.slots"),
+            entry("server.keybykey", "cluster..", "server", "server.reply", "server.wire", "server.slots"),
+            entry("server.client", "cluster..", "server", "server.reply", "server.wire", "server.slots", "server.atomic", "server.keybykey"),
+            entry("operator.resource", "api", "cluster..", "gate", "plan"),
+            entry("operator.connect", "api", "cluster..", "kubernetes", "plan", "server"),
+            entry("operator.underway", "cluster..", "gate", "kubernetes", "plan", "server"),
+            entry("operator.observe", "api", "cluster..", "gate", "kubernetes", "snapshot", "plan", "plan.pod", "plan.machine", "server",
                     "operator.resource", "operator.connect", "operator.underway", "threads"),
-            entry("operator.report", "api", "cluster", "gate", "kubernetes", "plan", "plan.pod", "plan.slots", "plan.rehearsal",
+            entry("operator.report", "api", "cluster..", "gate", "kubernetes", "plan", "plan.pod", "plan.slots", "plan.rehearsal",
                     "plan.machine", "operator.resource", "operator.observe"),
-            entry("operator.loop", "api", "cluster", "gate", "kubernetes", "snapshot", "plan", "plan.pod", "plan.member", "plan.rehearsal",
+            entry("operator.loop", "api", "cluster..", "gate", "kubernetes", "snapshot", "plan", "plan.pod", "plan.member", "plan.rehearsal",
                     "plan.machine", "server", "operator.resource", "operator.underway", "operator.observe", "operator.report"),
-            entry("operator.drains", "api", "cluster", "kubernetes", "plan.machine", "operator.resource", "threads"),
-            entry("operator.sdk", "api", "cluster", "gate", "kubernetes", "metrics", "snapshot", "plan", "plan.pod", "operator.resource",
+            entry("operator.drains", "api", "cluster..", "kubernetes", "kubernetes.client", "plan.machine", "operator.resource", "threads"),
+            entry("operator.sdk", "api", "cluster..", "gate", "kubernetes..", "metrics", "snapshot", "plan", "plan.pod", "operator.resource",
                     "operator.report", "operator.loop", "operator.drains", "threads"),
-            entry("rest", "api", "cluster", "kubernetes", "snapshot", "plan", "operator.resource", "operator.observe", "threads"),
-            entry("operator", "kubernetes", "server.client", "operator.underway", "operator.observe", "operator.loop", "operator.drains",
-                    "operator.sdk", "rest", "threads"));
+            entry("rest", "api", "cluster..", "kubernetes", "snapshot", "plan", "operator.resource", "operator.observe", "threads"),
+            entry("app", "kubernetes..", "server.client", "operator..", "rest", "threads"));
 
     private static Map.Entry<String, List<String>> entry(String room, String... others) {
         return Map.entry(room, List.of(others));
@@ -175,7 +182,7 @@ class ArchitectureTest {
     /** Java reads it once, at the first name that anybody looks up. */
     @Test
     void the_process_begins_by_having_java_forget_names_soon() {
-        List<String> calls = CLASSES.get("dev.redismaintenance.operator.OperatorMain").getMethod("main", String[].class).getMethodCallsFromSelf().stream()
+        List<String> calls = CLASSES.get("dev.redismaintenance.app.OperatorMain").getMethod("main", String[].class).getMethodCallsFromSelf().stream()
                 .sorted(Comparator.comparing(JavaMethodCall::getLineNumber)).map(call -> call.getTargetOwner().getSimpleName() + "." + call.getName()).toList();
         assertEquals(List.of("NameCache.isShort", "Quarkus.run"), calls);
     }

@@ -1,7 +1,5 @@
 package dev.redismaintenance.api;
 
-import dev.redismaintenance.operator.report.Overdue;
-
 /** The conditions that a NodeMaintenance reports, and what True means for each. */
 public enum ConditionType {
     /** Mode On: the node is in maintenance and it is safe to service the machine. Mode Off: everything is restored. */

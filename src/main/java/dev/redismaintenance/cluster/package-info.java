@@ -1,5 +1,2 @@
-/**
- * What a Redis or Valkey cluster looks like at one moment: nodes, shards, slots, epochs. Pure values; nothing here
- * knows Kubernetes or a socket.
- */
+/** The identifiers of a cluster: node ids, addresses, roles and slot ranges. This package and those below it hold immutable values. */
 package dev.redismaintenance.cluster;

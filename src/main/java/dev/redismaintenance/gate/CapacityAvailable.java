@@ -2,11 +2,11 @@ package dev.redismaintenance.gate;
 
 import static dev.redismaintenance.gate.GateName.CapacityAvailable;
 
-import dev.redismaintenance.cluster.Bytes;
-import dev.redismaintenance.cluster.KeyLoss;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.text.Bytes;
+import dev.redismaintenance.cluster.view.Member;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package dev.redismaintenance.gate;
 
 import static dev.redismaintenance.gate.GateName.ClusterHealthy;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Counted;
-import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.OpenSlot;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.OpenSlot;
+import dev.redismaintenance.cluster.text.Counted;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import java.util.List;
 import java.util.stream.Collectors;
 

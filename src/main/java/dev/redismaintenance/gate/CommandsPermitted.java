@@ -2,7 +2,7 @@ package dev.redismaintenance.gate;
 
 import static dev.redismaintenance.gate.GateName.CommandsPermitted;
 
-import dev.redismaintenance.cluster.Member;
+import dev.redismaintenance.cluster.view.Member;
 import java.util.stream.Collectors;
 
 /** May the account run every command that will be needed, on every node? Asked with {@code ACL DRYRUN}, so nothing is run. */

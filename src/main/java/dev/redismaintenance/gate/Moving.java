@@ -1,9 +1,9 @@
 package dev.redismaintenance.gate;
 
-import dev.redismaintenance.cluster.KeyLoss;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.SlotJob;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.slots.SlotJob;
 import java.util.Map;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package dev.redismaintenance.gate;
 
 import static dev.redismaintenance.gate.GateName.NoOtherOperation;
 
-import dev.redismaintenance.cluster.Rollout;
+import dev.redismaintenance.cluster.view.Rollout;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package dev.redismaintenance.gate;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Rollout;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.view.Rollout;
 import java.util.List;
 import java.util.Set;
 

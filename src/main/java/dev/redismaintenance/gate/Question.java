@@ -1,8 +1,8 @@
 package dev.redismaintenance.gate;
 
-import dev.redismaintenance.cluster.ClusterView;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Rollout;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Rollout;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

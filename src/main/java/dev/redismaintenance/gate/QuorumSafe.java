@@ -2,8 +2,8 @@ package dev.redismaintenance.gate;
 
 import static dev.redismaintenance.gate.GateName.QuorumSafe;
 
-import dev.redismaintenance.cluster.Counted;
-import dev.redismaintenance.cluster.Member;
+import dev.redismaintenance.cluster.text.Counted;
+import dev.redismaintenance.cluster.view.Member;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -2,11 +2,11 @@ package dev.redismaintenance.gate;
 
 import static dev.redismaintenance.gate.GateName.RedundancyKept;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Counted;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.text.Counted;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,16 +1,16 @@
 package dev.redismaintenance.gate;
 
-import dev.redismaintenance.cluster.BigKey;
-import dev.redismaintenance.cluster.Bytes;
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.KeyLoss;
-import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.Memory;
-import dev.redismaintenance.cluster.MoveWay;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.Memory;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.slots.BigKey;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.text.Bytes;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** What all calls to the API server have in common: how patches are written, and what its refusals mean. */
-final class ApiCalls {
+public final class ApiCalls {
     /** The name under which the API server knows our fields. */
-    static final String FIELD_MANAGER = "redis-maintenance-operator";
+    public static final String FIELD_MANAGER = "redis-maintenance-operator";
 
-    static final PatchContext MERGE = new PatchContext.Builder()
+    public static final PatchContext MERGE = new PatchContext.Builder()
             .withPatchType(PatchType.JSON_MERGE)
             .withFieldManager(FIELD_MANAGER)
             .build();
@@ -24,7 +24,7 @@ final class ApiCalls {
     private ApiCalls() {}
 
     /** The pod of this uid is no more: there is none, or another one of its name, whose uid cannot be changed (422; run on 1.34). */
-    static boolean gone(KubernetesClientException e) {
+    public static boolean gone(KubernetesClientException e) {
         return e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
                 || e.getCode() == HttpURLConnection.HTTP_CONFLICT
                 || (e.getCode() == UNPROCESSABLE
@@ -32,7 +32,7 @@ final class ApiCalls {
     }
 
     /** With its nulls, which in a merge patch mean: take away. */
-    static String json(Map<String, Object> patch) {
+    public static String json(Map<String, Object> patch) {
         try {
             return new ObjectMapper().writeValueAsString(patch);
         } catch (JsonProcessingException e) {
@@ -40,7 +40,7 @@ final class ApiCalls {
         }
     }
 
-    static <T> T call(String verb, String resource, Supplier<T> call) throws KubernetesException {
+    public static <T> T call(String verb, String resource, Supplier<T> call) throws KubernetesException {
         try {
             return call.get();
         } catch (KubernetesClientException e) {
@@ -49,13 +49,13 @@ final class ApiCalls {
     }
 
     /** As the API server's admission NamespaceLifecycle says it. */
-    static boolean namespaceEnds(KubernetesClientException e) {
+    public static boolean namespaceEnds(KubernetesClientException e) {
         return Optional.ofNullable(e.getStatus()).map(s -> s.getDetails()).stream()
                 .flatMap(d -> d.getCauses().stream())
                 .anyMatch(c -> "NamespaceTerminating".equals(c.getReason()));
     }
 
-    static KubernetesException told(String verb, String resource, KubernetesClientException e) {
+    public static KubernetesException told(String verb, String resource, KubernetesClientException e) {
         if (namespaceEnds(e)) {
             return KubernetesException.inEndingNamespace(
                     "the namespace is being deleted, and nothing can be created in it any more ("

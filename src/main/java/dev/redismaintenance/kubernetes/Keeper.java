@@ -22,7 +22,7 @@ public record Keeper(String name, Optional<String> pause) {
     private static final String REDIS_GROUP = "redis.redis.opstreelabs.in/";
 
     /** @param statefulSet by its name, where it may be read */
-    static Optional<Keeper> of(Pod pod, Function<String, Optional<? extends HasMetadata>> statefulSet) {
+    public static Optional<Keeper> of(Pod pod, Function<String, Optional<? extends HasMetadata>> statefulSet) {
         Optional<OwnerReference> controller = controller(pod);
         Optional<HasMetadata> set =
                 controller.filter(o -> o.getKind().equals("StatefulSet")).flatMap(o -> statefulSet.apply(o.getName()));

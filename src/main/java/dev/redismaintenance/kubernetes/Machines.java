@@ -1,10 +1,10 @@
 package dev.redismaintenance.kubernetes;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.Cordon;
-import dev.redismaintenance.cluster.Elsewhere;
-import dev.redismaintenance.cluster.Eviction;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.cluster.pod.Elsewhere;
+import dev.redismaintenance.cluster.pod.Eviction;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.List;
 import java.util.Optional;
 

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Lists in pages. Each page is reduced to what the caller keeps before the next one is requested. */
-final class Pages {
+public final class Pages {
     /** Objects per page. A pod or a Kubernetes Node is 10 to 20 KB of JSON, and several times as much once it is parsed. */
-    static final long SIZE = 100;
+    public static final long SIZE = 100;
 
     private Pages() {}
 
     /** @param keep returns what is kept of an object, or empty */
-    static <T extends HasMetadata, V> List<V> list(
+    public static <T extends HasMetadata, V> List<V> list(
             String resource, Listable<? extends KubernetesResourceList<T>> source, Function<T, Optional<V>> keep)
             throws KubernetesException {
         List<V> kept = new ArrayList<>();

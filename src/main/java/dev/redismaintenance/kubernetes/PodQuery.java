@@ -1,7 +1,7 @@
 package dev.redismaintenance.kubernetes;
 
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Reach;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
 import java.util.Collection;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -57,7 +57,7 @@ public record PodQuery(
                 all || other.all);
     }
 
-    boolean matches(PodFacts pod) {
+    public boolean matches(PodFacts pod) {
         return all
                 || names.contains(pod.name())
                 || pod.reach().controller().filter(controllers::contains).isPresent()

@@ -1,5 +1,2 @@
-/**
- * The Kubernetes side: pods and their marks, snapshots, Secrets, status, events. One interface, and its implementation with
- * the fabric8 client.
- */
+/** The interface to the Kubernetes API, its values, and the helpers that all calls share. */
 package dev.redismaintenance.kubernetes;

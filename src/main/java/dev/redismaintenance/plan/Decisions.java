@@ -1,8 +1,8 @@
 package dev.redismaintenance.plan;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Away;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Gates;

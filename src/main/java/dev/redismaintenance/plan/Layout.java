@@ -1,8 +1,8 @@
 package dev.redismaintenance.plan;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Placement;
-import dev.redismaintenance.cluster.Position;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.Position;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package dev.redismaintenance.plan;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Loan;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.OpenSlot;
-import dev.redismaintenance.cluster.Placement;
-import dev.redismaintenance.cluster.Position;
-import dev.redismaintenance.cluster.SlotJob;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.OpenSlot;
+import dev.redismaintenance.cluster.slots.SlotJob;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan;
 
-import dev.redismaintenance.cluster.KeyLoss;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.gate.Overrides;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package dev.redismaintenance.plan;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Loan;
-import dev.redismaintenance.cluster.Mark;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Rollout;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Rollout;
 import dev.redismaintenance.gate.Away;
 import dev.redismaintenance.gate.Others;
 import dev.redismaintenance.gate.Peer;

@@ -1,9 +1,9 @@
 package dev.redismaintenance.plan;
 
-import dev.redismaintenance.cluster.Inventory;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.Transfer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.redismaintenance.plan;
 
-import dev.redismaintenance.cluster.Loan;
-import dev.redismaintenance.cluster.Mark;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Loan;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

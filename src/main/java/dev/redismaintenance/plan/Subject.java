@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Optional;
 
 /**

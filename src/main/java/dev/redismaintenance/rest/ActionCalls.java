@@ -3,7 +3,7 @@ package dev.redismaintenance.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.TimeText;
+import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
 import java.time.Clock;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.server;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
+import dev.redismaintenance.cluster.node.NodeReport;
 import java.util.List;
 
 /**
@@ -10,7 +10,7 @@ import java.util.List;
 public interface Servers {
 
     /**
-     * What the server says of itself and the cluster; its settings are those of {@link dev.redismaintenance.cluster.Setting#READ}.
+     * What the server says of itself and the cluster; its settings are those of {@link dev.redismaintenance.cluster.node.Setting#READ}.
      * While it reads its data (after a start, or at the end of an initial copy) Valkey answers and says so in the report, and so does Redis
      * 8.8; older Redis answers nothing, which is {@link ServerException.Kind#Loading} here.
      */

@@ -1,7 +1,7 @@
 package dev.redismaintenance.snapshot;
 
-import dev.redismaintenance.cluster.Loan;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.Loan;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

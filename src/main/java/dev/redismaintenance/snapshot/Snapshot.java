@@ -1,9 +1,9 @@
 package dev.redismaintenance.snapshot;
 
-import dev.redismaintenance.cluster.Loan;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Placement;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

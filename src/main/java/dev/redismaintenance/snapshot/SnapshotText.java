@@ -2,11 +2,11 @@ package dev.redismaintenance.snapshot;
 
 import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Placement;
-import dev.redismaintenance.cluster.Position;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.TimeText;
+import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.Position;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package dev.redismaintenance.snapshot;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Transfer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;

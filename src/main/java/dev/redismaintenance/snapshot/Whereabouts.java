@@ -1,10 +1,10 @@
 package dev.redismaintenance.snapshot;
 
-import dev.redismaintenance.cluster.Mark;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Placement;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Position;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.Position;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

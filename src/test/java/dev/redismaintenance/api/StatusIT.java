@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.redismaintenance.api.RawApi.Answer;
-import dev.redismaintenance.cluster.TimeText;
-import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
+import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.tier.Core;
 import java.util.List;
 import java.util.Set;

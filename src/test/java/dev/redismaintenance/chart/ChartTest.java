@@ -86,7 +86,7 @@ class ChartTest {
     @Test
     void every_setting_of_the_operator_is_a_value_and_reaches_it_by_a_name_that_it_reads() throws ClassNotFoundException {
         Map<String, String> read = new TreeMap<>();
-        Arrays.stream(Class.forName("dev.redismaintenance.operator.OperatorBeans").getDeclaredMethods()).flatMap(m -> Stream.of(m.getParameters()))
+        Arrays.stream(Class.forName("dev.redismaintenance.app.OperatorBeans").getDeclaredMethods()).flatMap(m -> Stream.of(m.getParameters()))
                 .map((Parameter p) -> p.getAnnotation(ConfigProperty.class)).filter(p -> p != null && p.name()
                 .startsWith("redis-maintenance."))
                 .forEach(p -> read.put(p.name().toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"), p.defaultValue()));

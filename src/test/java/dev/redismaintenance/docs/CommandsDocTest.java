@@ -1,6 +1,6 @@
 package dev.redismaintenance.docs;
 
-import dev.redismaintenance.cluster.MoveWay;
+import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.server.reply.NeededCommand;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package dev.redismaintenance.gate;
 
 import static dev.redismaintenance.gate.GateName.CapacityAvailable;
 
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.memory.Topology;
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package dev.redismaintenance.gate;
 import static dev.redismaintenance.gate.GateName.NoOtherOperation;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Rollout;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Rollout;
 import dev.redismaintenance.memory.Topology;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package dev.redismaintenance.gate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.KeyLoss;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;
 import org.junit.jupiter.api.BeforeEach;

@@ -2,8 +2,8 @@ package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Setting;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.Setting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.Address;
-import dev.redismaintenance.cluster.Memory;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.NodeRow;
-import dev.redismaintenance.cluster.ReplicaLink;
-import dev.redismaintenance.cluster.Replication;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Setting;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.Memory;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.node.ReplicaLink;
+import dev.redismaintenance.cluster.node.Replication;
+import dev.redismaintenance.cluster.node.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

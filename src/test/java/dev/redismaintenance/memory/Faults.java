@@ -1,8 +1,8 @@
 package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Setting;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.Setting;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.memory;
 
-import dev.redismaintenance.cluster.MoveWay;
+import dev.redismaintenance.cluster.slots.MoveWay;
 
 /** The server versions whose behaviour differs where maintenance can see it. */
 public enum Flavour {

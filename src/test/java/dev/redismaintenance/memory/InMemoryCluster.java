@@ -1,12 +1,12 @@
 package dev.redismaintenance.memory;
 
-import dev.redismaintenance.cluster.Inventory;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.Persistence;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Setting;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Persistence;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -643,7 +643,7 @@ public final class InMemoryCluster implements Servers {
 
     /** A key that will block for so long is among its data. */
     public synchronized void bigKey(String pod, int slot, long millis) {
-        bus.named(pod).bigKeys.add(new dev.redismaintenance.cluster.BigKey(slot, "hash", 1 << 28, java.time.Duration.ofMillis(millis)));
+        bus.named(pod).bigKeys.add(new dev.redismaintenance.cluster.slots.BigKey(slot, "hash", 1 << 28, java.time.Duration.ofMillis(millis)));
     }
 
     /** The account may not run these any more. */

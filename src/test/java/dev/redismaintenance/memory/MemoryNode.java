@@ -1,10 +1,10 @@
 package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Persistence;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Setting;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.Persistence;
+import dev.redismaintenance.cluster.node.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +32,7 @@ final class MemoryNode {
     final Set<String> openSlots = new TreeSet<>();
     final Set<String> denied = new TreeSet<>();
     final Set<String> libraries = new TreeSet<>();
-    final List<dev.redismaintenance.cluster.BigKey> bigKeys = new ArrayList<>();
+    final List<dev.redismaintenance.cluster.slots.BigKey> bigKeys = new ArrayList<>();
 
     NodeId id;
     String ip;

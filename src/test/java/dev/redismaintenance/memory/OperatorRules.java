@@ -1,6 +1,6 @@
 package dev.redismaintenance.memory;
 
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package dev.redismaintenance.memory;
 
-import dev.redismaintenance.cluster.InServiceGate;
-import dev.redismaintenance.cluster.Listening;
-import dev.redismaintenance.cluster.Mark;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Reach;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.InServiceGate;
+import dev.redismaintenance.cluster.pod.Listening;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.InServiceGate;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.memory.Topology;
 import java.util.List;
 import org.junit.jupiter.api.Test;

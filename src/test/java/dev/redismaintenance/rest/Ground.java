@@ -2,9 +2,9 @@ package dev.redismaintenance.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Probe;
-import dev.redismaintenance.cluster.ViewBuilder;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Probe;
+import dev.redismaintenance.cluster.view.ViewBuilder;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Pods;

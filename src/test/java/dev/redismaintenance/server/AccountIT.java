@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
+import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.reply.NeededCommand;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.SlotWork.Order;
 import dev.redismaintenance.server.client.JedisSlotWork;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.server;
 
-import dev.redismaintenance.cluster.MoveWay;
+import dev.redismaintenance.cluster.slots.MoveWay;
 import java.nio.file.Path;
 
 /** One server of each kind that is supported; {@code make servers} puts their programs where they are looked for. */

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.ground.Traffic;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.keybykey.KeyByKeyMove;

@@ -3,8 +3,8 @@ package dev.redismaintenance.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.MoveWay;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.ground.Program;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.atomic.AtomicMove;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.server;
 
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.NodeRow;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.server.reply.ClusterNodesText;
 import java.util.List;
 import java.util.stream.Collectors;

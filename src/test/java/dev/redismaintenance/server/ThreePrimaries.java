@@ -1,10 +1,10 @@
 package dev.redismaintenance.server;
 
-import dev.redismaintenance.cluster.Inventory;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeRow;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.SlotWork.Order;
 import dev.redismaintenance.server.keybykey.ForeignKeys;
 import dev.redismaintenance.server.reply.ClusterNodesText;

@@ -2,12 +2,12 @@ package dev.redismaintenance.operator.connect;
 
 import dev.redismaintenance.api.ConnectionSpec;
 import dev.redismaintenance.api.TlsSpec;
-import dev.redismaintenance.cluster.Listening;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Reach;
+import dev.redismaintenance.cluster.pod.Listening;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.PodReader;
+import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ServerException;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.redismaintenance.api.ConnectionSpec;
 import dev.redismaintenance.api.Patterns;
-import dev.redismaintenance.kubernetes.PodReader;
+import dev.redismaintenance.kubernetes.pod.PodReader;
 import java.util.regex.Pattern;
 
 /**

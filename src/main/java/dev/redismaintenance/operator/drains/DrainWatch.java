@@ -1,9 +1,9 @@
 package dev.redismaintenance.operator.drains;
 
-import dev.redismaintenance.kubernetes.DrainSource;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.threads.Daemons;
 import java.time.Duration;
 import java.util.List;

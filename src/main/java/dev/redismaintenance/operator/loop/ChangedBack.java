@@ -1,10 +1,10 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Situation;
 import java.time.Duration;

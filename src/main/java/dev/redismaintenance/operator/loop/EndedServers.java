@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.cluster.ClusterView;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.server.Endpoint;
 import java.time.Duration;

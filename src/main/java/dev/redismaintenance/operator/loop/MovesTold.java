@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.Bytes;
-import dev.redismaintenance.cluster.TimeText;
+import dev.redismaintenance.cluster.text.Bytes;
+import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.report.EventReason;

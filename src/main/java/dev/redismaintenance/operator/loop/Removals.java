@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.Eviction;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.Eviction;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.Observation;

@@ -5,7 +5,7 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
-import dev.redismaintenance.cluster.TimeText;
+import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.report.StatusWriter;
 import dev.redismaintenance.operator.resource.ConditionList;

@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.server.Endpoint;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.cluster.NodeRow;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.threads.Daemons;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

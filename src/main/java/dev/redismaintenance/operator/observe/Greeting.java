@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.cluster.NodeReport;
+import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;

@@ -4,7 +4,7 @@ import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.SnapshotStatus;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;

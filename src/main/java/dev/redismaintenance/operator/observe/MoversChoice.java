@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.cluster.Elsewhere;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.pod.Elsewhere;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.plan.Evicted;

@@ -2,8 +2,8 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Placement;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;

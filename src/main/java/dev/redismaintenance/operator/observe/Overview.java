@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.ViewBuilder;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.ViewBuilder;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;

@@ -1,9 +1,9 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.cluster.Mark;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Placement;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Trouble;

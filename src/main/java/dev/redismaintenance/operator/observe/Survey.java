@@ -1,14 +1,14 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.NodeRow;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Probe;
-import dev.redismaintenance.cluster.Reach;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.TimeText;
+import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.plan.Evicted;
 import dev.redismaintenance.plan.Evicted.Purpose;
 import java.time.DateTimeException;

@@ -2,7 +2,7 @@ package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.api.AllowKeyLoss;
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.KeyLoss;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

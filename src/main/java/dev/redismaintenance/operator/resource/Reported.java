@@ -9,7 +9,7 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.api.NodeRole;
 import dev.redismaintenance.api.SnapshotOrigin;
 import dev.redismaintenance.api.SnapshotStatus;
-import dev.redismaintenance.cluster.TimeText;
+import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.sdk;
 
-import dev.redismaintenance.kubernetes.InformerState;
+import dev.redismaintenance.kubernetes.watch.InformerState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

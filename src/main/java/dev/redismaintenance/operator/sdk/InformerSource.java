@@ -2,8 +2,8 @@ package dev.redismaintenance.operator.sdk;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
-import dev.redismaintenance.kubernetes.InformerState;
-import dev.redismaintenance.kubernetes.Informers;
+import dev.redismaintenance.kubernetes.watch.InformerState;
+import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.DrainWatch;
 import dev.redismaintenance.operator.resource.Automatic;
 import io.javaoperatorsdk.operator.api.reconciler.Constants;

@@ -1,9 +1,9 @@
 package dev.redismaintenance.operator.underway;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Ownership;
 import dev.redismaintenance.plan.Step;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.redismaintenance.operator.underway;
 
-import dev.redismaintenance.cluster.ClusterView;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.OpenSlot;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.OpenSlot;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;

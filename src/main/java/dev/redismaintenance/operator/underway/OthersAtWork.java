@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.underway;
 
-import dev.redismaintenance.cluster.Mark;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;

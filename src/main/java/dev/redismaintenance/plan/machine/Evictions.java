@@ -1,6 +1,6 @@
 package dev.redismaintenance.plan.machine;
 
-import dev.redismaintenance.cluster.Cordon;
+import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Evicted;

@@ -1,10 +1,10 @@
 package dev.redismaintenance.plan.machine;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Loan;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;

@@ -1,10 +1,10 @@
 package dev.redismaintenance.plan.machine;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package dev.redismaintenance.plan.pod;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Position;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.plan.Layout;
 import dev.redismaintenance.plan.Situation;
 import java.util.Comparator;

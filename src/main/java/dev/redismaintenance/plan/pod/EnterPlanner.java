@@ -1,11 +1,11 @@
 package dev.redismaintenance.plan.pod;
 
-import dev.redismaintenance.cluster.Mark;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan.pod;
 
-import dev.redismaintenance.cluster.InServiceGate;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.InServiceGate;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan.pod;
 
-import dev.redismaintenance.cluster.OpenSlot;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.settings.SettingsBack;
 import java.util.ArrayList;

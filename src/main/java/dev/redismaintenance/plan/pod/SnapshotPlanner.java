@@ -1,6 +1,6 @@
 package dev.redismaintenance.plan.pod;
 
-import dev.redismaintenance.cluster.Placement;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.plan.pod;
 
-import dev.redismaintenance.cluster.Placement;
+import dev.redismaintenance.cluster.view.Placement;
 import java.util.Optional;
 
 /**

@@ -1,10 +1,10 @@
 package dev.redismaintenance.plan.pod;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Loan;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Room;

@@ -1,13 +1,13 @@
 package dev.redismaintenance.plan.rehearsal;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.Memory;
-import dev.redismaintenance.cluster.MoveWay;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.node.Memory;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;

@@ -1,8 +1,8 @@
 package dev.redismaintenance.plan.rehearsal;
 
-import dev.redismaintenance.cluster.Bytes;
-import dev.redismaintenance.cluster.Counted;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.text.Bytes;
+import dev.redismaintenance.cluster.text.Counted;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;

@@ -1,14 +1,14 @@
 package dev.redismaintenance.plan.replica;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.InSync;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.ReplicaLink;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.InSync;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.ReplicaLink;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;

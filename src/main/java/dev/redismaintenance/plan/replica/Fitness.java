@@ -1,9 +1,9 @@
 package dev.redismaintenance.plan.replica;
 
-import dev.redismaintenance.cluster.DataFormat;
-import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.DataFormat;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package dev.redismaintenance.plan.replica;
 
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Away;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;

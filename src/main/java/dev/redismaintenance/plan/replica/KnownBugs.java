@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan.replica;
 
-import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.view.Member;
 import java.util.Optional;
 
 /** Which bug of a server's version makes a step dangerous? Read in the servers' issues; each with the way round it. */

@@ -1,12 +1,12 @@
 package dev.redismaintenance.plan.replica;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Loan;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.plan.settings;
 
-import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.plan.settings;
 
-import dev.redismaintenance.cluster.ClusterView;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.plan.Step;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package dev.redismaintenance.plan.slots;
 
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.OpenSlot;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.OpenSlot;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Away;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Verdict;

@@ -1,15 +1,15 @@
 package dev.redismaintenance.plan.slots;
 
-import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.MoveWay;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.OpenSlot;
-import dev.redismaintenance.cluster.Placement;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.SlotJob;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.slots.OpenSlot;
+import dev.redismaintenance.cluster.slots.SlotJob;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.Verdict;

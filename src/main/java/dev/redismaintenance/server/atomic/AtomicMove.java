@@ -1,9 +1,9 @@
 package dev.redismaintenance.server.atomic;
 
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.SlotJob;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.SlotJob;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.SlotWork.Listener;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.server.atomic;
 
-import dev.redismaintenance.cluster.Inventory;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.Inventory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PrimitiveIterator;

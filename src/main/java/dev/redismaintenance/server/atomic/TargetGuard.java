@@ -1,11 +1,11 @@
 package dev.redismaintenance.server.atomic;
 
-import dev.redismaintenance.cluster.Bytes;
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.KeyLoss;
-import dev.redismaintenance.cluster.Memory;
-import dev.redismaintenance.cluster.NodeRow;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.Memory;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.reply.InfoText;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.server.atomic;
 
-import dev.redismaintenance.cluster.SlotJob;
+import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.server.SlotWork.Order;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,8 +1,8 @@
 package dev.redismaintenance.server.atomic;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.SlotJob;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.reply.Reply;

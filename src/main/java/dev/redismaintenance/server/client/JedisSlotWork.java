@@ -1,14 +1,14 @@
 package dev.redismaintenance.server.client;
 
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.KeyLoss;
-import dev.redismaintenance.cluster.MoveWay;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.OpenSlot;
-import dev.redismaintenance.cluster.SlotJob;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.slots.OpenSlot;
+import dev.redismaintenance.cluster.slots.SlotJob;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;

@@ -1,8 +1,8 @@
 package dev.redismaintenance.server.client;
 
-import dev.redismaintenance.cluster.MoveWay;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.slots.Transfer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package dev.redismaintenance.server.keybykey;
 
-import dev.redismaintenance.cluster.NodeRow;
-import dev.redismaintenance.cluster.OpenSlot;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.reply.Reply;

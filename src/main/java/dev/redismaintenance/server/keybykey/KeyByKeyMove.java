@@ -1,9 +1,9 @@
 package dev.redismaintenance.server.keybykey;
 
-import dev.redismaintenance.cluster.BigKey;
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.KeyLoss;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.BigKey;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.SlotWork.Listener;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.server.keybykey;
 
-import dev.redismaintenance.cluster.Inventory;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.slots.BlockingEstimate;
@@ -38,7 +38,7 @@ final class KeyCarrier {
     private static final int ATTEMPTS = 5;
     private static final Duration PAUSE = Duration.ofMillis(40);
     private static final int USAGE_AT_ONCE = 300;
-    /** Blocks for less than {@link dev.redismaintenance.cluster.BigKey#BOUND} whatever the types in it. */
+    /** Blocks for less than {@link dev.redismaintenance.cluster.slots.BigKey#BOUND} whatever the types in it. */
     private static final long SMALL = Math.min(1 << 20, BlockingEstimate.HARMLESS);
 
     private final Line source;

@@ -1,8 +1,8 @@
 package dev.redismaintenance.server.keybykey;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeRow;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.slots.Databases;

@@ -1,8 +1,8 @@
 package dev.redismaintenance.server.keybykey;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeRow;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;

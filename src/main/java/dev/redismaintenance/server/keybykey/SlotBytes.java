@@ -1,6 +1,6 @@
 package dev.redismaintenance.server.keybykey;
 
-import dev.redismaintenance.cluster.Inventory;
+import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.reply.InfoText;
 import dev.redismaintenance.server.wire.Answers;

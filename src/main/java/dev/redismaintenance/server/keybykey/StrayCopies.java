@@ -1,10 +1,10 @@
 package dev.redismaintenance.server.keybykey;
 
-import dev.redismaintenance.cluster.NodeRow;
-import dev.redismaintenance.cluster.OpenSlot;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.slots.OpenSlot;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.slots.SlotCommands;
 import dev.redismaintenance.server.wire.Answers;

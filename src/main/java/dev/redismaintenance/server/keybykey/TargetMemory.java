@@ -1,8 +1,8 @@
 package dev.redismaintenance.server.keybykey;
 
-import dev.redismaintenance.cluster.Bytes;
-import dev.redismaintenance.cluster.KeyLoss;
-import dev.redismaintenance.cluster.Memory;
+import dev.redismaintenance.cluster.node.Memory;
+import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.reply.InfoText;

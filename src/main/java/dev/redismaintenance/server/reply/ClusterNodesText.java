@@ -2,8 +2,8 @@ package dev.redismaintenance.server.reply;
 
 import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeRow;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeRow;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.server.reply;
 
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.redismaintenance.server.reply;
 
 import dev.redismaintenance.cluster.Address;
-import dev.redismaintenance.cluster.Memory;
-import dev.redismaintenance.cluster.Persistence;
-import dev.redismaintenance.cluster.ReplicaLink;
-import dev.redismaintenance.cluster.Replication;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Memory;
+import dev.redismaintenance.cluster.node.Persistence;
+import dev.redismaintenance.cluster.node.ReplicaLink;
+import dev.redismaintenance.cluster.node.Replication;
+import dev.redismaintenance.cluster.node.Setting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.server.reply;
 
-import dev.redismaintenance.cluster.NodeRow;
+import dev.redismaintenance.cluster.node.NodeRow;
 import java.util.function.Function;
 
 /**

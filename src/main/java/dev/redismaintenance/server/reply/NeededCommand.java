@@ -1,6 +1,6 @@
 package dev.redismaintenance.server.reply;
 
-import dev.redismaintenance.cluster.MoveWay;
+import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.server.Denied;
 import java.util.Arrays;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.redismaintenance.server.reply;
 
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.NodeRow;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.node.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.redismaintenance.server.reply;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.SlotJob;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.SlotJob;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

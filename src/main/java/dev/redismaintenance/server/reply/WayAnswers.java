@@ -1,7 +1,7 @@
 package dev.redismaintenance.server.reply;
 
-import dev.redismaintenance.cluster.MoveWay;
-import dev.redismaintenance.cluster.SlotJob;
+import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.slots.SlotJob;
 import java.util.Arrays;
 import java.util.List;
 

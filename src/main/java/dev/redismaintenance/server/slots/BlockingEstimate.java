@@ -1,6 +1,6 @@
 package dev.redismaintenance.server.slots;
 
-import dev.redismaintenance.cluster.BigKey;
+import dev.redismaintenance.cluster.slots.BigKey;
 import java.time.Duration;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package dev.redismaintenance.server.slots;
 
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.Inventory.Content;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.Inventory.Content;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.InfoText;

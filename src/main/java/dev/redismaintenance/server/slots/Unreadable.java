@@ -1,8 +1,8 @@
 package dev.redismaintenance.server.slots;
 
-import dev.redismaintenance.cluster.DataFormat;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.node.DataFormat;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.reply.InfoText;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.server.wire;
 
-import dev.redismaintenance.cluster.NodeRow;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.reply.ClusterNodesText;

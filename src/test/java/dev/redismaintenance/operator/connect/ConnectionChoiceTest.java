@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConnectionSpec;
-import dev.redismaintenance.cluster.InServiceGate;
-import dev.redismaintenance.cluster.Listening;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Reach;
+import dev.redismaintenance.cluster.pod.InServiceGate;
+import dev.redismaintenance.cluster.pod.Listening;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.server.ServerException.Kind;

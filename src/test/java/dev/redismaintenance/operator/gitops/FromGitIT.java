@@ -3,8 +3,8 @@ package dev.redismaintenance.operator.gitops;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.ground.RedisCluster;
-import dev.redismaintenance.operator.RunningOperator;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.resource.Intent;

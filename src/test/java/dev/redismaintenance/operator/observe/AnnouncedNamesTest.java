@@ -3,13 +3,13 @@ package dev.redismaintenance.operator.observe;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.cluster.Address;
-import dev.redismaintenance.cluster.InServiceGate;
-import dev.redismaintenance.cluster.Listening;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.NodeRow;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Reach;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.pod.InServiceGate;
+import dev.redismaintenance.cluster.pod.Listening;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.kubernetes.InformerState;
-import dev.redismaintenance.kubernetes.InformerState.Phase;
+import dev.redismaintenance.kubernetes.watch.InformerState;
+import dev.redismaintenance.kubernetes.watch.InformerState.Phase;
 import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.health.HealthCheckResponse;

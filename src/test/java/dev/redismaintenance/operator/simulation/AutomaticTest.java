@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.Mode;
-import dev.redismaintenance.cluster.Cordon;
-import dev.redismaintenance.cluster.Mark;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.memory.CallCounter;

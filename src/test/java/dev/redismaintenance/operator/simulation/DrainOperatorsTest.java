@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.ground.EmbeddedApiServer;
-import dev.redismaintenance.kubernetes.DrainSource;
-import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
-import dev.redismaintenance.kubernetes.Informers;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
-import dev.redismaintenance.cluster.InServiceGate;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.kubernetes.Kubernetes.Event;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;

@@ -8,7 +8,7 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.kubernetes.Kubernetes.Event;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.memory.Flavour;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.ground.EmbeddedApiServer;
-import dev.redismaintenance.kubernetes.Asks;
-import dev.redismaintenance.kubernetes.DrainSource;
-import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
-import dev.redismaintenance.kubernetes.Informers;
 import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.pod.Asks;
+import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.drains.DrainWatch;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.ground.EmbeddedApiServer;
-import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
-import dev.redismaintenance.kubernetes.Informers;
+import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.RunningOperator;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
 import dev.redismaintenance.operator.sdk.InformerSource;

@@ -2,9 +2,9 @@ package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.redismaintenance.cluster.Listening;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Reach;
+import dev.redismaintenance.cluster.pod.Listening;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;

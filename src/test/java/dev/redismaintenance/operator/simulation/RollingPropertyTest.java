@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.EvictPods;
-import dev.redismaintenance.cluster.PodFacts;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.support;
 
-import dev.redismaintenance.kubernetes.MarkText;
-import dev.redismaintenance.kubernetes.PodReader;
+import dev.redismaintenance.kubernetes.pod.MarkText;
+import dev.redismaintenance.kubernetes.pod.PodReader;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;

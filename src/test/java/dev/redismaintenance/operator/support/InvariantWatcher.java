@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Testimony;
-import dev.redismaintenance.kubernetes.MarkText;
-import dev.redismaintenance.operator.RunningOperator;
+import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.client.KubernetesClient;

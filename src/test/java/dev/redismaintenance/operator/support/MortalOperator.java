@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.support;
 
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.operator.RunningOperator;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.server.Servers;
 import io.fabric8.kubernetes.client.Config;

@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.support;
 
-import dev.redismaintenance.kubernetes.MarkText;
+import dev.redismaintenance.kubernetes.pod.MarkText;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.Watch;

@@ -2,9 +2,9 @@ package dev.redismaintenance.operator.underway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.redismaintenance.cluster.Inventory;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.SlotWork;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Replication;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.Replication;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.gate.Takeover;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
@@ -132,7 +132,7 @@ class ForeignFailoversTest {
 
     @Test
     void a_primary_that_holds_back_writes_for_a_failover_is_told_by_a_new_process_too_unless_it_is_ours() {
-        ClusterView failing = view.withReport(view.ofPod("cache-2").orElseThrow().id(), r -> new dev.redismaintenance.cluster.NodeReport(r.flavour(), r.version(), r.runId(),
+        ClusterView failing = view.withReport(view.ofPod("cache-2").orElseThrow().id(), r -> new dev.redismaintenance.cluster.node.NodeReport(r.flavour(), r.version(), r.runId(),
                 r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), failingOver(r.replication()), r.memory(), r.settings(), r.rows(), r.way(), r.jobs()));
         assertEquals(List.of(Takeover.underWay(view.ofPod("cache-2").orElseThrow().slots(), "cache-2")), look(failing, 0));
         foreign.asked("ns", new Step.Handover(view.ofPod("cache-2").orElseThrow().id(), view.ofPod("cache-5").orElseThrow().id()), START.plusSeconds(1));

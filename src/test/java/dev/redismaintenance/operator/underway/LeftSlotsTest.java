@@ -2,9 +2,9 @@ package dev.redismaintenance.operator.underway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.redismaintenance.cluster.ClusterView;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.server.ConnectionSettings;

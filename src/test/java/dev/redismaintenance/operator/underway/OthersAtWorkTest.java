@@ -3,8 +3,8 @@ package dev.redismaintenance.operator.underway;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.Mark;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;

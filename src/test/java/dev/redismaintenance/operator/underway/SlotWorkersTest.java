@@ -3,11 +3,11 @@ package dev.redismaintenance.operator.underway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.KeyLoss;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.plan.SlotsSeen;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;

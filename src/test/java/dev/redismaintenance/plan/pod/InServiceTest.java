@@ -2,9 +2,9 @@ package dev.redismaintenance.plan.pod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.redismaintenance.cluster.InServiceGate;
-import dev.redismaintenance.cluster.Mark;
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.cluster.pod.InServiceGate;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.Address;
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.ReplicaLink;
-import dev.redismaintenance.cluster.Replication;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.ReplicaLink;
+import dev.redismaintenance.cluster.node.Replication;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;
 import java.util.List;

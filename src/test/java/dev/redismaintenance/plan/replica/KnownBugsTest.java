@@ -3,9 +3,9 @@ package dev.redismaintenance.plan.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.Member;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;
 import java.util.Map;

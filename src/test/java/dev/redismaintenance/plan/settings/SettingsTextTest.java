@@ -2,8 +2,8 @@ package dev.redismaintenance.plan.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.redismaintenance.cluster.ClusterView;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.plan.Step;
 import java.util.List;
 import java.util.Map;

@@ -3,12 +3,12 @@ package dev.redismaintenance.plan.slots;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.ClusterView;
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.Member;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;

@@ -2,10 +2,10 @@ package dev.redismaintenance.server.atomic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.Inventory.Content;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.Inventory.Content;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

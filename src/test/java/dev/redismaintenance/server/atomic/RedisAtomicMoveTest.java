@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.Refused;
 import dev.redismaintenance.server.ScriptedRedis;
 import dev.redismaintenance.server.ServerException;

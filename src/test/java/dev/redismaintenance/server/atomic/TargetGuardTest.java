@@ -2,7 +2,7 @@ package dev.redismaintenance.server.atomic;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import dev.redismaintenance.cluster.KeyLoss;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.FakeServer;
 import dev.redismaintenance.server.Refused;

@@ -11,10 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.Inventory;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.ground.Traffic;
 import dev.redismaintenance.server.AllKinds;
 import dev.redismaintenance.server.Certificates;

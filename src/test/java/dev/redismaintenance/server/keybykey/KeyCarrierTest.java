@@ -3,7 +3,7 @@ package dev.redismaintenance.server.keybykey;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.BigKey;
+import dev.redismaintenance.cluster.slots.BigKey;
 import dev.redismaintenance.server.slots.BlockingEstimate;
 import dev.redismaintenance.server.wire.Line;
 import java.util.List;

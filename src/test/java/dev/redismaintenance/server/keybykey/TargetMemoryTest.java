@@ -3,7 +3,7 @@ package dev.redismaintenance.server.keybykey;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.KeyLoss;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.FakeServer;
 import dev.redismaintenance.server.ServerException;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.Address;
-import dev.redismaintenance.cluster.Memory;
-import dev.redismaintenance.cluster.ReplicaLink;
-import dev.redismaintenance.cluster.Replication;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.Memory;
+import dev.redismaintenance.cluster.node.ReplicaLink;
+import dev.redismaintenance.cluster.node.Replication;
 import dev.redismaintenance.server.Fixtures;
 import dev.redismaintenance.server.Flavour;
 import java.util.List;

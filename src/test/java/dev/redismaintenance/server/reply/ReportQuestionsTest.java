@@ -3,7 +3,7 @@ package dev.redismaintenance.server.reply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.Setting;
+import dev.redismaintenance.cluster.node.Setting;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.MoveWay;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.SlotJob;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.server.Fixtures;
 import dev.redismaintenance.server.Flavour;
 import java.io.ByteArrayInputStream;

@@ -4,7 +4,7 @@ import static dev.redismaintenance.server.ThreePrimaries.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.Flavour;
 import dev.redismaintenance.server.LocalServer;
 import dev.redismaintenance.server.Refused;

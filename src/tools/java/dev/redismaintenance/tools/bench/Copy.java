@@ -1,9 +1,9 @@
 package dev.redismaintenance.tools.bench;
 
-import dev.redismaintenance.cluster.InSync;
-import dev.redismaintenance.cluster.NodeReport;
-import dev.redismaintenance.cluster.NodeRow;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.InSync;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.client.JedisServers;

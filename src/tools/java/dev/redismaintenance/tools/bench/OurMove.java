@@ -1,9 +1,9 @@
 package dev.redismaintenance.tools.bench;
 
-import dev.redismaintenance.cluster.Inventory;
-import dev.redismaintenance.cluster.Setting;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;

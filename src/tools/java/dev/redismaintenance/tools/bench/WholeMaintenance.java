@@ -1,6 +1,6 @@
 package dev.redismaintenance.tools.bench;
 
-import dev.redismaintenance.operator.RunningOperator;
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.client.KubernetesClient;

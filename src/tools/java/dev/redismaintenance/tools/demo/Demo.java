@@ -12,7 +12,7 @@ import dev.redismaintenance.ground.PodController;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.TestKubelet;
 import dev.redismaintenance.ground.Traffic;
-import dev.redismaintenance.kubernetes.PodReader;
+import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;

@@ -9,7 +9,7 @@ import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.PodController;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Traffic;
-import dev.redismaintenance.kubernetes.Asks;
+import dev.redismaintenance.kubernetes.pod.Asks;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.support.ChartRelease;
 import dev.redismaintenance.operator.support.Ground;

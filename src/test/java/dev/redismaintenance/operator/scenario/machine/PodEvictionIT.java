@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.chart.Chart;
-import dev.redismaintenance.cluster.Elsewhere;
-import dev.redismaintenance.cluster.Eviction;
-import dev.redismaintenance.cluster.Eviction.Answer;
-import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
+import dev.redismaintenance.cluster.pod.Elsewhere;
+import dev.redismaintenance.cluster.pod.Eviction;
+import dev.redismaintenance.cluster.pod.Eviction.Answer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.api.model.HasMetadata;

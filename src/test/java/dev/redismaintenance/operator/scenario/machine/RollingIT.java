@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.EvictPods;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.PodController;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Traffic;
-import dev.redismaintenance.operator.RunningOperator;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;

@@ -9,7 +9,7 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.NodeRow;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.ground.OwnNetwork;
 import dev.redismaintenance.operator.resource.ConditionList;

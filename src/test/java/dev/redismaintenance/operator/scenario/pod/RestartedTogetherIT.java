@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.operator.RunningOperator;
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;

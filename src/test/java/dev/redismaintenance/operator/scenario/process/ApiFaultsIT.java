@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Traffic;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.operator.RunningOperator;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
 import dev.redismaintenance.operator.support.CordonTape;
 import dev.redismaintenance.operator.support.FaultyAnswers;

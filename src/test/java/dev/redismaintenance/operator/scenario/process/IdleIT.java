@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.ground.Traffic;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.operator.RunningOperator;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.operator.support.Untouched;
 import dev.redismaintenance.operator.support.WriteCounter;

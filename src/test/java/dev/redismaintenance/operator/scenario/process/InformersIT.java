@@ -3,13 +3,13 @@ package dev.redismaintenance.operator.scenario.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.PodFacts;
+import dev.redismaintenance.app.RunningOperator;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
-import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
-import dev.redismaintenance.kubernetes.InformerState;
-import dev.redismaintenance.kubernetes.Informers;
-import dev.redismaintenance.operator.RunningOperator;
+import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.watch.InformerState;
+import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.operator.support.WriteCounter;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.redismaintenance.ground.ControlPlane;
-import dev.redismaintenance.kubernetes.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.operator.observe.Overview;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Scene;

@@ -11,7 +11,7 @@ import dev.redismaintenance.api.ConnectionSpec;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.docs.ShownOutput;
-import dev.redismaintenance.kubernetes.MarkText;
+import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;

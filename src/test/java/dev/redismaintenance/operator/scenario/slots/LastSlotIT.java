@@ -2,11 +2,11 @@ package dev.redismaintenance.operator.scenario.slots;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.operator.RunningOperator;
 import dev.redismaintenance.operator.support.Brake;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;

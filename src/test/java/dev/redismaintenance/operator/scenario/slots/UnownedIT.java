@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
-import dev.redismaintenance.operator.RunningOperator;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.support.Ground;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.simulation.world;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.Cordon;
+import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.operator.resource.Intent;
 import java.util.HashSet;
 import java.util.Map;

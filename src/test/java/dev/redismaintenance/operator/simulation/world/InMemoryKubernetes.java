@@ -3,15 +3,15 @@ package dev.redismaintenance.operator.simulation.world;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
-import dev.redismaintenance.cluster.Cordon;
-import dev.redismaintenance.cluster.Elsewhere;
-import dev.redismaintenance.cluster.Eviction;
-import dev.redismaintenance.cluster.Loan;
-import dev.redismaintenance.cluster.Mark;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Placement;
-import dev.redismaintenance.cluster.PodFacts;
-import dev.redismaintenance.cluster.Transfer;
+import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.cluster.pod.Elsewhere;
+import dev.redismaintenance.cluster.pod.Eviction;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
@@ -312,7 +312,7 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
-    public synchronized Optional<dev.redismaintenance.cluster.UpdatePlan> updateOf(String namespace, String statefulSet) {
+    public synchronized Optional<dev.redismaintenance.cluster.pod.UpdatePlan> updateOf(String namespace, String statefulSet) {
         return Optional.empty();
     }
 

@@ -6,7 +6,7 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.api.NodeStatus;
-import dev.redismaintenance.cluster.Cordon;
+import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.memory.Ready;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;

@@ -1,7 +1,7 @@
 package dev.redismaintenance.tools.bench.operator;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.NodeReport;
+import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.memory.CallCounter;

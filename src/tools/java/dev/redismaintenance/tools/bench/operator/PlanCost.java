@@ -1,7 +1,7 @@
 package dev.redismaintenance.tools.bench.operator;
 
 import com.sun.management.ThreadMXBean;
-import dev.redismaintenance.cluster.NodeReport;
+import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;

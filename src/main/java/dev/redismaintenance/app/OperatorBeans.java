@@ -1,0 +1,160 @@
+package dev.redismaintenance.app;
+
+import static io.quarkiverse.operatorsdk.runtime.Constants.QOSDK_USE_BUILDTIME_NAMESPACES;
+
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
+import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.DrainSettings;
+import dev.redismaintenance.operator.drains.DrainWatch;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.loop.OperatorSettings;
+import dev.redismaintenance.operator.loop.Pace;
+import dev.redismaintenance.operator.sdk.InServiceKeeper;
+import dev.redismaintenance.operator.sdk.InformerHealth;
+import dev.redismaintenance.operator.sdk.InformerSource;
+import dev.redismaintenance.operator.sdk.MissingPermissions;
+import dev.redismaintenance.operator.sdk.OperatorMetrics;
+import dev.redismaintenance.operator.sdk.SdkMetrics;
+import dev.redismaintenance.operator.sdk.WithoutMaxInterval;
+import dev.redismaintenance.operator.underway.CountedSlotWork;
+import dev.redismaintenance.operator.underway.NamespaceLease;
+import dev.redismaintenance.server.client.JedisServers;
+import dev.redismaintenance.server.client.JedisSlotWork;
+import dev.redismaintenance.threads.Daemons;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.api.monitoring.Metrics;
+import io.javaoperatorsdk.operator.api.reconciler.Constants;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quarkiverse.operatorsdk.runtime.QuarkusConfigurationService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.Disposes;
+import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.eclipse.microprofile.health.HealthCheck;
+import org.eclipse.microprofile.health.Liveness;
+import org.eclipse.microprofile.health.Readiness;
+
+/** Puts the operator together for Quarkus. */
+final class OperatorBeans {
+    /** How many servers are asked at the same time. */
+    private static final int QUESTIONS = 16;
+    /** Below what Kubernetes gives a pod to end by itself, 30 s where nothing else is said. */
+    public static final Duration LAST_WORDS = Duration.ofSeconds(20);
+
+    @Produces
+    @Singleton
+    Informers informers(KubernetesClient client,
+            @ConfigProperty(name = "redis-maintenance.automatic", defaultValue = "false") boolean automatic,
+            @ConfigProperty(name = "quarkus.operator-sdk.namespaces") Optional<List<String>> namespaces) {
+        return new Informers(client, served(client, namespaces.orElse(List.of())), automatic);
+    }
+
+    @Produces
+    @Singleton
+    Kubernetes kubernetes(KubernetesClient client, Informers informers) {
+        return new Fabric8Kubernetes(client, informers);
+    }
+
+    @Produces
+    @Singleton
+    @Readiness
+    HealthCheck readiness(Informers informers) {
+        return () -> InformerHealth.readiness(informers.states());
+    }
+
+    @Produces
+    @Singleton
+    @Liveness
+    HealthCheck liveness(Informers informers) {
+        return () -> InformerHealth.liveness(informers.states());
+    }
+
+    @Produces
+    @Singleton
+    MaintenanceLoop loop(Kubernetes kubernetes, OperatorMetrics metrics,
+            @ConfigProperty(name = "redis-maintenance.overdue-after", defaultValue = "4h") Duration overdueAfter,
+            @ConfigProperty(name = "redis-maintenance.override-gates", defaultValue = "false") boolean overrides,
+            @ConfigProperty(name = "redis-maintenance.heal-restarted-clusters", defaultValue = "false") boolean heals,
+            @ConfigProperty(name = "redis-maintenance.snapshots-kept", defaultValue = "0") int snapshotsKept,
+            @ConfigProperty(name = "redis-maintenance.lease-duration", defaultValue = "15s") Duration leaseDuration) {
+        return new MaintenanceLoop(kubernetes, new JedisServers(), new CountedSlotWork(new JedisSlotWork(), metrics::moved), questions(), labour(), metrics,
+                Clock.systemUTC(), Pace.DEFAULT.withOverdue(overdueAfter), new OperatorSettings(overrides, heals, snapshotsKept),
+                new NamespaceLease(kubernetes, Optional.ofNullable(System.getenv("HOSTNAME")).orElse("operator"), leaseDuration, System::nanoTime));
+    }
+
+    @Produces
+    @Singleton
+    InformerSource informerSource(KubernetesClient client, Informers informers, Kubernetes kubernetes, OperatorMetrics metrics,
+            @ConfigProperty(name = "redis-maintenance.automatic", defaultValue = "false") boolean automatic,
+            @ConfigProperty(name = "redis-maintenance.automatic-triggers",
+            defaultValue = "Cordon,Removal") Set<DrainSettings.Trigger> triggers,
+            @ConfigProperty(name = "redis-maintenance.automatic-cordon-seconds", defaultValue = "5") int cordonSeconds) {
+        DrainLoop drains = new DrainLoop(kubernetes, new DrainSettings(triggers, Duration.ofSeconds(cordonSeconds)), Clock.systemUTC());
+        return new InformerSource(informers, new InServiceKeeper(Fabric8Kubernetes.alwaysFresh(client, informers)), automatic
+                ? Optional.of(new DrainWatch(kubernetes, new DrainSource(informers), drains, metrics::drainsWait)) : Optional.empty());
+    }
+
+    /**
+     * As the SDK reads them; none for all. Where nobody sets any, the extension gives a word that stands for those of the reconcilers'
+     * annotations, and ours name none.
+     */
+    public static List<String> served(KubernetesClient client, List<String> namespaces) {
+        return namespaces.contains(Constants.WATCH_ALL_NAMESPACES) || namespaces.contains(QOSDK_USE_BUILDTIME_NAMESPACES) ? List.of()
+                : namespaces.stream().map(ns -> ns.equals(Constants.WATCH_CURRENT_NAMESPACE) ? client.getNamespace() : ns).toList();
+    }
+
+    void end(@Disposes MaintenanceLoop loop) {
+        loop.end(LAST_WORDS);
+    }
+
+    @Produces
+    @Singleton
+    OperatorMetrics metrics(MeterRegistry registry) {
+        return new OperatorMetrics(registry);
+    }
+
+    @Produces
+    @Singleton
+    Metrics sdkMetrics(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop) {
+        return new SdkMetrics(metrics, new MissingPermissions(new Fabric8Kubernetes(client)), loop::gone);
+    }
+
+    /** In place of the extension's own, for {@link WithoutMaxInterval}. */
+    @Produces
+    @ApplicationScoped
+    Operator operator(QuarkusConfigurationService configuration, @Any Instance<Reconciler<? extends HasMetadata>> reconcilers) {
+        Operator operator = new Operator(configuration);
+        reconcilers.forEach(reconciler -> register(operator, configuration, reconciler));
+        return operator;
+    }
+
+    private static <P extends HasMetadata> void register(Operator operator, QuarkusConfigurationService configuration, Reconciler<P> reconciler) {
+        operator.register(reconciler, new WithoutMaxInterval<>(configuration.getConfigurationFor(reconciler), configuration));
+    }
+
+    /** Daemons as well: what they leave half-way, the next process goes on with. */
+    public static ExecutorService labour() {
+        return Executors.newCachedThreadPool(Daemons.named("slots"));
+    }
+
+    /** Daemons: a question to a server that does not answer must not keep the process from ending. */
+    public static ExecutorService questions() {
+        return Executors.newFixedThreadPool(QUESTIONS, Daemons.named("question"));
+    }
+}

@@ -1,0 +1,87 @@
+package dev.redismaintenance.cluster.node;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The names of the run-time settings that maintenance reads; those in {@link #CHANGED} are the only ones it ever changes. */
+public final class Setting {
+    /** {@code yes}: this replica is never promoted by the others' vote. */
+    public static final String REPLICA_NO_FAILOVER = "cluster-replica-no-failover";
+    /** {@code no}: the server neither leaves its shard for an orphaned primary nor follows the taker of its last slot. */
+    public static final String ALLOW_REPLICA_MIGRATION = "cluster-allow-replica-migration";
+    /** Bytes of the stream a primary keeps, so that a returning replica needs only what it missed. */
+    public static final String REPL_BACKLOG_SIZE = "repl-backlog-size";
+    /** Bytes of its stream that an atomic job may have unsent when it begins to hand over; Valkey 9. */
+    public static final String HANDOVER_BYTES = "slot-migration-max-failover-repl-bytes";
+    /** {@code yes}: strings are compressed, in files and in what MIGRATE sends. */
+    public static final String RDB_COMPRESSION = "rdbcompression";
+    /** {@code disabled}: a full copy that a replica receives goes to a file first, and is loaded from there. */
+    public static final String DISKLESS_LOAD = "repl-diskless-load";
+    /** Turns a second of the server's clock; 10 unless somebody chose otherwise. */
+    public static final String HZ = "hz";
+    /** What the server writes into its log; {@code notice} unless somebody chose otherwise. */
+    public static final String LOG_LEVEL = "loglevel";
+    /** Of how many migrations that have ended the server remembers what it knew; Valkey 9. */
+    public static final String PAST_MIGRATIONS = "cluster-slot-migration-log-max-len";
+    public static final String MIN_REPLICAS_TO_WRITE = "min-replicas-to-write";
+    /** Milliseconds without an answer until a server takes another one for failed; and how long it takes the cluster for failed when it was cut off. */
+    public static final String NODE_TIMEOUT = "cluster-node-timeout";
+    public static final String ANNOUNCE_IP = "cluster-announce-ip";
+    /** What clients are shown instead of the IP; Valkey. */
+    public static final List<String> ANNOUNCE_CLIENT_IPS = List.of("cluster-announce-client-ipv4", "cluster-announce-client-ipv6");
+    /** What a server does with writes when its memory is full; any but {@code noeviction} and it drops keys for them. */
+    public static final String MAXMEMORY_POLICY = "maxmemory-policy";
+    /** Threads that read and write for the main thread; see {@link MoveWay}. */
+    public static final String IO_THREADS = "io-threads";
+    /** {@code yes}: servers replicate with TLS, and migrate slots so. */
+    public static final String TLS_REPLICATION = "tls-replication";
+    /** {@code yes}: one slot without owner stops the whole cluster. */
+    public static final String REQUIRE_FULL_COVERAGE = "cluster-require-full-coverage";
+
+    /** When a server saves by itself; empty where it does not. */
+    public static final String SAVE = "save";
+    /** {@code yes}: a server whose last save has failed takes no writes. */
+    public static final String STOP_WRITES = "stop-writes-on-bgsave-error";
+    /** Milliseconds until a failover that was asked for is given up; Valkey since 8.1. */
+    public static final String FAILOVER_TIMEOUT = "cluster-manual-failover-timeout";
+    /** {@code yes}: statistics by slot are kept; see {@code plan.KnownBugs}. */
+    public static final String SLOT_STATS = "cluster-slot-stats-enabled";
+
+    /** Those that maintenance may change, hence records and puts back. */
+    public static final List<String> CHANGED = List.of(ALLOW_REPLICA_MIGRATION, HANDOVER_BYTES, PAST_MIGRATIONS);
+    /** What earlier versions gave, to settings that are no longer changed. Their snapshots say what is to be put back. */
+    private static final Map<String, Set<String>> GIVEN_BEFORE = Map.of(NODE_TIMEOUT, Set.of("501"),
+            HZ, Set.of("499", "19"), LOG_LEVEL, Set.of("warning"), RDB_COMPRESSION, Set.of("no"), DISKLESS_LOAD, Set.of("on-empty-db"),
+            REPLICA_NO_FAILOVER, Set.of("yes"), REPL_BACKLOG_SIZE, Set.of(String.valueOf(64L << 20)));
+    /** The settings that only earlier versions changed. */
+    public static final List<String> CHANGED_BEFORE = GIVEN_BEFORE.keySet().stream().sorted().toList();
+    /** All that leaving puts back. */
+    public static final List<String> PUT_BACK = Stream.of(CHANGED, CHANGED_BEFORE).flatMap(List::stream).toList();
+    /** All that an observation asks for. */
+    public static final List<String> READ = Stream.of(PUT_BACK,
+            List.of(MIN_REPLICAS_TO_WRITE, ANNOUNCE_IP, MAXMEMORY_POLICY, IO_THREADS, REQUIRE_FULL_COVERAGE, SLOT_STATS, SAVE, STOP_WRITES,
+                    FAILOVER_TIMEOUT, TLS_REPLICATION),
+            ANNOUNCE_CLIENT_IPS).flatMap(List::stream).toList();
+
+    private Setting() {
+    }
+
+    /** Is it a value that maintenance gives, or gave in an earlier version? */
+    public static boolean isOurs(String name, String value) {
+        return CHANGED.contains(name) ? value.equals(given(name)) : GIVEN_BEFORE.getOrDefault(name, Set.of()).contains(value);
+    }
+
+    /** The value that maintenance gives a setting, where it changes it. */
+    public static String given(String name) {
+        return switch (name) {
+            case ALLOW_REPLICA_MIGRATION -> "no";
+            // sent in some ms; a number that nobody else writes, so that it is known again
+            case HANDOVER_BYTES -> "1000000";
+            // enough to see how the last ones went; a number that nobody else writes
+            case PAST_MIGRATIONS -> "21";
+            default -> throw new IllegalArgumentException("maintenance does not change " + name);
+        };
+    }
+}

@@ -1,0 +1,2 @@
+/** Slots that are counted or migrated. */
+package dev.redismaintenance.cluster.slots;

@@ -1,0 +1,2 @@
+/** Formats of sizes, counts and times for messages. */
+package dev.redismaintenance.cluster.text;

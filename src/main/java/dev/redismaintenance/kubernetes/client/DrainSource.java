@@ -1,0 +1,55 @@
+package dev.redismaintenance.kubernetes.client;
+
+import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.Machines;
+import dev.redismaintenance.kubernetes.node.NodeReader;
+import dev.redismaintenance.kubernetes.node.Removal;
+import dev.redismaintenance.kubernetes.watch.Informers;
+import io.fabric8.kubernetes.api.model.Node;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What automatic maintenance goes by, from the informers alone: who asks for it, and the Kubernetes Nodes. */
+public final class DrainSource {
+    private final Informers informers;
+
+    public DrainSource(Informers informers) {
+        this.informers = informers;
+    }
+
+    /** Returns the pods that ask for it themselves, by namespace. */
+    public Map<String, Set<String>> askingPods() {
+        return informers.pods().names(pod -> pod.reach().automatic());
+    }
+
+    /** Returns the StatefulSets that ask for it, by namespace. */
+    public Map<String, Set<String>> askingSets() {
+        return informers.askingSets();
+    }
+
+    /** Returns whether it is known who asks in the namespace. A list that is half read would end the maintenances of the other half. */
+    public boolean knows(String namespace) {
+        return informers.watching(Informers.Kind.PODS, namespace)
+                && informers.watching(Informers.Kind.STATEFUL_SETS, namespace);
+    }
+
+    /** Returns all Kubernetes Nodes, or empty while they are not known. */
+    public Optional<List<Machine>> machines() {
+        return informers
+                .nodes()
+                .map(nodes -> nodes.stream().map(DrainSource::machine).toList());
+    }
+
+    private static Machine machine(Node node) {
+        Map<String, String> notes =
+                Optional.ofNullable(node.getMetadata().getAnnotations()).orElse(Map.of());
+        return new Machine(
+                node.getMetadata().getName(),
+                NodeReader.cordoned(node),
+                Fabric8Machines.words(notes.get(Machines.CORDONED_FOR)),
+                Removal.of(node),
+                Fabric8Machines.words(notes.get(Machines.DECLINED)));
+    }
+}

@@ -1,0 +1,373 @@
+package dev.redismaintenance.kubernetes.client;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.Keeper;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.LeaseState;
+import dev.redismaintenance.kubernetes.Pages;
+import dev.redismaintenance.kubernetes.PodHints;
+import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.kubernetes.node.NodeReader;
+import dev.redismaintenance.kubernetes.node.SharedNodes;
+import dev.redismaintenance.kubernetes.pod.MarkText;
+import dev.redismaintenance.kubernetes.pod.PodHintsReader;
+import dev.redismaintenance.kubernetes.pod.PodReader;
+import dev.redismaintenance.kubernetes.pod.UpdatePlanReader;
+import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.kubernetes.watch.ListedNodes;
+import dev.redismaintenance.kubernetes.watch.PodSource;
+import dev.redismaintenance.kubernetes.watch.RecentReads;
+import dev.redismaintenance.snapshot.LoansText;
+import dev.redismaintenance.snapshot.Snapshot;
+import dev.redismaintenance.snapshot.SnapshotMap;
+import dev.redismaintenance.snapshot.TransfersText;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.EventBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** {@link Kubernetes} with the fabric8 client. */
+public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernetes {
+    /** The name under which the API server knows our fields. */
+    public static final String FIELD_MANAGER = ApiCalls.FIELD_MANAGER;
+    private static final PatchContext STRATEGIC = new PatchContext.Builder().withPatchType(PatchType.STRATEGIC_MERGE)
+            .withFieldManager(FIELD_MANAGER).build();
+    private static final PatchContext APPLY = new PatchContext.Builder().withPatchType(PatchType.SERVER_SIDE_APPLY)
+            .withFieldManager(FIELD_MANAGER).withForce(true).build();
+
+    /** Of a Lease that does not say how long it is held. */
+    private static final int LEASE_SECONDS = 15;
+
+    private final KubernetesClient client;
+    private final SharedNodes sharedNodes;
+    private final RecentReads reads;
+    private final PodSource podSource;
+    private final boolean selectsPods;
+
+    /** Everything is read anew each time, with all pods of the namespace. */
+    public Fabric8Kubernetes(KubernetesClient client) {
+        this(client, Optional.empty(), new RecentReads(Optional.empty()));
+    }
+
+    /** @param informers what is read is good until they tell of a change */
+    public Fabric8Kubernetes(KubernetesClient client, Informers informers) {
+        this(client, Optional.of(informers), new RecentReads(Optional.of(informers)));
+    }
+
+    private Fabric8Kubernetes(KubernetesClient client, Optional<Informers> informers, RecentReads reads) {
+        super(client, informers);
+        this.client = client;
+        this.reads = reads;
+        this.podSource = new PodSource(client, informers, reads);
+        this.selectsPods = informers.isPresent();
+        this.sharedNodes = new SharedNodes(new ListedNodes(new NodeReader(client), informers, reads), System::nanoTime);
+    }
+
+    /** Returns one that needs no {@link #refresh}: it keeps no read, and takes from the informers only what a query does not ask for. */
+    public static Fabric8Kubernetes alwaysFresh(KubernetesClient client, Informers informers) {
+        return new Fabric8Kubernetes(client, Optional.of(informers), new RecentReads(Optional.empty()));
+    }
+
+    @Override
+    public boolean selectsPods() {
+        return selectsPods;
+    }
+
+    @Override
+    public List<PodFacts> pods(String namespace) throws KubernetesException {
+        return pods(namespace, PodQuery.NONE);
+    }
+
+    @Override
+    public List<PodFacts> pods(String namespace, PodQuery query) throws KubernetesException {
+        List<PodFacts> pods = podSource.read(namespace, query);
+        Map<String, SharedNodes.Facts> nodes = sharedNodes.of(pods.stream().map(PodFacts::kubernetesNode).flatMap(Optional::stream)
+                .toList());
+        return pods.stream().map(p -> p.kubernetesNode().map(nodes::get).map(n -> p.onNode(n.zone(), n.cordoned())).orElse(p)).toList();
+    }
+
+    @Override
+    public Optional<Object> version(String namespace) {
+        return reads.version(namespace);
+    }
+
+    @Override
+    public boolean refresh(String namespace) {
+        return reads.forget(namespace);
+    }
+
+    @Override
+    public Optional<Keeper> keeper(String namespace, String pod) throws KubernetesException {
+        return ApiCalls.call("get", "pods", () -> Optional.ofNullable(client.pods().inNamespace(namespace).withName(pod).get())
+                .flatMap(p -> Keeper.of(p, name -> statefulSet(namespace, name))));
+    }
+
+    @Override
+    public PodHints hints(String namespace, String pod) throws KubernetesException {
+        return Optional.ofNullable(ApiCalls.call("get", "pods", () -> client.pods().inNamespace(namespace).withName(pod).get()))
+                .filter(p -> p.getSpec() != null).map(p -> PodHintsReader.read(p, Instant.now())).orElse(PodHints.NONE);
+    }
+
+    /** Not everybody lets this operator read them. */
+    private Optional<StatefulSet> statefulSet(String namespace, String name) {
+        try {
+            return Optional.ofNullable(client.apps().statefulSets().inNamespace(namespace).withName(name).get());
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<PodFacts> pod(String namespace, String name) throws KubernetesException {
+        return Optional.ofNullable(ApiCalls.call("get", "pods", () -> client.pods().inNamespace(namespace).withName(name).get()))
+                .filter(p -> p.getSpec() != null).map(p -> PodReader.read(p, Map.of()));
+    }
+
+    /** Conditions are merged by their type, so the others of the pod, which are the kubelet's, are not touched. */
+    @Override
+    public void sayInService(String namespace, PodFacts pod, boolean inService) throws KubernetesException {
+        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        Map<String, Object> condition = Map.of("type", PodReader.IN_SERVICE, "status", inService ? "True" : "False", "lastTransitionTime", now,
+                "reason", inService ? "Open" : "Maintenance",
+                "message", inService ? "no maintenance keeps the pod out of service" : "the pod's node is in maintenance or not yet restored");
+        String patch = ApiCalls.json(Map.of("metadata", Map.of("uid", pod.uid()), "status", Map.of("conditions", List.of(condition))));
+        try {
+            client.pods().inNamespace(namespace).withName(pod.name()).subresource("status").patch(STRATEGIC, patch);
+        } catch (KubernetesClientException e) {
+            if (!ApiCalls.gone(e)) {
+                throw ApiCalls.told("patch", "pods/status", e);
+            }
+        }
+    }
+
+    @Override
+    public List<NodeMaintenance> maintenances(String namespace) throws KubernetesException {
+        return reads.of(Informers.Kind.MAINTENANCES, "nodemaintenances", namespace,
+                () -> Pages.list("nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace), Optional::of));
+    }
+
+    @Override
+    public void mark(String namespace, String podName, Mark mark) throws KubernetesException {
+        patchPod(namespace, podName, mark.open() ? null : "true", MarkText.write(mark));
+    }
+
+    @Override
+    public void unmark(String namespace, String podName) throws KubernetesException {
+        patchPod(namespace, podName, null, null);
+    }
+
+    @Override
+    public void sayDrainable(String namespace, String podName, boolean drainable) throws KubernetesException {
+        Map<String, Object> label = Collections.singletonMap(MarkText.DRAINABLE, drainable ? "true" : null);
+        String patch = ApiCalls.json(Map.of("metadata", Map.of("labels", label)));
+        ApiCalls.call("patch", "pods", () -> client.pods().inNamespace(namespace).withName(podName).patch(ApiCalls.MERGE, patch));
+    }
+
+    private void patchPod(String namespace, String podName, String label, String annotation) throws KubernetesException {
+        Map<String, Object> metadata = new HashMap<>();
+        Map<String, Object> labels = new HashMap<>();
+        labels.put(MarkText.LABEL, label);
+        labels.put(MarkText.DRAINABLE, null);
+        metadata.put("labels", labels);
+        metadata.put("annotations", Collections.singletonMap(MarkText.ANNOTATION, annotation));
+        String patch = ApiCalls.json(Map.of("metadata", metadata));
+        ApiCalls.call("patch", "pods", () -> client.pods().inNamespace(namespace).withName(podName).patch(ApiCalls.MERGE, patch));
+    }
+
+    @Override
+    public List<Snapshot> snapshots(String namespace) throws KubernetesException {
+        return reads.of(Informers.Kind.SNAPSHOTS, "snapshots", namespace, () -> Pages.list("configmaps",
+                client.configMaps().inNamespace(namespace).withLabel(SnapshotMap.LABEL)
+                        .withLabelNotIn(SnapshotMap.LABEL, SnapshotMap.REQUESTED), map -> Optional.of(SnapshotMap.read(map))));
+    }
+
+    @Override
+    public List<Snapshot> requestedSnapshots(String namespace) throws KubernetesException {
+        return reads.of(Informers.Kind.SNAPSHOTS, "requested snapshots", namespace, () -> Pages.list("configmaps",
+                client.configMaps().inNamespace(namespace).withLabel(SnapshotMap.LABEL, SnapshotMap.REQUESTED),
+                map -> Optional.of(SnapshotMap.read(map))));
+    }
+
+    @Override
+    public Optional<Snapshot> snapshot(String namespace, String name) throws KubernetesException {
+        return Optional.ofNullable(ApiCalls.call("get", "configmaps", () -> client.configMaps().inNamespace(namespace).withName(name)
+                .get()))
+                .map(SnapshotMap::read);
+    }
+
+    @Override
+    public void createSnapshot(String namespace, String name, String kind, Placement placement) throws KubernetesException {
+        try {
+            client.configMaps().resource(SnapshotMap.of(namespace, name, kind, placement)).create();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                throw ApiCalls.told("create", "configmaps", e);
+            }
+        }
+    }
+
+    @Override
+    public void recordLoans(String namespace, String snapshotName, List<Loan> loans) throws KubernetesException {
+        annotate(namespace, snapshotName, SnapshotMap.LOANS, LoansText.write(loans));
+    }
+
+    @Override
+    public void recordTransfers(String namespace, String snapshotName, List<Transfer> transfers) throws KubernetesException {
+        annotate(namespace, snapshotName, SnapshotMap.TRANSFERS, TransfersText.write(transfers));
+    }
+
+    @Override
+    public void recordSuccessors(String namespace, String snapshotName, List<NodeId> ids) throws KubernetesException {
+        annotate(namespace, snapshotName, SnapshotMap.SUCCESSORS, SnapshotMap.successors(ids));
+    }
+
+    private void annotate(String namespace, String snapshotName, String annotation, String text) throws KubernetesException {
+        String patch = ApiCalls.json(Map.of("metadata", Map.of("annotations", Map.of(annotation, text))));
+        ApiCalls.call("patch", "configmaps", () -> client.configMaps().inNamespace(namespace).withName(snapshotName).patch(ApiCalls.MERGE,
+                patch));
+    }
+
+    @Override
+    public void deleteSnapshot(String namespace, String name) throws KubernetesException {
+        ApiCalls.call("delete", "configmaps", () -> client.configMaps().inNamespace(namespace).withName(name).delete());
+    }
+
+    @Override
+    public Optional<Map<String, String>> secret(String namespace, String name) throws KubernetesException {
+        return Optional.ofNullable(ApiCalls.call("get", "secrets", () -> client.secrets().inNamespace(namespace).withName(name).get()))
+                .map(s -> Optional.ofNullable(s.getData()).orElse(Map.of()).entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey,
+                        e -> new String(Base64.getMimeDecoder().decode(e.getValue()), StandardCharsets.UTF_8))));
+    }
+
+    @Override
+    public Optional<String> connectionOf(String namespace, String statefulSet) throws KubernetesException {
+        return Optional.ofNullable(ApiCalls.call("get", "statefulsets", () -> client.apps().statefulSets().inNamespace(namespace)
+                .withName(statefulSet).get()))
+                .map(s -> s.getMetadata().getAnnotations()).map(a -> a.get(PodReader.CONNECTION));
+    }
+
+    @Override
+    public Optional<UpdatePlan> updateOf(String namespace, String statefulSet) throws KubernetesException {
+        return Optional.ofNullable(ApiCalls.call("get", "statefulsets", () -> client.apps().statefulSets().inNamespace(namespace)
+                .withName(statefulSet).get()))
+                .flatMap(UpdatePlanReader::read);
+    }
+
+    @Override
+    public Optional<LeaseState> lease(String namespace, String name) throws KubernetesException {
+        return Optional.ofNullable(ApiCalls.call("get", "leases.coordination.k8s.io", () -> client.leases().inNamespace(namespace)
+                .withName(name).get())).map(lease -> {
+            Optional<LeaseSpec> spec = Optional.ofNullable(lease.getSpec());
+            return new LeaseState(spec.map(LeaseSpec::getHolderIdentity).orElse(""),
+                    Duration.ofSeconds(spec.map(LeaseSpec::getLeaseDurationSeconds).orElse(LEASE_SECONDS)),
+                    spec.map(LeaseSpec::getAcquireTime).map(String::valueOf).orElse(""), lease.getMetadata().getResourceVersion());
+        });
+    }
+
+    @Override
+    public boolean writeLease(String namespace, String name, LeaseState state) throws KubernetesException {
+        boolean create = state.version().isEmpty();
+        ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
+        Lease lease = new LeaseBuilder().withNewMetadata().withNamespace(namespace).withName(name).withResourceVersion(create ? null : state.version()).endMetadata()
+                .withNewSpec().withHolderIdentity(state.holder()).withLeaseDurationSeconds((int) state.duration().toSeconds())
+                .withAcquireTime(state.since().isEmpty() ? now : ZonedDateTime.parse(state.since())).withRenewTime(now).endSpec().build();
+        try {
+            var resource = client.leases().inNamespace(namespace).resource(lease);
+            Lease written = create ? resource.create() : resource.update();
+            return written != null;
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT && e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+                throw ApiCalls.told(create ? "create" : "update", "leases.coordination.k8s.io", e);
+            }
+            return false;
+        }
+    }
+
+    /** A fresh object with nothing but the status: server-side apply must not come to own the spec. */
+    @Override
+    public void writeStatus(NodeMaintenance resource, NodeMaintenanceStatus status) throws KubernetesException {
+        NodeMaintenance fresh = new NodeMaintenance();
+        fresh.setMetadata(new ObjectMetaBuilder().withNamespace(resource.getMetadata().getNamespace())
+                .withName(resource.getMetadata().getName()).build());
+        fresh.setStatus(status);
+        ApiCalls.call("patch", "nodemaintenances/status", () -> client.resource(fresh).subresource("status").patch(APPLY));
+    }
+
+    /** The name is made from the content, so that a retry after a cut does not tell it twice. */
+    @Override
+    public void event(NodeMaintenance about, Event event) throws KubernetesException {
+        var meta = about.getMetadata();
+        String now = java.time.Instant.now().truncatedTo(java.time.temporal.ChronoUnit.SECONDS).toString();
+        String hash = Integer.toHexString((meta.getUid() + event.reason() + event.occasion() + event.message()).hashCode());
+        var object = new EventBuilder()
+                .withNewMetadata().withNamespace(meta.getNamespace()).withName(cut(meta.getName(), 200) + "." + hash).endMetadata()
+                .withNewInvolvedObject().withApiVersion(about.getApiVersion()).withKind(about.getKind()).withNamespace(meta.getNamespace())
+                .withName(meta.getName()).withUid(meta.getUid()).endInvolvedObject()
+                .withType(event.warning() ? "Warning" : "Normal").withReason(event.reason()).withMessage(cut(event.message(), 1000))
+                .withFirstTimestamp(now).withLastTimestamp(now).withCount(1)
+                .withNewSource().withComponent(FIELD_MANAGER).endSource().withReportingComponent(FIELD_MANAGER)
+                .build();
+        try {
+            client.v1().events().inNamespace(meta.getNamespace()).resource(object).create();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT && !ApiCalls.namespaceEnds(e)) {
+                throw ApiCalls.told("create", "events", e);
+            }
+        }
+    }
+
+    /** By an event that would be created, but is not: to read a Namespace needs a permission of its own, to create events is granted anyway. */
+    @Override
+    public boolean ends(String namespace) throws KubernetesException {
+        var probe = new EventBuilder().withNewMetadata().withNamespace(namespace).withName("redis-maintenance-probe").endMetadata()
+                .withNewInvolvedObject().withKind("Namespace").withNamespace(namespace).withName(namespace).endInvolvedObject()
+                .withType("Normal").withReason("Probe").withReportingComponent(FIELD_MANAGER).build();
+        try {
+            client.v1().events().inNamespace(namespace).resource(probe).dryRun().create();
+            return false;
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN && e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                throw ApiCalls.told("create", "events", e);
+            }
+            return ApiCalls.namespaceEnds(e);
+        }
+    }
+
+    private static String cut(String text, int max) {
+        return text.length() <= max ? text : text.substring(0, max);
+    }
+}

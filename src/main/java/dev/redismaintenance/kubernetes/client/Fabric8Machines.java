@@ -1,0 +1,220 @@
+package dev.redismaintenance.kubernetes.client;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.cluster.pod.Elsewhere;
+import dev.redismaintenance.cluster.pod.Eviction;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.Machines;
+import dev.redismaintenance.kubernetes.Pages;
+import dev.redismaintenance.kubernetes.node.NodeReader;
+import dev.redismaintenance.kubernetes.pod.Asks;
+import dev.redismaintenance.kubernetes.pod.PodReader;
+import dev.redismaintenance.kubernetes.pod.PodRemoval;
+import dev.redismaintenance.kubernetes.pod.Standstill;
+import dev.redismaintenance.kubernetes.scheduling.LeanNodes;
+import dev.redismaintenance.kubernetes.scheduling.Relocation;
+import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.kubernetes.watch.Neighbours;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.net.HttpURLConnection;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** {@link Machines} with the fabric8 client. The cordon and for whom it is are changed in one patch: never one without the other. */
+class Fabric8Machines implements Machines {
+
+    private final KubernetesClient client;
+    private final Optional<Informers> informers;
+    private final PodRemoval removal;
+
+    Fabric8Machines(KubernetesClient client, Optional<Informers> informers) {
+        this.client = client;
+        this.informers = informers;
+        this.removal = new PodRemoval(client);
+    }
+
+    @Override
+    public Optional<Cordon> cordon(String kubernetesNode) throws KubernetesException {
+        return node(kubernetesNode).map(Fabric8Machines::cordon);
+    }
+
+    private Optional<Node> node(String name) throws KubernetesException {
+        return Optional.ofNullable(ApiCalls.call("get", "nodes", () -> client.nodes().withName(name).get()));
+    }
+
+    private static Cordon cordon(Node node) {
+        return new Cordon(NodeReader.cordoned(node), words(note(node, CORDONED_FOR)));
+    }
+
+    private static String note(Node node, String name) {
+        return Optional.ofNullable(node.getMetadata().getAnnotations()).map(a -> a.get(name)).orElse("");
+    }
+
+    /** Of an annotation, which may be null: they are parted by commas. */
+    static Set<String> words(String text) {
+        return text == null ? Set.of() : Arrays.stream(text.split(",")).map(String::strip).filter(word -> !word.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Override
+    public void changeCordon(String kubernetesNode, Cordon seen, Cordon wanted) throws KubernetesException {
+        Optional<Node> node = node(kubernetesNode);
+        if (node.isEmpty()) {
+            return;
+        }
+        if (!cordon(node.get()).equals(seen)) {
+            throw new KubernetesException("Kubernetes Node " + kubernetesNode + " has changed meanwhile", false, null);
+        }
+        Map<String, Object> metadata = new HashMap<>();
+        metadata.put("resourceVersion", node.get().getMetadata().getResourceVersion());
+        metadata.put("annotations", Collections.singletonMap(CORDONED_FOR,
+                wanted.holders().isEmpty() ? null : wanted.holders().stream().sorted().collect(Collectors.joining(","))));
+        Map<String, Object> patch = new LinkedHashMap<>();
+        patch.put("metadata", metadata);
+        if (wanted.unschedulable() != seen.unschedulable()) {
+            patch.put("spec", Collections.singletonMap("unschedulable", wanted.unschedulable() ? true : null));
+        }
+        String text = ApiCalls.json(patch);
+        ApiCalls.call("patch", "nodes", () -> client.nodes().withName(kubernetesNode).patch(ApiCalls.MERGE, text));
+    }
+
+    @Override
+    public void noteDeclined(String kubernetesNode, String namespace, boolean declined) throws KubernetesException {
+        Optional<Node> node = node(kubernetesNode);
+        Set<String> namespaces = new TreeSet<>(node.map(n -> words(note(n, DECLINED))).orElse(Set.of()));
+        boolean news = declined ? namespaces.add(namespace) : namespaces.remove(namespace);
+        if (node.isPresent() && news) {
+            Map<String, Object> metadata = new HashMap<>();
+            // another namespace's may be noted at the same time
+            metadata.put("resourceVersion", node.get().getMetadata().getResourceVersion());
+            metadata.put("annotations", Collections.singletonMap(DECLINED, namespaces.isEmpty() ? null : String.join(",", namespaces)));
+            String patch = ApiCalls.json(Map.of("metadata", metadata));
+            ApiCalls.call("patch", "nodes", () -> client.nodes().withName(kubernetesNode).patch(ApiCalls.MERGE, patch));
+        }
+    }
+
+    @Override
+    public List<PodFacts> asking(String namespace, List<PodFacts> pods) throws KubernetesException {
+        Map<String, Boolean> sets = new HashMap<>();
+        for (PodFacts pod : pods) {
+            Optional<String> set = setOf(pod);
+            if (set.isPresent() && !sets.containsKey(set.get())) {
+                sets.put(set.get(), asks(namespace, set.get()));
+            }
+        }
+        return pods.stream().filter(p -> p.reach().automatic() || setOf(p).filter(sets::get).isPresent()).toList();
+    }
+
+    private static Optional<String> setOf(PodFacts pod) {
+        return pod.reach().controller().filter(Reach.Controller::statefulSet).map(Reach.Controller::name);
+    }
+
+    /** Who may only watch them has seen one that asks, and cannot tell which here. */
+    private boolean asks(String namespace, String set) throws KubernetesException {
+        try {
+            return Optional.ofNullable(ApiCalls.call("get", "statefulsets", () -> client.apps().statefulSets().inNamespace(namespace)
+                    .withName(set).get())).filter(s -> Asks.of(s.getMetadata().getAnnotations())).isPresent();
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            return true;
+        }
+    }
+
+    @Override
+    public void createMaintenance(NodeMaintenance maintenance) throws KubernetesException {
+        try {
+            client.resource(maintenance).create();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                throw ApiCalls.told("create", "nodemaintenances", e);
+            }
+        }
+    }
+
+    /** The spec as a whole: what is not in it any more goes. */
+    @Override
+    public void changeMaintenance(NodeMaintenance maintenance) throws KubernetesException {
+        var meta = maintenance.getMetadata();
+        ApiCalls.call("patch", "nodemaintenances", () -> client.resources(NodeMaintenance.class).inNamespace(meta.getNamespace())
+                .withName(meta.getName())
+                .edit(m -> {
+                    m.setSpec(maintenance.getSpec());
+                    m.getMetadata().setAnnotations(meta.getAnnotations());
+                    return m;
+                }));
+    }
+
+    @Override
+    public void annotateMaintenance(NodeMaintenance maintenance, String name, String value) throws KubernetesException {
+        var meta = maintenance.getMetadata();
+        String patch = ApiCalls.json(Map.of("metadata", Map.of("annotations", Map.of(name, value))));
+        ApiCalls.call("patch", "nodemaintenances", () -> client.resources(NodeMaintenance.class).inNamespace(meta.getNamespace())
+                .withName(meta.getName()).patch(ApiCalls.MERGE, patch));
+    }
+
+    @Override
+    public void deleteMaintenance(NodeMaintenance maintenance) throws KubernetesException {
+        var meta = maintenance.getMetadata();
+        ApiCalls.call("delete", "nodemaintenances",
+                () -> client.resources(NodeMaintenance.class).inNamespace(meta.getNamespace()).withName(meta.getName()).delete());
+    }
+
+    @Override
+    public Elsewhere elsewhere(String namespace, String pod) throws KubernetesException {
+        Pod found = wholePod(namespace, pod)
+                .orElseThrow(() -> new KubernetesException("there is no pod " + pod + " any more", false, null));
+        Map<String, PersistentVolume> volumes = new HashMap<>();
+        for (String claim : PodReader.claims(found)) {
+            volume(namespace, claim).ifPresent(volume -> volumes.put(claim, volume));
+        }
+        Optional<List<Node>> watched = informers.flatMap(Informers::nodes);
+        List<Node> nodes = watched.isPresent() ? watched.get()
+                : Pages.list("nodes", client.nodes(), node -> Optional.of(LeanNodes.of(node)));
+        return new Relocation(found, nodes, new Neighbours(client, informers).of(found), volumes).answer();
+    }
+
+    private Optional<Pod> wholePod(String namespace, String name) throws KubernetesException {
+        return Optional.ofNullable(ApiCalls.call("get", "pods", () -> client.pods().inNamespace(namespace).withName(name).get()));
+    }
+
+    private Optional<PersistentVolume> volume(String namespace, String claim) throws KubernetesException {
+        Optional<String> name = Optional.ofNullable(ApiCalls.call("get", "persistentvolumeclaims",
+                        () -> client.persistentVolumeClaims().inNamespace(namespace).withName(claim).get()))
+                .map(found -> found.getSpec().getVolumeName()).filter(volume -> !volume.isEmpty());
+        if (name.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(ApiCalls.call("get", "persistentvolumes", () -> client.persistentVolumes().withName(name.get()).get()));
+    }
+
+    @Override
+    public Eviction evict(String namespace, String pod, String uid) throws KubernetesException {
+        return removal.evict(namespace, pod, uid);
+    }
+
+    @Override
+    public void deletePod(String namespace, String pod, String uid) throws KubernetesException {
+        removal.delete(namespace, pod, uid);
+    }
+
+    @Override
+    public Optional<String> standstill(String namespace, String pod) throws KubernetesException {
+        return wholePod(namespace, pod).flatMap(Standstill::of);
+    }
+}

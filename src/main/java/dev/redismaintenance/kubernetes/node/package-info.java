@@ -1,0 +1,2 @@
+/** Readers of Kubernetes Nodes: cordons, zones and taints. */
+package dev.redismaintenance.kubernetes.node;

@@ -1,0 +1,167 @@
+package dev.redismaintenance.kubernetes.pod;
+
+import dev.redismaintenance.kubernetes.PodHints;
+import dev.redismaintenance.kubernetes.PodHints.Login;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.EnvFromSource;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarSource;
+import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.SecretVolumeSource;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads {@link PodHints}. Of several containers only those count that may be the server's, and those that have to end before it starts:
+ * what becomes of another one does not keep the server from answering. Of Secrets only names are told, which the pod's spec has.
+ */
+public final class PodHintsReader {
+    private static final String CRASH_LOOP = "CrashLoopBackOff";
+    /** The kubelet waits at most five minutes before it starts a container again. */
+    private static final Duration RECENT = Duration.ofMinutes(10);
+
+    private static final Pattern PASSWORD = Pattern.compile("(?i).*(?:pass|_auth).*");
+    private static final String FILE = "_FILE";
+    /** Istio, Linkerd, Kuma, Consul, and what others name after the proxy that most of them run. */
+    private static final Set<String> MESHES =
+            Set.of("istio-proxy", "linkerd-proxy", "kuma-sidecar", "consul-dataplane", "envoy", "envoy-sidecar");
+
+    private final Pod pod;
+    private final List<Container> servers;
+    private final Instant now;
+
+    private PodHintsReader(Pod pod, Instant now) {
+        this.pod = pod;
+        List<Container> likely = ListeningReader.servers(pod.getSpec().getContainers());
+        this.servers = likely.isEmpty() ? pod.getSpec().getContainers() : likely;
+        this.now = now;
+    }
+
+    public static PodHints read(Pod pod, Instant now) {
+        PodHintsReader reader = new PodHintsReader(pod, now);
+        Optional<PodStatus> status = Optional.ofNullable(pod.getStatus());
+        return new PodHints(
+                status.flatMap(reader::failing),
+                status.flatMap(Standstill::unscheduled),
+                reader.password(),
+                reader.mesh());
+    }
+
+    private Optional<String> failing(PodStatus status) {
+        Stream<ContainerStatus> before = status.getInitContainerStatuses().stream();
+        Stream<ContainerStatus> own = status.getContainerStatuses().stream()
+                .filter(c -> servers.stream().anyMatch(s -> s.getName().equals(c.getName())));
+        Optional<String> why = Stream.concat(before, own)
+                .flatMap(c -> Standstill.of(c).or(() -> startedAgain(c)).map(words -> words + "; " + more(c)).stream())
+                .findFirst();
+        return why.or(() -> evicted(status))
+                .map(words -> "pod " + pod.getMetadata().getName() + ": " + words);
+    }
+
+    /** Between two ends of a crash loop; one that ended long ago has another trouble now. */
+    private Optional<String> startedAgain(ContainerStatus c) {
+        return Optional.ofNullable(c.getLastState())
+                .map(ContainerState::getTerminated)
+                .filter(t -> !Boolean.TRUE.equals(c.getReady()) && t.getExitCode() != 0 && t.getFinishedAt() != null)
+                .filter(t ->
+                        Duration.between(Instant.parse(t.getFinishedAt()), now).compareTo(RECENT) < 0)
+                .map(t -> "container " + c.getName() + " has just ended with exit code " + t.getExitCode()
+                        + " and was restarted");
+    }
+
+    private String more(ContainerStatus c) {
+        String where = " -n " + pod.getMetadata().getNamespace() + " "
+                + pod.getMetadata().getName();
+        ContainerState state = Optional.ofNullable(c.getState()).orElseGet(ContainerState::new);
+        boolean hasRun = state.getWaiting() == null
+                || CRASH_LOOP.equals(state.getWaiting().getReason());
+        return hasRun
+                ? "its log says why: kubectl logs" + where + " -c " + c.getName()
+                        + (state.getRunning() == null ? "" : " --previous")
+                : "fix what it names; kubectl describe pod" + where + " has the details";
+    }
+
+    /** Nothing starts such a pod again. */
+    private static Optional<String> evicted(PodStatus status) {
+        return Optional.of(status)
+                .filter(s -> "Failed".equals(s.getPhase()) && s.getReason() != null)
+                .map(s -> s.getReason() + (s.getMessage() == null ? "" : ", " + s.getMessage())
+                        + "; delete it, so that it is recreated");
+    }
+
+    /** Exporters and the like log in as well. */
+    private Optional<Login> password() {
+        return Stream.concat(servers.stream(), pod.getSpec().getContainers().stream())
+                .flatMap(this::logins)
+                .findFirst();
+    }
+
+    private Stream<Login> logins(Container container) {
+        Stream<Login> named = container.getEnv().stream()
+                .filter(e -> PASSWORD.matcher(e.getName()).matches())
+                .flatMap(e -> Stream.concat(reference(e).stream(), file(container, e).stream()));
+        Stream<Login> whole = container.getEnvFrom().stream()
+                .map(EnvFromSource::getSecretRef)
+                .filter(ref -> ref != null && ref.getName() != null)
+                .map(ref -> new Login("its environment", ref.getName(), Optional.empty()));
+        return Stream.concat(named, whole);
+    }
+
+    private static Optional<Login> reference(EnvVar variable) {
+        return Optional.ofNullable(variable.getValueFrom())
+                .map(EnvVarSource::getSecretKeyRef)
+                .filter(ref -> ref.getName() != null)
+                .map(ref -> new Login(variable.getName(), ref.getName(), Optional.ofNullable(ref.getKey())));
+    }
+
+    /** The variable names a file, and a Secret is mounted there. */
+    private Optional<Login> file(Container container, EnvVar variable) {
+        String path = Optional.ofNullable(variable.getValue())
+                .filter(value -> variable.getName().endsWith(FILE))
+                .orElse("");
+        return container.getVolumeMounts().stream()
+                .filter(m -> path.startsWith(m.getMountPath() + "/"))
+                .flatMap(m -> secret(m)
+                        .map(s -> new Login(
+                                variable.getName(),
+                                s.getSecretName(),
+                                Optional.of(
+                                        key(s, path.substring(m.getMountPath().length() + 1)))))
+                        .stream())
+                .findFirst();
+    }
+
+    private Optional<SecretVolumeSource> secret(VolumeMount mount) {
+        return pod.getSpec().getVolumes().stream()
+                .filter(v -> v.getName().equals(mount.getName()))
+                .map(Volume::getSecret)
+                .filter(s -> s != null && s.getSecretName() != null)
+                .findFirst();
+    }
+
+    private static String key(SecretVolumeSource secret, String file) {
+        return secret.getItems().stream()
+                .filter(item -> file.equals(item.getPath()))
+                .map(KeyToPath::getKey)
+                .findFirst()
+                .orElse(file);
+    }
+
+    private Optional<String> mesh() {
+        return Stream.concat(pod.getSpec().getContainers().stream(), pod.getSpec().getInitContainers().stream())
+                .map(Container::getName)
+                .filter(MESHES::contains)
+                .findFirst();
+    }
+}

@@ -1,0 +1,2 @@
+/** Readers of pods, and their eviction. */
+package dev.redismaintenance.kubernetes.pod;

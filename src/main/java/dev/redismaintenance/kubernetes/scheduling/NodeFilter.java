@@ -1,0 +1,183 @@
+package dev.redismaintenance.kubernetes.scheduling;
+
+import dev.redismaintenance.kubernetes.pod.PodReader;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Could a Kubernetes Node take a pod? Answered as the scheduler does, by what is required: labels, taints, volumes, and anti-affinity and
+ * spread among the pods of the namespace. What is not looked at, such as free memory, excludes no Node.
+ */
+public final class NodeFilter {
+    private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
+
+    private final Pod pod;
+    private final List<Node> nodes;
+    private final List<Neighbour> neighbours;
+    private final Collection<PersistentVolume> volumes;
+    /** The counts are the same for each of thousands of Nodes. */
+    private final Map<TopologySpreadConstraint, Map<String, Long>> domains = new HashMap<>();
+
+    /** Another pod, which runs or is going to. */
+    private record Neighbour(Pod pod, Node node) {}
+
+    /**
+     * @param nodes   all there are
+     * @param pods    of the pod's namespace
+     * @param volumes the pod's
+     */
+    NodeFilter(Pod pod, List<Node> nodes, List<Pod> pods, Collection<PersistentVolume> volumes) {
+        this.pod = pod;
+        this.nodes = nodes;
+        this.volumes = volumes;
+        Map<String, Node> byName =
+                nodes.stream().collect(Collectors.toMap(n -> n.getMetadata().getName(), n -> n));
+        this.neighbours = pods.stream()
+                .filter(p -> !p.getMetadata().getName().equals(pod.getMetadata().getName()) && stays(p))
+                .flatMap(p -> PodReader.machine(p).map(byName::get).map(node -> new Neighbour(p, node)).stream())
+                .toList();
+    }
+
+    private static boolean stays(Pod pod) {
+        return pod.getMetadata().getDeletionTimestamp() == null
+                && Optional.ofNullable(pod.getStatus())
+                        .map(s -> s.getPhase())
+                        .filter(ENDED::contains)
+                        .isEmpty();
+    }
+
+    /** The first that there is. */
+    Optional<Obstacle> obstacle(Node node) {
+        return Stream.of(Obstacle.values()).filter(o -> !passes(o, node)).findFirst();
+    }
+
+    private boolean passes(Obstacle obstacle, Node node) {
+        return switch (obstacle) {
+            case NOT_READY -> ready(node);
+            case LABELS -> selected(node);
+            case TAINT -> Tolerance.ofTaints(pod, node);
+            case VOLUME -> volumes.stream().allMatch(v -> reaches(v, node));
+            case ANTI_AFFINITY -> neighbours.stream().noneMatch(other -> apart(other, node));
+            case SPREAD -> pod.getSpec().getTopologySpreadConstraints().stream().allMatch(c -> spread(c, node));
+            case CORDONED -> Tolerance.ofCordon(pod, node);
+        };
+    }
+
+    static boolean ready(Node node) {
+        return node.getStatus() != null
+                && node.getStatus().getConditions().stream()
+                        .filter(c -> "Ready".equals(c.getType()))
+                        .map(NodeCondition::getStatus)
+                        .anyMatch("True"::equals);
+    }
+
+    private boolean selected(Node node) {
+        Map<String, String> wanted =
+                Optional.ofNullable(pod.getSpec().getNodeSelector()).orElse(Map.of());
+        return labels(node).entrySet().containsAll(wanted.entrySet())
+                && Optional.ofNullable(pod.getSpec().getAffinity())
+                        .map(a -> a.getNodeAffinity())
+                        .map(a -> a.getRequiredDuringSchedulingIgnoredDuringExecution())
+                        .filter(required -> !Selectors.matches(required, node))
+                        .isEmpty();
+    }
+
+    static boolean reaches(PersistentVolume volume, Node node) {
+        return Optional.ofNullable(volume.getSpec().getNodeAffinity())
+                .map(a -> a.getRequired())
+                .filter(required -> !Selectors.matches(required, node))
+                .isEmpty();
+    }
+
+    /** Either of the two may exclude the other. */
+    private boolean apart(Neighbour other, Node node) {
+        return Stream.concat(excluding(pod, other.pod()), excluding(other.pod(), pod))
+                .map(PodAffinityTerm::getTopologyKey)
+                .anyMatch(key -> labels(node).containsKey(key)
+                        && labels(node).get(key).equals(labels(other.node()).get(key)));
+    }
+
+    /** Returns the terms of the pod's required anti-affinity. */
+    public static Stream<PodAffinityTerm> antiAffinity(Pod pod) {
+        return Optional.ofNullable(pod.getSpec().getAffinity()).map(a -> a.getPodAntiAffinity()).stream()
+                .flatMap(a -> a.getRequiredDuringSchedulingIgnoredDuringExecution().stream());
+    }
+
+    public static boolean required(TopologySpreadConstraint constraint) {
+        return "DoNotSchedule".equals(constraint.getWhenUnsatisfiable());
+    }
+
+    private static Stream<PodAffinityTerm> excluding(Pod one, Pod other) {
+        return antiAffinity(one)
+                .filter(term -> ofOwnNamespace(term, one) && Selectors.matches(term.getLabelSelector(), labels(other)));
+    }
+
+    /** Which namespaces a selector selects by their labels cannot be told without reading them. */
+    private static boolean ofOwnNamespace(PodAffinityTerm term, Pod pod) {
+        LabelSelector selector = term.getNamespaceSelector();
+        boolean all =
+                selector != null && selector.getMatchExpressions().isEmpty() && Selectors.matches(selector, Map.of());
+        return all
+                || (selector == null && term.getNamespaces().isEmpty())
+                || term.getNamespaces().contains(pod.getMetadata().getNamespace());
+    }
+
+    /** With the pod there, its domain may have at most maxSkew pods more than the domain that has the fewest. */
+    private boolean spread(TopologySpreadConstraint constraint, Node node) {
+        if (!required(constraint)) {
+            return true;
+        }
+        Map<String, Long> counts = domains.computeIfAbsent(constraint, this::podsByDomain);
+        boolean tooFewDomains = constraint.getMinDomains() != null && counts.size() < constraint.getMinDomains();
+        long fewest = tooFewDomains
+                ? 0
+                : counts.values().stream().mapToLong(Long::longValue).min().orElse(0);
+        long most = fewest + constraint.getMaxSkew() - (alike(constraint, pod) ? 1 : 0);
+        Optional<String> domain = Optional.ofNullable(labels(node).get(constraint.getTopologyKey()));
+        return domain.filter(d -> counts.getOrDefault(d, 0L) <= most).isPresent();
+    }
+
+    private Map<String, Long> podsByDomain(TopologySpreadConstraint constraint) {
+        Map<String, Long> counts = new HashMap<>();
+        nodes.stream()
+                .filter(n -> counts(constraint, n))
+                .forEach(n -> counts.put(labels(n).get(constraint.getTopologyKey()), 0L));
+        neighbours.stream()
+                .filter(other -> counts(constraint, other.node()) && alike(constraint, other.pod()))
+                .forEach(other -> counts.merge(labels(other.node()).get(constraint.getTopologyKey()), 1L, Long::sum));
+        return counts;
+    }
+
+    /** A cordoned Node does, unless the constraint says otherwise: its few pods then keep others from being placed elsewhere. */
+    private boolean counts(TopologySpreadConstraint constraint, Node node) {
+        return labels(node).containsKey(constraint.getTopologyKey())
+                && ("Ignore".equals(constraint.getNodeAffinityPolicy()) || selected(node))
+                && (!"Honor".equals(constraint.getNodeTaintsPolicy())
+                        || (Tolerance.ofTaints(pod, node) && Tolerance.ofCordon(pod, node)));
+    }
+
+    private boolean alike(TopologySpreadConstraint constraint, Pod other) {
+        return Selectors.matches(constraint.getLabelSelector(), labels(other))
+                && constraint.getMatchLabelKeys().stream()
+                        .allMatch(key -> !labels(pod).containsKey(key)
+                                || labels(pod).get(key).equals(labels(other).get(key)));
+    }
+
+    private static Map<String, String> labels(HasMetadata object) {
+        return Selectors.labels(object);
+    }
+}

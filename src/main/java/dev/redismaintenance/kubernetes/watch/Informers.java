@@ -1,0 +1,216 @@
+package dev.redismaintenance.kubernetes.watch;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.node.NodeReader;
+import dev.redismaintenance.kubernetes.pod.Asks;
+import dev.redismaintenance.kubernetes.scheduling.LeanNodes;
+import dev.redismaintenance.snapshot.SnapshotMap;
+import dev.redismaintenance.threads.Daemons;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
+import io.fabric8.kubernetes.client.dsl.MixedOperation;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The operator's informers: one for each kind, or for each kind and namespace if the operator serves only some. They count the changes
+ * that matter, so that nothing is read again while nothing has changed.
+ *
+ * <p>NodeMaintenances have the SDK's informer, which reports here. The others are fabric8's without the SDK around them: the SDK (5.3.2)
+ * gives the informers of all namespaces one store, from which each then deletes the objects of the others.
+ */
+public final class Informers {
+    /** Lists that run at the same time. */
+    private static final int LISTS = 2;
+
+    private final ScheduledExecutorService executor =
+            Executors.newScheduledThreadPool(LISTS, Daemons.named("informer"));
+    private final Map<Scope, RetryingInformer<?>> informers = new LinkedHashMap<>();
+    private final Map<Scope, Long> changes = new ConcurrentHashMap<>();
+    private final PodCache pods = new PodCache(this::podChanged);
+    private final SlimCache<Node, Node> nodes =
+            new SlimCache<>(Node::new, node -> Optional.of(LeanNodes.of(node)), this::nodeChanged);
+    private final SlimCache<StatefulSet, Boolean> askingSets = new SlimCache<>(
+            StatefulSet::new,
+            set -> Optional.of(Asks.of(set.getMetadata().getAnnotations())).filter(asks -> asks),
+            change -> {});
+    private volatile Supplier<List<InformerState>> maintenances = List::of;
+    private volatile BiConsumer<String, String> gatedPods = (namespace, pod) -> {};
+
+    public enum Kind {
+        PODS("pods"),
+        MAINTENANCES("nodemaintenances"),
+        SNAPSHOTS("configmaps"),
+        NODES("nodes"),
+        STATEFUL_SETS("statefulsets");
+
+        private final String resource;
+
+        Kind(String resource) {
+            this.resource = resource;
+        }
+    }
+
+    /** @param namespace the empty string for the whole Kubernetes cluster */
+    private record Scope(Kind kind, String namespace) {}
+
+    /**
+     * @param namespaces that the operator serves; empty: all
+     * @param automatic  whether automatic maintenance is on, which needs StatefulSets and Kubernetes Nodes
+     */
+    public Informers(KubernetesClient client, List<String> namespaces, boolean automatic) {
+        SlimCache<ConfigMap, String> snapshots = new SlimCache<>(
+                ConfigMap::new,
+                map -> Optional.ofNullable(map.getMetadata().getResourceVersion()),
+                change -> changed(Kind.SNAPSHOTS, change.namespace()));
+        for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {
+            add(new Scope(Kind.PODS, namespace), false, in(client.pods(), namespace), pods.cache());
+            add(
+                    new Scope(Kind.SNAPSHOTS, namespace),
+                    true,
+                    in(client.configMaps(), namespace).withLabel(SnapshotMap.LABEL),
+                    snapshots);
+            if (automatic) {
+                add(
+                        new Scope(Kind.STATEFUL_SETS, namespace),
+                        false,
+                        in(client.apps().statefulSets(), namespace),
+                        askingSets);
+            }
+        }
+        add(new Scope(Kind.NODES, ""), !automatic, client.nodes(), nodes);
+    }
+
+    private static <T, L, R extends Resource<T>> FilterWatchListDeletable<T, L, R> in(
+            MixedOperation<T, L, R> kind, String namespace) {
+        return namespace.isEmpty() ? kind.inAnyNamespace() : kind.inNamespace(namespace);
+    }
+
+    private <T extends HasMetadata> void add(
+            Scope scope, boolean optional, FilterWatchListDeletable<T, ?, ?> source, SlimCache<T, ?> cache) {
+        Optional<String> namespace = Optional.of(scope.namespace()).filter(name -> !name.isEmpty());
+        InformerState initial =
+                new InformerState(scope.kind().resource, namespace, optional, InformerState.Phase.CONNECTING);
+        informers.put(scope, new RetryingInformer<>(initial, source, cache, executor));
+    }
+
+    /**
+     * Starts the informers. Those that take longer than {@code patience}, or fail, continue in the background.
+     *
+     * @param maintenanceInformers returns the states of the SDK's informers of NodeMaintenances
+     * @param gatedPodChanged      is told namespace and name of a new or changed pod that declares the readiness gate; it must not block
+     */
+    public void start(
+            Supplier<List<InformerState>> maintenanceInformers,
+            BiConsumer<String, String> gatedPodChanged,
+            Duration patience)
+            throws InterruptedException {
+        maintenances = maintenanceInformers;
+        gatedPods = gatedPodChanged;
+        informers.values().forEach(RetryingInformer::start);
+        long end = System.nanoTime() + patience.toNanos();
+        for (RetryingInformer<?> informer : informers.values()) {
+            if (!informer.awaitAttempt(Duration.ofNanos(end - System.nanoTime()))) {
+                return;
+            }
+        }
+    }
+
+    public void stop() {
+        informers.values().forEach(RetryingInformer::stop);
+        executor.shutdownNow();
+    }
+
+    /** Returns the state of every informer, including the SDK's. */
+    public List<InformerState> states() {
+        return Stream.concat(
+                        maintenances.get().stream(), informers.values().stream().map(RetryingInformer::state))
+                .toList();
+    }
+
+    /** Counts a change that the SDK's informer has reported. */
+    public void maintenanceChanged(String namespace) {
+        changed(Kind.MAINTENANCES, namespace);
+    }
+
+    /** Returns the names of the pods that declare the readiness gate, by namespace. */
+    public Map<String, Set<String>> gatedPods() {
+        return pods.names(pod -> pod.inService().declared());
+    }
+
+    /** Returns whether the pod exists and declares the readiness gate. */
+    public boolean isGated(String namespace, String pod) {
+        return pods.cache()
+                .get(namespace, pod)
+                .filter(entry -> entry.facts().inService().declared())
+                .isPresent();
+    }
+
+    private void podChanged(String namespace, Optional<PodFacts> now) {
+        changed(Kind.PODS, namespace);
+        now.filter(pod -> pod.inService().declared()).ifPresent(pod -> gatedPods.accept(namespace, pod.name()));
+    }
+
+    /** Kubernetes Nodes come, go and report their state all the time; a running maintenance depends only on their cordons. */
+    private void nodeChanged(SlimCache.Change<Node> change) {
+        if (change.before().filter(NodeReader::cordoned).isPresent()
+                != change.after().filter(NodeReader::cordoned).isPresent()) {
+            changed(Kind.NODES, "");
+        }
+    }
+
+    private void changed(Kind kind, String namespace) {
+        changes.merge(new Scope(kind, namespace), 1L, Long::sum);
+    }
+
+    /** Returns a number that stays the same while nothing that matters changes, or empty while changes would not be noticed. */
+    Optional<Long> version(Kind kind, String namespace) {
+        Scope scope = new Scope(kind, kind == Kind.NODES ? "" : namespace);
+        return watching(kind, namespace) ? Optional.of(changes.getOrDefault(scope, 0L)) : Optional.empty();
+    }
+
+    public boolean watching(Kind kind, String namespace) {
+        Stream<InformerState> covering = kind == Kind.MAINTENANCES
+                ? maintenances.get().stream()
+                        .filter(state ->
+                                state.namespace().map(namespace::equals).orElse(true))
+                : Stream.of(namespace, "")
+                        .map(name -> informers.get(new Scope(kind, name)))
+                        .filter(Objects::nonNull)
+                        .map(RetryingInformer::state);
+        return covering.anyMatch(state -> state.phase() == InformerState.Phase.WATCHING);
+    }
+
+    public PodCache pods() {
+        return pods;
+    }
+
+    /** Returns all Kubernetes Nodes, reduced by {@link LeanNodes}, or empty while they are not watched. */
+    public Optional<List<Node>> nodes() {
+        return watching(Kind.NODES, "") ? Optional.of(List.copyOf(nodes.in("").values())) : Optional.empty();
+    }
+
+    /** Returns the names of the StatefulSets that ask for automatic maintenance, by namespace. */
+    public Map<String, Set<String>> askingSets() {
+        return askingSets.namespaces().stream()
+                .collect(Collectors.toMap(
+                        namespace -> namespace, ns -> askingSets.in(ns).keySet()));
+    }
+}

@@ -1,0 +1,217 @@
+package dev.redismaintenance.kubernetes.watch;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.Pages;
+import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.kubernetes.pod.PodReader;
+import dev.redismaintenance.threads.Daemons;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers a {@link PodQuery}. The pods that it asks for come from the API server; the other pods that can matter come from the
+ * {@link PodCache}. They are read by name, because a label selector could miss a member and makes the API server scan the namespace.
+ * While pods are not watched, or may not be read by name, the namespace is listed instead.
+ */
+public final class PodSource {
+    private static final Logger LOG = LoggerFactory.getLogger(PodSource.class);
+    /** Names and addresses also come from what servers announce, and become part of a URL. */
+    private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
+
+    private static final Pattern IP = Pattern.compile("[0-9.]{7,15}|[0-9a-fA-F]*:[0-9a-fA-F:.]+");
+    /** A list can contain pods that are not followed, of whose changes no informer tells. */
+    private static final Duration LIST_KEPT = Duration.ofMinutes(1);
+
+    private static final int PARALLEL_GETS = 8;
+
+    private final KubernetesClient client;
+    private final Optional<Informers> informers;
+    private final RecentReads reads;
+    private final Executor getters = getters();
+    /** One namespace is listed at a time, since each list holds a page in memory. */
+    private final Object listing = new Object();
+
+    private final Set<Owner> introduced = ConcurrentHashMap.newKeySet();
+
+    private record Owner(String namespace, Reach.Controller controller) {}
+
+    /** Pods as they were read by name; empty for a name that no pod has. */
+    private record PodsByName(Map<String, Optional<PodFacts>> pods) {}
+
+    public PodSource(KubernetesClient client, Optional<Informers> informers, RecentReads reads) {
+        this.client = client;
+        this.informers = informers;
+        this.reads = reads;
+    }
+
+    /** Idle threads end, so nothing has to be closed. */
+    private static Executor getters() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                PARALLEL_GETS,
+                PARALLEL_GETS,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(),
+                Daemons.named("pod-reader"));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    /** Returns the pods in the order of their names. */
+    public List<PodFacts> read(String namespace, PodQuery query) throws KubernetesException {
+        if (informers.isEmpty()) {
+            return list(namespace, PodSource::facts);
+        }
+        PodCache cache = informers.get().pods();
+        if (query.all()) {
+            return reads.of(
+                    Informers.Kind.PODS, "all pods", namespace, LIST_KEPT, () -> list(namespace, PodSource::facts));
+        }
+        try {
+            if (informers.get().watching(Informers.Kind.PODS, namespace)) {
+                return readWatched(namespace, query, cache);
+            }
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            LOG.debug("the namespace is listed instead: {}", e.getMessage());
+        }
+        return list(namespace, pod -> facts(pod).filter(facts -> query.matches(facts) || cache.matters(pod)));
+    }
+
+    private List<PodFacts> readWatched(String namespace, PodQuery query, PodCache cache) throws KubernetesException {
+        introduce(namespace, query.controllers(), cache);
+        Map<String, PodFacts> selected = new HashMap<>();
+        for (String machine : query.machines()) {
+            select(namespace, "spec.nodeName", machine, query).forEach(pod -> selected.put(pod.name(), pod));
+        }
+        for (String address :
+                query.addresses().stream().filter(IP.asMatchPredicate()).toList()) {
+            select(namespace, "status.podIP", address, query).forEach(pod -> selected.put(pod.name(), pod));
+        }
+        Map<String, PodFacts> pods = new TreeMap<>();
+        cache.in(namespace).forEach(pod -> pods.put(pod.name(), pod));
+        Set<String> names = new HashSet<>(query.names());
+        pods.values().stream()
+                .filter(pod -> query.matches(pod) && !selected.containsKey(pod.name()))
+                .forEach(pod -> names.add(pod.name()));
+        pods.putAll(selected);
+        get(namespace, names, cache).forEach((name, pod) -> pods.compute(name, (key, cached) -> pod.orElse(null)));
+        return List.copyOf(pods.values());
+    }
+
+    /**
+     * Follows the pods of these controllers. Those that are not recognised and have not changed since are unknown to the cache, so the
+     * namespace is listed once for such a controller.
+     */
+    private void introduce(String namespace, Set<Reach.Controller> controllers, PodCache cache)
+            throws KubernetesException {
+        List<Reach.Controller> added = controllers.stream()
+                .filter(one -> !introduced.contains(new Owner(namespace, one)))
+                .toList();
+        if (added.isEmpty()) {
+            return;
+        }
+        added.forEach(controller -> cache.follow(namespace, controller));
+        Set<Reach.Controller> recognised = cache.cache().in(namespace).values().stream()
+                .filter(PodCache.Entry::recognised)
+                .flatMap(entry -> entry.facts().reach().controller().stream())
+                .collect(Collectors.toSet());
+        if (!recognised.containsAll(added)) {
+            List<PodFacts> unknown = list(
+                    namespace, pod -> facts(pod).filter(facts -> cache.matters(pod) && !ServerPods.recognised(pod)));
+            unknown.forEach(pod -> cache.follow(namespace, pod.name()));
+            // a get, unlike a long list, cannot bring back a pod whose deletion the informer has reported meanwhile
+            getAll(namespace, unknown.stream().map(PodFacts::name).toList(), cache);
+        }
+        added.forEach(controller -> introduced.add(new Owner(namespace, controller)));
+    }
+
+    private List<PodFacts> list(String namespace, Function<Pod, Optional<PodFacts>> keep) throws KubernetesException {
+        if (informers.isEmpty()) {
+            return Pages.list("pods", client.pods().inNamespace(namespace), keep);
+        }
+        synchronized (listing) {
+            return Pages.list("pods", client.pods().inNamespace(namespace), keep);
+        }
+    }
+
+    private List<PodFacts> select(String namespace, String field, String value, PodQuery query)
+            throws KubernetesException {
+        List<PodFacts> listed = reads.of(
+                Informers.Kind.PODS,
+                field + "=" + value,
+                namespace,
+                LIST_KEPT,
+                () -> Pages.list(
+                        "pods", client.pods().inNamespace(namespace).withField(field, value), PodSource::facts));
+        // a server that does not know the selector answers with all
+        return listed.stream().filter(query::matches).toList();
+    }
+
+    private Map<String, Optional<PodFacts>> get(String namespace, Set<String> names, PodCache cache)
+            throws KubernetesException {
+        Map<String, Optional<PodFacts>> known = reads.of(
+                        Informers.Kind.PODS, "pods by name", namespace, () -> new PodsByName(new ConcurrentHashMap<>()))
+                .pods();
+        List<String> valid = names.stream().filter(NAME.asMatchPredicate()).toList();
+        List<String> unread =
+                valid.stream().filter(name -> !known.containsKey(name)).toList();
+        // followed before it is read, so that no change in between is missed
+        unread.forEach(name -> cache.follow(namespace, name));
+        known.putAll(getAll(namespace, unread, cache));
+        return valid.stream().collect(Collectors.toMap(name -> name, known::get));
+    }
+
+    private Map<String, Optional<PodFacts>> getAll(String namespace, List<String> names, PodCache cache)
+            throws KubernetesException {
+        Map<String, CompletableFuture<Optional<PodFacts>>> answers = new HashMap<>();
+        names.forEach(name ->
+                answers.put(name, CompletableFuture.supplyAsync(() -> getOne(namespace, name, cache), getters)));
+        try {
+            return answers.entrySet().stream()
+                    .collect(Collectors.toMap(
+                            Map.Entry::getKey, answer -> answer.getValue().join()));
+        } catch (CompletionException e) {
+            answers.values().forEach(answer -> answer.cancel(false));
+            if (e.getCause() instanceof KubernetesClientException refusal) {
+                throw ApiCalls.told("get", "pods", refusal);
+            }
+            throw e;
+        }
+    }
+
+    private Optional<PodFacts> getOne(String namespace, String name, PodCache cache) {
+        Optional<Pod> pod = Optional.ofNullable(
+                client.pods().inNamespace(namespace).withName(name).get());
+        pod.ifPresent(cache::offer);
+        return pod.flatMap(PodSource::facts);
+    }
+
+    private static Optional<PodFacts> facts(Pod pod) {
+        return pod.getSpec() == null ? Optional.empty() : Optional.of(PodReader.read(pod, Map.of()));
+    }
+}

@@ -1,0 +1,82 @@
+package dev.redismaintenance.kubernetes.watch;
+
+import dev.redismaintenance.kubernetes.KubernetesException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Keeps what was read from the API server for as long as the {@link Informers} report no change of its kind. */
+public final class RecentReads {
+    /** A read that nobody repeats within this time is dropped. */
+    private static final Duration UNUSED = Duration.ofMinutes(2);
+
+    private static final Duration ANY_AGE = Duration.ofDays(365);
+
+    private final Optional<Informers> informers;
+    private final Map<Key, Known> known = new ConcurrentHashMap<>();
+
+    /** @param what tells reads of the same kind apart */
+    private record Key(String what, String namespace) {}
+
+    private record Known(long version, Object items, long read, long used) {}
+
+    public interface Reader<T> {
+        T read() throws KubernetesException;
+    }
+
+    /** @param informers empty: nothing is kept */
+    public RecentReads(Optional<Informers> informers) {
+        this.informers = informers;
+    }
+
+    public <T> T of(Informers.Kind kind, String what, String namespace, Reader<T> reader) throws KubernetesException {
+        return of(kind, what, namespace, ANY_AGE, reader);
+    }
+
+    @SuppressWarnings("unchecked") // what is kept under a key is what its one reader gave
+    public <T> T of(Informers.Kind kind, String what, String namespace, Duration maxAge, Reader<T> reader)
+            throws KubernetesException {
+        // the version is taken first, so that a change during the read is noticed
+        Optional<Long> version = informers.flatMap(all -> all.version(kind, namespace));
+        if (version.isEmpty()) {
+            return reader.read();
+        }
+        Key key = new Key(what, namespace);
+        long now = System.nanoTime();
+        Optional<Known> valid = Optional.ofNullable(known.get(key))
+                .filter(last -> last.version() == version.get() && now - last.read() < maxAge.toNanos());
+        if (valid.isPresent()) {
+            // replace, not put: what another thread has just made us forget must not come back
+            known.replace(
+                    key,
+                    valid.get(),
+                    new Known(version.get(), valid.get().items(), valid.get().read(), now));
+            return (T) valid.get().items();
+        }
+        T items = reader.read();
+        known.values().removeIf(old -> now - old.used() > UNUSED.toNanos());
+        known.put(key, new Known(version.get(), items, now, now));
+        return items;
+    }
+
+    /** Returns the version of all kinds together, or empty while one is unknown. Kubernetes Nodes are optional. */
+    public Optional<Object> version(String namespace) {
+        List<Optional<Long>> needed = Stream.of(
+                        Informers.Kind.PODS, Informers.Kind.MAINTENANCES, Informers.Kind.SNAPSHOTS)
+                .map(kind -> informers.flatMap(all -> all.version(kind, namespace)))
+                .toList();
+        return needed.stream().allMatch(Optional::isPresent)
+                ? informers.map(all -> List.of(needed, all.version(Informers.Kind.NODES, namespace)))
+                : Optional.empty();
+    }
+
+    /** @return whether there was anything to forget */
+    public boolean forget(String namespace) {
+        return known.keySet()
+                .removeIf(key ->
+                        key.namespace().equals(namespace) || key.namespace().isEmpty());
+    }
+}

@@ -1,0 +1,2 @@
+/** Informers, and the caches that they keep current. */
+package dev.redismaintenance.kubernetes.watch;
