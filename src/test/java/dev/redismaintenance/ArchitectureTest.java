@@ -62,7 +62,7 @@ class ArchitectureTest {
             entry("server.keybykey", "cluster..", "server", "server.reply", "server.wire", "server.slots"),
             entry("server.client", "cluster..", "server", "server.reply", "server.wire", "server.slots", "server.atomic", "server.keybykey"),
             entry("operator.resource", "api", "cluster..", "gate", "plan"),
-            entry("operator.connect", "api", "cluster..", "kubernetes", "plan", "server"),
+            entry("operator.connect", "api", "cluster..", "kubernetes", "kubernetes.pod", "plan", "server"),
             entry("operator.underway", "cluster..", "gate", "kubernetes", "plan", "server"),
             entry("operator.observe", "api", "cluster..", "gate", "kubernetes", "snapshot", "plan", "plan.pod", "plan.machine", "server",
                     "operator.resource", "operator.connect", "operator.underway", "threads"),

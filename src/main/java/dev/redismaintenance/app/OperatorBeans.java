@@ -23,7 +23,7 @@ import dev.redismaintenance.operator.underway.CountedSlotWork;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
-import dev.redismaintenance.threads.Daemons;
+import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.Operator;
@@ -150,11 +150,11 @@ final class OperatorBeans {
 
     /** Daemons as well: what they leave half-way, the next process goes on with. */
     public static ExecutorService labour() {
-        return Executors.newCachedThreadPool(Daemons.named("slots"));
+        return Executors.newCachedThreadPool(DaemonThreads.named("slots"));
     }
 
     /** Daemons: a question to a server that does not answer must not keep the process from ending. */
     public static ExecutorService questions() {
-        return Executors.newFixedThreadPool(QUESTIONS, Daemons.named("question"));
+        return Executors.newFixedThreadPool(QUESTIONS, DaemonThreads.named("question"));
     }
 }

@@ -4,7 +4,7 @@ import static dev.redismaintenance.gate.GateName.ClusterHealthy;
 
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.OpenSlot;
-import dev.redismaintenance.cluster.text.Counted;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.List;
@@ -29,7 +29,7 @@ final class ClusterHealthy implements Gate {
         }
         SlotRanges uncovered = view.uncovered();
         if (!uncovered.isEmpty()) {
-            return Verdict.refused(ClusterHealthy, Counted.of(uncovered.count(), "slot") + " without an owner: " + uncovered
+            return Verdict.refused(ClusterHealthy, Plural.of(uncovered.count(), "slot") + " without an owner: " + uncovered
                     + ". Assign them to a primary first (redis-cli --cluster fix)");
         }
         SlotRanges theirs = question.moving().left().minus(question.moving().ours());

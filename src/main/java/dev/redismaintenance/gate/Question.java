@@ -19,7 +19,7 @@ import java.util.Set;
  * @param begun   whether this maintenance has already changed something
  * @param moving  slots on their way
  */
-public record Question(ClusterView now, ClusterView after, Away away, Set<NodeId> touched, Map<NodeId, List<String>> denied, Others others,
+public record Question(ClusterView now, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Map<NodeId, List<String>> denied, OtherOperations others,
                        boolean begun, Moving moving) {
     public Question {
         touched = Set.copyOf(touched);

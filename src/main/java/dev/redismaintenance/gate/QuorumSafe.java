@@ -2,7 +2,7 @@ package dev.redismaintenance.gate;
 
 import static dev.redismaintenance.gate.GateName.QuorumSafe;
 
-import dev.redismaintenance.cluster.text.Counted;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -22,7 +22,7 @@ final class QuorumSafe implements Gate {
         int quorum = question.after().quorum();
         if (staying.size() >= quorum) {
             return Verdict.passed(QuorumSafe, staying.size() + " of " + voters.size() + " voting primaries stay, and " + quorum
-                    + " are needed; the cluster survives " + Counted.of(staying.size() - quorum, "more failure"));
+                    + " are needed; the cluster survives " + Plural.of(staying.size() - quorum, "more failure"));
         }
         String gone = voters.stream().filter(m -> !staying.contains(m))
                 .map(m -> m.name() + (question.away().down().contains(m.id()) ? "" : " (down)")).collect(Collectors.joining(", "));

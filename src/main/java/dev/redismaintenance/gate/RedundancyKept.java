@@ -4,7 +4,7 @@ import static dev.redismaintenance.gate.GateName.RedundancyKept;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Setting;
-import dev.redismaintenance.cluster.text.Counted;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.Comparator;
@@ -47,7 +47,7 @@ final class RedundancyKept implements Gate {
         if (good < demanded) {
             return Verdict.refused(RedundancyKept, "the shard of " + primary.name() + " would accept no more writes: "
                     + "min-replicas-to-write is "
-                    + demanded + ", and " + Counted.of(good, "good replica") + " would stay. Add a replica, or lower the setting");
+                    + demanded + ", and " + Plural.of(good, "good replica") + " would stay. Add a replica, or lower the setting");
         }
         return Verdict.passed(RedundancyKept, "");
     }

@@ -46,7 +46,7 @@ public interface Kubernetes extends Machines {
     }
 
     /** Whose operator most likely looks after the pod: the custom resource behind it, or the program that its labels name. */
-    default Optional<Keeper> keeper(String namespace, String pod) throws KubernetesException {
+    default Optional<ManagingOperator> keeper(String namespace, String pod) throws KubernetesException {
         return Optional.empty();
     }
 

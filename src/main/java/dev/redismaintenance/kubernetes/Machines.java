@@ -2,9 +2,9 @@ package dev.redismaintenance.kubernetes;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
-import dev.redismaintenance.cluster.pod.Elsewhere;
-import dev.redismaintenance.cluster.pod.Eviction;
+import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,10 +37,10 @@ public interface Machines {
     void deleteMaintenance(NodeMaintenance maintenance) throws KubernetesException;
 
     /** Could this pod run on another Kubernetes Node? What cannot be told, such as free memory there, counts as possible. */
-    Elsewhere elsewhere(String namespace, String pod) throws KubernetesException;
+    ReschedulingVerdict elsewhere(String namespace, String pod) throws KubernetesException;
 
     /** Evicts the pod if it still has this uid. PodDisruptionBudgets are kept. */
-    Eviction evict(String namespace, String pod, String uid) throws KubernetesException;
+    EvictionResult evict(String namespace, String pod, String uid) throws KubernetesException;
 
     /** Deletes the pod if it still has this uid. No PodDisruptionBudget is asked. */
     void deletePod(String namespace, String pod, String uid) throws KubernetesException;

@@ -3,13 +3,13 @@ package dev.redismaintenance.plan;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Away;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Gates;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Moving;
 import dev.redismaintenance.gate.Question;
 import dev.redismaintenance.gate.Room;
+import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.gate.Verdict;
 import java.util.List;
 import java.util.Map;
@@ -25,17 +25,17 @@ public final class Decisions {
     }
 
     /** The gates' answers for a change of the cluster from what the situation shows to {@code after}. */
-    public static List<Verdict> ask(Situation s, ClusterView after, Away away, Set<NodeId> touched) {
+    public static List<Verdict> ask(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched) {
         return ask(s, after, away, touched, Map.of());
     }
 
-    private static List<Verdict> ask(Situation s, ClusterView after, Away away, Set<NodeId> touched, Map<NodeId, Long> sending) {
+    private static List<Verdict> ask(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Map<NodeId, Long> sending) {
         return s.rights().overrides().apply(Gates.ask(new Question(s.view(), after, away, touched, s.denied(), s.others(), s.begun(),
                 new Moving(Map.of(), 0, s.ours(), s.slots().left(), s.rights().keyLoss(), sending, s.node()))));
     }
 
     /** As {@link #ask}, for a change that moves slots: the account needs more, and both ends need room. */
-    public static List<Verdict> askForSlots(Situation s, SlotPlan plan, Away away, Set<NodeId> touched) {
+    public static List<Verdict> askForSlots(Situation s, SlotPlan plan, UnavailableNodes away, Set<NodeId> touched) {
         Map<NodeId, List<String>> denied = new TreeMap<>(s.denied());
         s.rights().slotsDenied().forEach((id, commands) -> denied.merge(id, commands,
                 (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList()));
@@ -64,13 +64,13 @@ public final class Decisions {
     }
 
     /** The step, if the gates let it pass in this very situation. */
-    public static Decision gated(Situation s, ClusterView after, Away away, Set<NodeId> touched, Step step, Reason reason, String message) {
+    public static Decision gated(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Step step, Reason reason, String message) {
         List<Verdict> verdicts = ask(s, after, away, touched);
         return blocked(Moment.STEP, verdicts, Reason.GateRefused).orElseGet(() -> new Decision.Act(step, reason, message, verdicts));
     }
 
     /** The node becomes a replica by a full copy that only the maintenance makes necessary: the primary must have room to fork for it. */
-    public static Decision copy(Situation s, Member node, Member primary, Away away, Set<NodeId> touched, Reason reason, String message) {
+    public static Decision copy(Situation s, Member node, Member primary, UnavailableNodes away, Set<NodeId> touched, Reason reason, String message) {
         List<Verdict> verdicts = ask(s, s.view().afterReplicate(node.id(), Optional.of(primary.id())), away, touched,
                 Map.of(primary.id(), Room.forFork(primary)));
         return blocked(Moment.STEP, verdicts, Reason.GateRefused)

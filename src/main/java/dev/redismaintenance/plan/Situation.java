@@ -10,10 +10,10 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Rollout;
-import dev.redismaintenance.gate.Away;
-import dev.redismaintenance.gate.Others;
+import dev.redismaintenance.gate.OtherOperations;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Takeover;
+import dev.redismaintenance.gate.UnavailableNodes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,10 +29,10 @@ import java.util.TreeSet;
  * @param slots    what is known of slots on their way
  * @param recorded the snapshot to use, where there is one
  */
-public record Situation(ClusterView view, Subject subject, Others others, Rights rights, SlotsSeen slots, Optional<Recorded> recorded) {
+public record Situation(ClusterView view, TargetNode subject, OtherOperations others, Permissions rights, SlotsSeen slots, Optional<Recorded> recorded) {
     /** For telling why nothing could be looked at. */
-    public static final Situation NOTHING_SEEN = new Situation(new ClusterView(Map.of(), List.of(), List.of()), Subject.NOBODY, Others.NONE,
-            Rights.ALL, SlotsSeen.NOTHING, Optional.empty());
+    public static final Situation NOTHING_SEEN = new Situation(new ClusterView(Map.of(), List.of(), List.of()), TargetNode.NOBODY, OtherOperations.NONE,
+            Permissions.ALL, SlotsSeen.NOTHING, Optional.empty());
 
     public Optional<PodFacts> pod() {
         return subject.pod();
@@ -86,12 +86,12 @@ public record Situation(ClusterView view, Subject subject, Others others, Rights
     }
 
     /** The same with the pod as it is, or would be, seen. */
-    public Situation with(Subject other) {
+    public Situation with(TargetNode other) {
         return new Situation(view, other, others, rights, slots, recorded);
     }
 
     /** The same beside others. */
-    public Situation with(Others other) {
+    public Situation with(OtherOperations other) {
         return new Situation(view, subject, other, rights, slots, recorded);
     }
 
@@ -123,7 +123,7 @@ public record Situation(ClusterView view, Subject subject, Others others, Rights
     /** The same node, in its cluster as others would leave it. */
     public Situation leftBy(ClusterView after, List<Peer> peers, Set<NodeId> spares, SlotRanges itsGuests) {
         Optional<PodFacts> itsPod = node().flatMap(after::member).flatMap(Member::pod).or(subject::pod);
-        return with(after).with(subject.in(itsPod)).with(new Others(peers, spares, itsGuests, others.rollouts(), others.takeovers()));
+        return with(after).with(subject.in(itsPod)).with(new OtherOperations(peers, spares, itsGuests, others.rollouts(), others.takeovers()));
     }
 
     /**
@@ -173,10 +173,10 @@ public record Situation(ClusterView view, Subject subject, Others others, Rights
     }
 
     /** What is not counted on while the target stays. */
-    public Away awayWithoutTarget() {
+    public UnavailableNodes awayWithoutTarget() {
         Set<NodeId> down = released();
         node().ifPresent(down::remove);
-        return Away.of(down);
+        return UnavailableNodes.of(down);
     }
 
     /** @param began where the maintenance of the nodes began; empty where it has not, or nobody knows */

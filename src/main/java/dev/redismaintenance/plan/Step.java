@@ -191,7 +191,7 @@ public sealed interface Step {
     }
 
     /** Evict this very pod; noted before, and repeated until it is gone. */
-    record EvictPod(String pod, String uid, Evicted.Purpose purpose) implements OfMachine {
+    record EvictPod(String pod, String uid, EvictionRecord.Purpose purpose) implements OfMachine {
     }
 
     /** Note that this pod does not become ready elsewhere. */

@@ -28,14 +28,14 @@ enum Action {
     }
 
     /** As it is called in the paths. */
-    static Action called(String word) throws Refusal {
+    static Action called(String word) throws RestException {
         if (ELSEWHERE.containsKey(word)) {
-            throw Refusal.badRequest(ELSEWHERE.get(word));
+            throw RestException.badRequest(ELSEWHERE.get(word));
         }
         return Arrays.stream(values())
                 .filter(a -> a.word.equals(word))
                 .findFirst()
-                .orElseThrow(() -> Refusal.notFound(
+                .orElseThrow(() -> RestException.notFound(
                         "action_not_exist", "there is no such action; there are maintenance_on and maintenance_off"));
     }
 

@@ -23,32 +23,32 @@ final class ActionCalls {
         this.clock = clock;
     }
 
-    JsonNode begin(Call call) throws Refusal {
+    JsonNode begin(Call call) throws RestException {
         Action action = Action.called(call.parameter("action"));
         Node node = Node.called(call);
         Cluster cluster = call.cluster();
         ObjectNode spec =
-                Wish.of(action, call.body(), new TreeSet<>(List.of("1", "db:1", cluster.name(), cluster.database())));
-        JsonNode snapshot = call.body().path(Wish.SNAPSHOT_NAME);
+                ActionOptions.of(action, call.body(), new TreeSet<>(List.of("1", "db:1", cluster.name(), cluster.database())));
+        JsonNode snapshot = call.body().path(ActionOptions.SNAPSHOT_NAME);
         if (snapshot.isTextual()) {
             spec.put(
                     "snapshotName",
                     SnapshotCalls.find(call, node, snapshot.textValue())
-                            .orElseThrow(() -> Refusal.badRequest(
+                            .orElseThrow(() -> RestException.badRequest(
                                     "node " + node.uid() + " has no such snapshot as snapshot_name says"))
                             .configMap());
         }
         if (action == Action.MAINTENANCE_OFF
-                && node.own().filter(Task::holds).isEmpty()
+                && node.own().filter(NodeAction::holds).isEmpty()
                 && node.other().isPresent()) {
             // there would be nothing to do for this one, and the node stay in maintenance
-            throw Refusal.conflict(notMadeHere(node, node.other().get()));
+            throw RestException.conflict(notMadeHere(node, node.other().get()));
         }
         Instant now = clock.instant();
         String id = UUID.randomUUID().toString();
         // a change of the spec each time, so that a request which was given up is looked at again
         spec.put("reason", action.word() + " by the REST API at " + TimeText.of(now) + ", task " + id);
-        ObjectNode notes = Json.object().put(action.annotation(), Task.note(id, now));
+        ObjectNode notes = Json.object().put(action.annotation(), NodeAction.note(id, now));
         if (node.own().isEmpty()) {
             call.desk().create(node.resource(), notes, spec.put("podName", node.pod()));
         } else {
@@ -57,50 +57,50 @@ final class ActionCalls {
         return Json.object().put("status", "queued").put("task_id", id).put("action_uid", id);
     }
 
-    private static void change(Call call, Node node, Action action, ObjectNode notes, ObjectNode spec) throws Refusal {
+    private static void change(Call call, Node node, Action action, ObjectNode notes, ObjectNode spec) throws RestException {
         NodeMaintenance own = node.own().orElseThrow();
-        Optional<Task> present = node.task(Task.present(own));
+        Optional<NodeAction> present = node.task(NodeAction.present(own));
         if (own.getMetadata().getDeletionTimestamp() != null) {
-            throw Refusal.conflict(
+            throw RestException.conflict(
                     "the last action of node " + node.uid() + " is being cleared; repeat the call when it is gone");
         }
-        if (Task.present(own) == action && !State.of(own).ended()) {
-            throw Refusal.conflict(action.word() + " is under way on node " + node.uid());
+        if (NodeAction.present(own) == action && !ActionState.of(own).ended()) {
+            throw RestException.conflict(action.word() + " is under way on node " + node.uid());
         }
         present.filter(task -> task.action() != action)
                 .ifPresent(task -> notes.put(task.action().annotation(), task.left()));
         call.desk().change(own, notes, spec);
     }
 
-    JsonNode get(Call call) throws Refusal {
+    JsonNode get(Call call) throws RestException {
         Action action = Action.called(call.parameter("action"));
         return json(Node.called(call).task(action).orElseThrow(() -> never(action)));
     }
 
     /** Ends what is under way, and forgets what has ended; a node in maintenance stays there. */
-    JsonNode end(Call call) throws Refusal {
+    JsonNode end(Call call) throws RestException {
         Action action = Action.called(call.parameter("action"));
         Node node = Node.called(call);
-        Task task = node.task(action).orElseThrow(() -> never(action));
+        NodeAction task = node.task(action).orElseThrow(() -> never(action));
         NodeMaintenance own = node.own()
-                .orElseThrow(() -> Refusal.conflict(notMadeHere(
+                .orElseThrow(() -> RestException.conflict(notMadeHere(
                         node,
                         node.other()
                                 .orElseGet(() ->
                                         node.shown().orElseThrow().getMetadata().getName()))));
-        boolean present = Task.present(own) == action;
-        boolean isOut = task.state() == State.completed || task.reason().equals(Reason.HeldByOthers.name());
+        boolean present = NodeAction.present(own) == action;
+        boolean isOut = task.state() == ActionState.completed || task.reason().equals(Reason.HeldByOthers.name());
         boolean nothingLeft = Reported.givenUp(own) || (action == Action.MAINTENANCE_OFF && isOut);
         if (present && nothingLeft) {
             call.desk().delete(own);
-        } else if (!present || task.state() == State.completed) {
+        } else if (!present || task.state() == ActionState.completed) {
             call.desk().change(own, Json.object().put(action.annotation(), ""), Json.object());
         } else if (action == Action.MAINTENANCE_OFF) {
-            throw Refusal.conflict(
+            throw RestException.conflict(
                     "leaving maintenance cannot be cancelled; to go back into it, ask for maintenance_on");
         } else {
             // one that has failed half-way would go on as soon as it can
-            ObjectNode off = Wish.of(Action.MAINTENANCE_OFF, Json.object(), Set.of());
+            ObjectNode off = ActionOptions.of(Action.MAINTENANCE_OFF, Json.object(), Set.of());
             call.desk().change(own, Json.object().put(action.annotation(), task.cancelled()), off);
         }
         return json(task);
@@ -111,24 +111,24 @@ final class ActionCalls {
                 + ", which was not made here: delete that one";
     }
 
-    private static Refusal never(Action action) {
-        return Refusal.notFound("action_not_exist", action.word() + " was not asked for on this node, or was cleared");
+    private static RestException never(Action action) {
+        return RestException.notFound("action_not_exist", action.word() + " was not asked for on this node, or was cleared");
     }
 
-    JsonNode ofNode(Call call) throws Refusal {
+    JsonNode ofNode(Call call) throws RestException {
         return actions(Node.called(call).tasks());
     }
 
-    JsonNode ofNodes(Call call) throws Refusal {
+    JsonNode ofNodes(Call call) throws RestException {
         return actions(all(call));
     }
 
-    private static JsonNode actions(List<Task> tasks) {
+    private static JsonNode actions(List<NodeAction> tasks) {
         return Json.object()
                 .set("actions", Json.list(tasks.stream().map(ActionCalls::json).toList()));
     }
 
-    JsonNode all1(Call call) throws Refusal {
+    JsonNode all1(Call call) throws RestException {
         ObjectNode lists = Json.object();
         lists.set(
                 "actions",
@@ -137,31 +137,31 @@ final class ActionCalls {
         return lists;
     }
 
-    JsonNode one1(Call call) throws Refusal {
+    JsonNode one1(Call call) throws RestException {
         return listed1(one(call));
     }
 
-    JsonNode all2(Call call) throws Refusal {
+    JsonNode all2(Call call) throws RestException {
         return Json.list(all(call).stream().map(ActionCalls::listed2).toList());
     }
 
-    JsonNode one2(Call call) throws Refusal {
+    JsonNode one2(Call call) throws RestException {
         return listed2(one(call));
     }
 
-    private static Task one(Call call) throws Refusal {
+    private static NodeAction one(Call call) throws RestException {
         return all(call).stream()
                 .filter(t -> t.id().equals(call.parameter("action_uid")))
                 .findFirst()
                 .orElseThrow(
-                        () -> Refusal.notFound("action_not_exist", "there is no action of this id, or it was cleared"));
+                        () -> RestException.notFound("action_not_exist", "there is no action of this id, or it was cleared"));
     }
 
-    private static List<Task> all(Call call) throws Refusal {
+    private static List<NodeAction> all(Call call) throws RestException {
         List<NodeMaintenance> all = call.desk().maintenances();
         TreeSet<String> pods = new TreeSet<>();
         all.stream()
-                .filter(Task::isOne)
+                .filter(NodeAction::isOne)
                 .map(m -> m.getSpec().getPodName())
                 .filter(pod -> call.cluster().uid(pod).isPresent())
                 .forEach(pods::add);
@@ -172,7 +172,7 @@ final class ActionCalls {
                 .toList();
     }
 
-    private static JsonNode json(Task t) {
+    private static JsonNode json(NodeAction t) {
         ObjectNode json = Json.object()
                 .put("name", t.action().word())
                 .put("node_uid", String.valueOf(t.node()))
@@ -181,7 +181,7 @@ final class ActionCalls {
                 .put("status", t.state().name())
                 .put("progress", (double) t.percent());
         t.errorCode().ifPresent(code -> json.put("error_code", code).put("error_message", t.message()));
-        if (t.state() == State.completed && !t.message().isEmpty()) {
+        if (t.state() == ActionState.completed && !t.message().isEmpty()) {
             // what could not be restored as it was stands there
             json.put("message", t.message());
         }
@@ -189,16 +189,16 @@ final class ActionCalls {
     }
 
     /** Numbers are texts in this list of the original. */
-    private static JsonNode listed1(Task t) {
+    private static JsonNode listed1(NodeAction t) {
         return ((ObjectNode) json(t)).put("progress", String.valueOf(t.percent()));
     }
 
-    private static JsonNode listed2(Task t) {
+    private static JsonNode listed2(NodeAction t) {
         String status =
                 switch (t.state()) {
                     case queued, running, completed, failed -> t.state().name();
-                    case cancelling -> State.running.name();
-                    case cancelled -> State.failed.name();
+                    case cancelling -> ActionState.running.name();
+                    case cancelled -> ActionState.failed.name();
                 };
         ObjectNode json = Json.object()
                 .put("action_uid", t.id())
@@ -211,8 +211,8 @@ final class ActionCalls {
                 .put("object_type", "node")
                 .put("object_uid", String.valueOf(t.node()))
                 .put("description", t.message());
-        if (status.equals(State.failed.name())) {
-            more.put("error", t.state() == State.cancelled ? "cancelled" : t.message());
+        if (status.equals(ActionState.failed.name())) {
+            more.put("error", t.state() == ActionState.cancelled ? "cancelled" : t.message());
         }
         return json;
     }

@@ -36,7 +36,7 @@ final class Api {
     private final List<Cluster> clusters;
     private final List<Route> routes;
 
-    Api(ApiServer server, Look look, List<Cluster> clusters, Clock clock) {
+    Api(ApiServer server, ClusterReader look, List<Cluster> clusters, Clock clock) {
         this.server = server;
         this.clusters = List.copyOf(clusters);
         ActionCalls actions = new ActionCalls(clock);
@@ -75,66 +75,66 @@ final class Api {
     }
 
     /** Forms that older pages of the original show. */
-    private static JsonNode elsewhere() throws Refusal {
-        throw Refusal.badRequest(
+    private static JsonNode elsewhere() throws RestException {
+        throw RestException.badRequest(
                 "for maintenance, POST to /v1/nodes/{uid}/actions/maintenance_on or .../maintenance_off; "
                         + "nothing else of a node can be changed here");
     }
 
-    Answer answer(Request request) {
+    Response answer(Request request) {
         try {
             return request.method().equals("GET") && request.path().equals(DESCRIPTION)
-                    ? new Answer(200, Map.of(), description())
-                    : Answer.of(routed(request));
-        } catch (Refusal e) {
-            return Answer.of(e, headers(request, e));
+                    ? new Response(200, Map.of(), description())
+                    : Response.of(routed(request));
+        } catch (RestException e) {
+            return Response.of(e, headers(request, e));
         } catch (RuntimeException e) {
             // not the request as a whole: who calls is nobody's business
             LOG.error("{} could not be answered", request, e);
-            return Answer.of(
-                    new Refusal(INTERNAL, "internal_error", "the operator met an error of its own; its log has more"),
+            return Response.of(
+                    new RestException(INTERNAL, "internal_error", "the operator met an error of its own; its log has more"),
                     Map.of());
         }
     }
 
     /** Who sends no login before being asked for one is asked (Ansible's uri, browsers). */
-    private Map<String, String> headers(Request request, Refusal refusal) {
+    private Map<String, String> headers(Request request, RestException refusal) {
         return switch (refusal.status()) {
-            case Refusal.UNAUTHORIZED -> Map.of("WWW-Authenticate", "Basic realm=\"Kubernetes token as password\"");
-            case Refusal.METHOD_NOT_ALLOWED -> Map.of("Allow", String.join(", ", methods(request)));
+            case RestException.UNAUTHORIZED -> Map.of("WWW-Authenticate", "Basic realm=\"Kubernetes token as password\"");
+            case RestException.METHOD_NOT_ALLOWED -> Map.of("Allow", String.join(", ", methods(request)));
             default -> Map.of();
         };
     }
 
-    private JsonNode routed(Request request) throws Refusal {
-        Caller caller = Caller.of(request.authorization()).orElseThrow(Refusal::unauthorized);
+    private JsonNode routed(Request request) throws RestException {
+        Caller caller = Caller.of(request.authorization()).orElseThrow(RestException::unauthorized);
         Set<String> methods = methods(request);
         if (methods.isEmpty()) {
-            throw Refusal.notFound("not_found", "there is no such call; " + DESCRIPTION + " has all");
+            throw RestException.notFound("not_found", "there is no such call; " + DESCRIPTION + " has all");
         }
         if (!methods.contains(request.method())) {
-            throw new Refusal(
-                    Refusal.METHOD_NOT_ALLOWED, "method_not_allowed", "this call has " + String.join(", ", methods));
+            throw new RestException(
+                    RestException.METHOD_NOT_ALLOWED, "method_not_allowed", "this call has " + String.join(", ", methods));
         }
         if (request.accept()
                 .map(a -> a.toLowerCase(Locale.ROOT))
                 .filter(a -> !a.isBlank() && !a.contains("json") && !a.contains("*/*") && !a.contains("application/*"))
                 .isPresent()) {
-            throw new Refusal(Refusal.NOT_ACCEPTABLE, "not_acceptable", "answers are application/json");
+            throw new RestException(RestException.NOT_ACCEPTABLE, "not_acceptable", "answers are application/json");
         }
         if (Arrays.stream(request.query().split("&")).anyMatch(q -> q.startsWith("dry_run"))) {
-            throw Refusal.badRequest(
+            throw RestException.badRequest(
                     "dry_run is not offered here; a NodeMaintenance with dryRun: true shows what would be done");
         }
         Cluster cluster = Cluster.called(clusters, request.host())
-                .orElseThrow(() -> Refusal.notFound(
+                .orElseThrow(() -> RestException.notFound(
                         "cluster_not_exist", "call the Service of the cluster: its name says which is meant"));
         for (Route route : routes) {
             Optional<Map<String, String>> parameters =
                     route.method().equals(request.method()) ? route.match(request.path()) : Optional.empty();
             if (parameters.isPresent()) {
                 JsonNode all = route.handler()
-                        .answer(new Call(cluster, new Desk(server, caller, cluster), parameters.get(), body(request)));
+                        .answer(new Call(cluster, new CallerClient(server, caller, cluster), parameters.get(), body(request)));
                 return chosen(all, request.query());
             }
         }
@@ -151,11 +151,11 @@ final class Api {
         return methods;
     }
 
-    private static JsonNode body(Request request) throws Refusal {
+    private static JsonNode body(Request request) throws RestException {
         try {
             return request.body().isBlank() ? MissingNode.getInstance() : JSON.readTree(request.body());
         } catch (JsonProcessingException e) {
-            throw Refusal.badRequest("the body is no JSON");
+            throw RestException.badRequest("the body is no JSON");
         }
     }
 

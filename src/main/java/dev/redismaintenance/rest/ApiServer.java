@@ -9,5 +9,5 @@ interface ApiServer {
      * @param body JSON, of a PATCH a merge patch; a missing node where there is none
      * @throws Refusal what the API server refuses, with its own words
      */
-    JsonNode call(Caller caller, String method, String path, JsonNode body) throws Refusal;
+    JsonNode call(Caller caller, String method, String path, JsonNode body) throws RestException;
 }

@@ -9,7 +9,7 @@ import java.util.Map;
  * @param parameters what stands in the path in place of the names in braces
  * @param body       a missing node where there is none
  */
-record Call(Cluster cluster, Desk desk, Map<String, String> parameters, JsonNode body) {
+record Call(Cluster cluster, CallerClient desk, Map<String, String> parameters, JsonNode body) {
     String parameter(String name) {
         return parameters.get(name);
     }

@@ -11,7 +11,7 @@ import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.observe.Overview;
+import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Reported;
 import java.util.Comparator;
@@ -26,7 +26,7 @@ final class ClusterCalls {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCalls.class);
     private static final int DATABASE = 1;
 
-    private final Look look;
+    private final ClusterReader look;
 
     /** One pod, with what the servers say of it and the maintenance that has it. */
     private record Seen(int uid, PodFacts pod, Optional<Member> member, Optional<NodeMaintenance> maintenance) {
@@ -60,7 +60,7 @@ final class ClusterCalls {
         }
     }
 
-    private record Whole(List<Seen> nodes, Overview.Seen overview) {
+    private record Whole(List<Seen> nodes, ClusterOverview.Seen overview) {
         boolean inOrder() {
             // slots stay with a primary that is gone and has no replica
             return overview.problem().isEmpty()
@@ -70,16 +70,16 @@ final class ClusterCalls {
         }
     }
 
-    ClusterCalls(Look look) {
+    ClusterCalls(ClusterReader look) {
         this.look = look;
     }
 
     /** The caller's rights are asked for before the operator uses its own. */
-    private Whole see(Call call) throws Refusal {
+    private Whole see(Call call) throws RestException {
         List<NodeMaintenance> all = call.desk().maintenances();
         call.desk().mustSeePods();
         try {
-            Overview.Seen seen = look.at(call.cluster());
+            ClusterOverview.Seen seen = look.at(call.cluster());
             return new Whole(
                     seen.pods().stream()
                             .map(pod -> new Seen(
@@ -87,7 +87,7 @@ final class ClusterCalls {
                                     pod,
                                     seen.view().ofPod(pod.name()),
                                     all.stream()
-                                            .filter(m -> Task.holds(m)
+                                            .filter(m -> NodeAction.holds(m)
                                                     && m.getSpec().getPodName().equals(pod.name()))
                                             .findFirst()))
                             .sorted(Comparator.comparing(Seen::uid))
@@ -95,39 +95,39 @@ final class ClusterCalls {
                     seen);
         } catch (KubernetesException e) {
             LOG.warn("the cluster {} could not be looked at: {}", call.cluster().name(), e.getMessage());
-            throw new Refusal(
-                    Refusal.UNAVAILABLE,
+            throw new RestException(
+                    RestException.UNAVAILABLE,
                     "unavailable",
                     "the operator could not look at the cluster: " + e.getMessage());
         }
     }
 
-    JsonNode nodes(Call call) throws Refusal {
+    JsonNode nodes(Call call) throws RestException {
         return Json.list(see(call).nodes().stream().map(ClusterCalls::node).toList());
     }
 
-    JsonNode node(Call call) throws Refusal {
+    JsonNode node(Call call) throws RestException {
         return one(call, ClusterCalls::node);
     }
 
-    JsonNode statuses(Call call) throws Refusal {
+    JsonNode statuses(Call call) throws RestException {
         ObjectNode all = Json.object();
         see(call).nodes().forEach(n -> all.set(String.valueOf(n.uid()), status(n)));
         return all;
     }
 
-    JsonNode status(Call call) throws Refusal {
+    JsonNode status(Call call) throws RestException {
         return one(call, ClusterCalls::status);
     }
 
-    private JsonNode one(Call call, Function<Seen, JsonNode> told) throws Refusal {
+    private JsonNode one(Call call, Function<Seen, JsonNode> told) throws RestException {
         Whole cluster = see(call);
         Optional<String> pod = call.cluster().pod(call.parameter("uid"));
         return cluster.nodes().stream()
                 .filter(n -> pod.filter(n.pod().name()::equals).isPresent())
                 .findFirst()
                 .map(told)
-                .orElseThrow(() -> Refusal.notFound(
+                .orElseThrow(() -> RestException.notFound(
                         "node_not_exist", "there is no such node, or its pod is away; /v1/nodes has their uids"));
     }
 
@@ -193,7 +193,7 @@ final class ClusterCalls {
         return own > 0 ? own : n.pod().memoryLimit();
     }
 
-    JsonNode check(Call call) throws Refusal {
+    JsonNode check(Call call) throws RestException {
         Whole cluster = see(call);
         List<JsonNode> nodes =
                 cluster.nodes().stream().map(ClusterCalls::checked).toList();
@@ -203,7 +203,7 @@ final class ClusterCalls {
         return json;
     }
 
-    JsonNode checkOf(Call call) throws Refusal {
+    JsonNode checkOf(Call call) throws RestException {
         return one(call, ClusterCalls::checked);
     }
 
@@ -213,30 +213,30 @@ final class ClusterCalls {
         return json;
     }
 
-    JsonNode databases(Call call) throws Refusal {
+    JsonNode databases(Call call) throws RestException {
         return Json.list(List.of(database(call)));
     }
 
-    JsonNode databaseOf(Call call) throws Refusal {
+    JsonNode databaseOf(Call call) throws RestException {
         JsonNode only = database(call);
         if (!call.parameter("uid").equals(String.valueOf(DATABASE))) {
-            throw Refusal.notFound("db_not_exist", "there is one database, 1");
+            throw RestException.notFound("db_not_exist", "there is one database, 1");
         }
         return only;
     }
 
     /** Told by the status code alone, as load balancers and scripts read it. */
-    JsonNode availability(Call call) throws Refusal {
+    JsonNode availability(Call call) throws RestException {
         if (!databaseOf(call).path("status").asText().equals("active")) {
-            throw new Refusal(
-                    Refusal.UNAVAILABLE,
+            throw new RestException(
+                    RestException.UNAVAILABLE,
                     "db_unavailable",
                     "not all slots are served, or the nodes do not agree on them");
         }
         return Json.object();
     }
 
-    private JsonNode database(Call call) throws Refusal {
+    private JsonNode database(Call call) throws RestException {
         Whole cluster = see(call);
         long shards = cluster.overview().view().voters().count();
         boolean copies = cluster.nodes().stream()

@@ -49,7 +49,7 @@ final class HttpApiServer implements ApiServer {
     }
 
     @Override
-    public JsonNode call(Caller caller, String method, String path, JsonNode body) throws Refusal {
+    public JsonNode call(Caller caller, String method, String path, JsonNode body) throws RestException {
         BodyPublisher content =
                 body.isMissingNode() ? BodyPublishers.noBody() : BodyPublishers.ofString(body.toString());
         HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
@@ -79,19 +79,19 @@ final class HttpApiServer implements ApiServer {
         }
     }
 
-    private static Refusal refusal(int status, String message) {
+    private static RestException refusal(int status, String message) {
         return switch (status) {
-            case Refusal.UNAUTHORIZED -> Refusal.unauthorized();
-            case Refusal.FORBIDDEN -> new Refusal(Refusal.FORBIDDEN, "forbidden", message);
-            case Refusal.NOT_FOUND -> Refusal.notFound("not_found", message);
-            case Refusal.CONFLICT ->
-                Refusal.conflict("somebody else has changed it in this very moment; look at it and repeat the call");
-            case Refusal.BAD_REQUEST, UNPROCESSABLE -> Refusal.badRequest(message);
+            case RestException.UNAUTHORIZED -> RestException.unauthorized();
+            case RestException.FORBIDDEN -> new RestException(RestException.FORBIDDEN, "forbidden", message);
+            case RestException.NOT_FOUND -> RestException.notFound("not_found", message);
+            case RestException.CONFLICT ->
+                RestException.conflict("somebody else has changed it in this very moment; look at it and repeat the call");
+            case RestException.BAD_REQUEST, UNPROCESSABLE -> RestException.badRequest(message);
             default -> unavailable(message);
         };
     }
 
-    private static Refusal unavailable(String message) {
-        return new Refusal(Refusal.UNAVAILABLE, "unavailable", message);
+    private static RestException unavailable(String message) {
+        return new RestException(RestException.UNAVAILABLE, "unavailable", message);
     }
 }

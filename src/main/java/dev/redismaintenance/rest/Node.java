@@ -17,24 +17,24 @@ record Node(
 
     static Node of(int uid, String pod, List<NodeMaintenance> all) {
         List<NodeMaintenance> itsOwn = all.stream()
-                .filter(Task::isOne)
+                .filter(NodeAction::isOne)
                 .filter(m -> m.getSpec().getPodName().equals(pod))
                 .toList();
         Optional<NodeMaintenance> own = itsOwn.stream()
                 .filter(m -> m.getMetadata().getName().equals(resource(pod)))
                 .findFirst();
         Optional<String> other = itsOwn.stream()
-                .filter(m -> Task.holds(m) && !m.getMetadata().getName().equals(resource(pod)))
+                .filter(m -> NodeAction.holds(m) && !m.getMetadata().getName().equals(resource(pod)))
                 .findFirst()
                 .map(m -> Children.owner(m, all).orElse(m).getMetadata().getName());
         return new Node(uid, pod, own, own.or(() -> itsOwn.stream().findFirst()), other);
     }
 
     /** The node has to be there, or to be in maintenance while its pod is away. */
-    static Node called(Call call) throws Refusal {
+    static Node called(Call call) throws RestException {
         // first of all, since only this shows whether the caller may know anything
         List<NodeMaintenance> all = call.desk().maintenances();
-        Refusal unknown = Refusal.notFound("node_not_exist", "there is no such node; /v1/nodes has their uids");
+        RestException unknown = RestException.notFound("node_not_exist", "there is no such node; /v1/nodes has their uids");
         String pod = call.cluster().pod(call.parameter("uid")).orElseThrow(() -> unknown);
         Node node = of(call.cluster().uid(pod).orElseThrow(() -> unknown), pod, all);
         if (node.shown().isEmpty() && !call.desk().hasPod(pod)) {
@@ -52,11 +52,11 @@ record Node(
         return resource(pod);
     }
 
-    List<Task> tasks() {
-        return shown.map(m -> Task.of(m, uid)).orElse(List.of());
+    List<NodeAction> tasks() {
+        return shown.map(m -> NodeAction.of(m, uid)).orElse(List.of());
     }
 
-    Optional<Task> task(Action action) {
-        return shown.flatMap(m -> Task.of(m, uid, action));
+    Optional<NodeAction> task(Action action) {
+        return shown.flatMap(m -> NodeAction.of(m, uid, action));
     }
 }

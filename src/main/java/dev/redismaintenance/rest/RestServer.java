@@ -1,7 +1,7 @@
 package dev.redismaintenance.rest;
 
-import dev.redismaintenance.operator.observe.Overview;
-import dev.redismaintenance.threads.Daemons;
+import dev.redismaintenance.operator.observe.ClusterOverview;
+import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.client.Config;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -65,7 +65,7 @@ public final class RestServer implements AutoCloseable {
     public record Settings(String clusters, Path certificate, String host, int port) {}
 
     /** Returns when it listens. */
-    public RestServer(Vertx vertx, Config kubernetes, Overview overview, Settings settings) {
+    public RestServer(Vertx vertx, Config kubernetes, ClusterOverview overview, Settings settings) {
         this(
                 vertx,
                 new Api(
@@ -112,7 +112,7 @@ public final class RestServer implements AutoCloseable {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(WAITING),
-                Daemons.named("rest"));
+                DaemonThreads.named("rest"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
@@ -162,8 +162,8 @@ public final class RestServer implements AutoCloseable {
                 // what is still to come is not waited for
                 send(
                         request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE),
-                        Answer.of(
-                                new Refusal(Refusal.TOO_LARGE, "too_large", "a request has at most " + BODY + " bytes"),
+                        Response.of(
+                                new RestException(RestException.TOO_LARGE, "too_large", "a request has at most " + BODY + " bytes"),
                                 Map.of()));
             }
         });
@@ -187,20 +187,20 @@ public final class RestServer implements AutoCloseable {
                 body.toString());
         try {
             workers.execute(() -> {
-                Answer answer = api.answer(asked);
+                Response answer = api.answer(asked);
                 context.runOnContext(back -> send(request.response(), answer));
             });
         } catch (RejectedExecutionException e) {
             send(
                     request.response(),
-                    Answer.of(
-                            new Refusal(
-                                    Refusal.UNAVAILABLE, "too_many_requests", "too many requests at a time; try again"),
+                    Response.of(
+                            new RestException(
+                                    RestException.UNAVAILABLE, "too_many_requests", "too many requests at a time; try again"),
                             Map.of("Retry-After", "1")));
         }
     }
 
-    private static void send(HttpServerResponse response, Answer answer) {
+    private static void send(HttpServerResponse response, Response answer) {
         if (response.closed() || response.ended()) {
             return;
         }

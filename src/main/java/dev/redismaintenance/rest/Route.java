@@ -14,7 +14,7 @@ record Route(String method, String template, Handler handler) {
     /** What answers. */
     @FunctionalInterface
     interface Handler {
-        JsonNode answer(Call call) throws Refusal;
+        JsonNode answer(Call call) throws RestException;
     }
 
     /** What the path says in place of the names; empty where it is another one. */

@@ -28,23 +28,23 @@ final class SnapshotCalls {
     /** @param configMap the name that it has in Kubernetes */
     record Snapshot(String name, String configMap, String created, boolean ofMaintenance) {}
 
-    JsonNode list(Call call) throws Refusal {
+    JsonNode list(Call call) throws RestException {
         Node node = Node.called(call);
         return Json.list(all(call, node).stream().map(s -> json(node, s)).toList());
     }
 
     /** Recorded by a NodeMaintenance that does nothing else and goes again. */
-    JsonNode create(Call call) throws Refusal {
+    JsonNode create(Call call) throws RestException {
         Node node = Node.called(call);
         String name = call.parameter("name");
         String map = node.pod() + "." + name.toLowerCase(Locale.ROOT).replace('_', '.');
         if (!NAME.matcher(name).matches() || !DNS_NAME.matcher(map).matches()) {
-            throw Refusal.badRequest(
+            throw RestException.badRequest(
                     "a snapshot's name has letters, digits, _ and -, with a letter or digit at both ends");
         }
         if (find(call, node, name).isPresent()) {
-            throw new Refusal(
-                    Refusal.CONFLICT,
+            throw new RestException(
+                    RestException.CONFLICT,
                     "snapshot_exists",
                     "node " + node.uid() + " has a snapshot of this name, and none is overwritten");
         }
@@ -67,15 +67,15 @@ final class SnapshotCalls {
         return json(
                 node,
                 find(call, node, name)
-                        .orElseThrow(() -> Refusal.conflict("no snapshot was made: "
+                        .orElseThrow(() -> RestException.conflict("no snapshot was made: "
                                 + ready.map(Condition::getMessage)
                                         .orElse("the operator has not looked at the request"))));
     }
 
-    private static NodeMaintenance recorded(Call call, String resource) throws Refusal {
+    private static NodeMaintenance recorded(Call call, String resource) throws RestException {
         long end = System.nanoTime() + PATIENCE.toNanos();
         NodeMaintenance seen = call.desk().maintenance(resource);
-        while (!State.of(seen).ended() && System.nanoTime() < end) {
+        while (!ActionState.of(seen).ended() && System.nanoTime() < end) {
             try {
                 Thread.sleep(PAUSE.toMillis());
             } catch (InterruptedException e) {
@@ -87,14 +87,14 @@ final class SnapshotCalls {
         return seen;
     }
 
-    JsonNode delete(Call call) throws Refusal {
+    JsonNode delete(Call call) throws RestException {
         Node node = Node.called(call);
         Snapshot snapshot = find(call, node, call.parameter("name"))
                 .orElseThrow(() ->
-                        Refusal.notFound("snapshot_not_exist", "node " + node.uid() + " has no snapshot of this name"));
+                        RestException.notFound("snapshot_not_exist", "node " + node.uid() + " has no snapshot of this name"));
         if (snapshot.ofMaintenance()) {
-            throw new Refusal(
-                    Refusal.FORBIDDEN,
+            throw new RestException(
+                    RestException.FORBIDDEN,
                     "maintenance_snapshot",
                     "a maintenance needs this snapshot to put everything back, and deletes it then");
         }
@@ -103,14 +103,14 @@ final class SnapshotCalls {
     }
 
     /** By the name that it has in either world. */
-    static Optional<Snapshot> find(Call call, Node node, String name) throws Refusal {
+    static Optional<Snapshot> find(Call call, Node node, String name) throws RestException {
         String map = node.pod() + "." + name.toLowerCase(Locale.ROOT).replace('_', '.');
         return all(call, node).stream()
                 .filter(s -> s.configMap().equals(map) || s.configMap().equals(name))
                 .findFirst();
     }
 
-    private static List<Snapshot> all(Call call, Node node) throws Refusal {
+    private static List<Snapshot> all(Call call, Node node) throws RestException {
         return call.desk().snapshots(node.pod()).stream()
                 .map(map -> {
                     JsonNode metadata = map.path("metadata");

@@ -114,8 +114,8 @@ final class Asking {
 
     Verdict answerOf(Gate gate) {
         ClusterView now = simulation.view();
-        return gate.ask(new Question(now, step.apply(now), Away.of(gone), touched, denied,
-                new Others(peers, Set.of(), SlotRanges.NONE, rollouts, takeovers), begun, moving));
+        return gate.ask(new Question(now, step.apply(now), UnavailableNodes.of(gone), touched, denied,
+                new OtherOperations(peers, Set.of(), SlotRanges.NONE, rollouts, takeovers), begun, moving));
     }
 
     private Set<NodeId> ids(String... pods) {

@@ -107,7 +107,7 @@ class NoOtherOperationTest {
                         peers.add(peer(all.get(j)[0], j < i, all.get(j)[1], false));
                     }
                 }
-                somebodyGoes |= gate.ask(new Question(NOTHING, NOTHING, Away.of(Set.of()), Set.of(), Map.of(), Others.NONE.with(peers),
+                somebodyGoes |= gate.ask(new Question(NOTHING, NOTHING, UnavailableNodes.of(Set.of()), Set.of(), Map.of(), OtherOperations.NONE.with(peers),
                         all.get(i)[1],
                         Moving.NOTHING)).isPassed();
             }

@@ -14,19 +14,19 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.cluster.view.ViewBuilder;
-import dev.redismaintenance.gate.Others;
+import dev.redismaintenance.gate.OtherOperations;
 import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
-import dev.redismaintenance.plan.Rights;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.Subject;
+import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.InService;
@@ -241,13 +241,13 @@ public final class Simulation {
         for (Member m : view.all()) {
             m.report().ifPresent(r -> denied(m).ifPresent(commands -> denied.put(m.id(), commands)));
         }
-        Subject subject = new Subject(own.map(Probe::pod), node(maintenance.pod(), own), trouble(own, maintenance.pod()));
-        Others others = new Others(maintenances.stream().filter(m -> m != maintenance && !m.gone()).map(m -> peer(m, maintenance, probes))
+        TargetNode subject = new TargetNode(own.map(Probe::pod), node(maintenance.pod(), own), trouble(own, maintenance.pod()));
+        OtherOperations others = new OtherOperations(maintenances.stream().filter(m -> m != maintenance && !m.gone()).map(m -> peer(m, maintenance, probes))
                 .toList(),
                 lentByOthers(maintenance), SlotRanges.union(guests(maintenance).stream().map(Transfer::slots)), List.of(), List.of());
         SlotsSeen slots = new SlotsSeen(Optional.empty(), counted.getOrDefault(maintenance.pod(), Map.of()),
                 Optional.ofNullable(failed.remove(maintenance.pod())), left);
-        return new Situation(view, subject, others, new Rights(denied, Map.of(), Overrides.NONE, KeyLoss.NONE), slots,
+        return new Situation(view, subject, others, new Permissions(denied, Map.of(), Overrides.NONE, KeyLoss.NONE), slots,
                 snapshot.map(s -> recorded(s, maintenance)));
     }
 

@@ -82,7 +82,7 @@ class ApiTest {
     void off_is_refused_while_somebody_else_has_the_node_in_maintenance() {
         ground.server.foreign("reboot-worker-2", "cache-1");
         List<String> writes = ground.server.writes();
-        Answer answer = ground.ask("POST", OFF, "{}");
+        Response answer = ground.ask("POST", OFF, "{}");
         assertEquals(409, answer.status());
         assertTrue(answer.body().contains("by the NodeMaintenance reboot-worker-2"), answer::body);
         assertEquals(writes, ground.server.writes());
@@ -135,7 +135,7 @@ class ApiTest {
             })
     void what_is_refused_changes_nothing_and_says_why(
             String token, String method, String path, int status, String body) {
-        Answer answer =
+        Response answer =
                 ground.ask(token, method, path, Optional.ofNullable(body).orElse(""));
         assertEquals(status, answer.status(), answer::body);
         assertTrue(

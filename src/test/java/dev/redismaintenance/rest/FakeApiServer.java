@@ -97,7 +97,7 @@ final class FakeApiServer implements ApiServer {
     }
 
     @Override
-    public synchronized JsonNode call(Caller caller, String method, String path, JsonNode body) throws Refusal {
+    public synchronized JsonNode call(Caller caller, String method, String path, JsonNode body) throws RestException {
         String token = caller.authorization().substring("Bearer ".length());
         String plain = path.replaceFirst("\\?.*", "");
         boolean reads = method.equals("GET");
@@ -105,7 +105,7 @@ final class FakeApiServer implements ApiServer {
             throw new IllegalStateException("broken");
         }
         if (!List.of(ADMIN, VIEWER, STRANGER).contains(token)) {
-            throw Refusal.unauthorized();
+            throw RestException.unauthorized();
         }
         if (plain.endsWith("selfsubjectaccessreviews")) {
             ObjectNode review = Json.object();
@@ -113,7 +113,7 @@ final class FakeApiServer implements ApiServer {
             return review;
         }
         if (token.equals(STRANGER) || (!reads && token.equals(VIEWER))) {
-            throw new Refusal(Refusal.FORBIDDEN, "forbidden", "you may not " + method);
+            throw new RestException(RestException.FORBIDDEN, "forbidden", "you may not " + method);
         }
         if (!reads) {
             writes.add(method + " " + plain);
@@ -126,7 +126,7 @@ final class FakeApiServer implements ApiServer {
         };
     }
 
-    private JsonNode get(String path, String asked) throws Refusal {
+    private JsonNode get(String path, String asked) throws RestException {
         if (!path.endsWith("nodemaintenances") && !path.endsWith("configmaps")) {
             return existing(path);
         }
@@ -145,16 +145,16 @@ final class FakeApiServer implements ApiServer {
         return list;
     }
 
-    private ObjectNode existing(String path) throws Refusal {
+    private ObjectNode existing(String path) throws RestException {
         if (!objects.containsKey(path)) {
-            throw Refusal.notFound("not_found", path + " not found");
+            throw RestException.notFound("not_found", path + " not found");
         }
         return objects.get(path);
     }
 
-    private JsonNode create(String path, JsonNode body) throws Refusal {
+    private JsonNode create(String path, JsonNode body) throws RestException {
         if (objects.containsKey(path)) {
-            throw Refusal.conflict("already there");
+            throw RestException.conflict("already there");
         }
         ObjectNode object = body.deepCopy();
         ((ObjectNode) object.get("metadata"))
@@ -170,11 +170,11 @@ final class FakeApiServer implements ApiServer {
         return object;
     }
 
-    private JsonNode patch(ObjectNode object, JsonNode patch) throws Refusal {
+    private JsonNode patch(ObjectNode object, JsonNode patch) throws RestException {
         JsonNode seen = patch.at("/metadata/resourceVersion");
         if (!seen.isMissingNode()
                 && !seen.asText().equals(object.at("/metadata/resourceVersion").asText())) {
-            throw Refusal.conflict("changed meanwhile");
+            throw RestException.conflict("changed meanwhile");
         }
         JsonNode before = object.get("spec").deepCopy();
         merge(object, patch);

@@ -10,7 +10,7 @@ import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.observe.Overview;
+import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -53,9 +53,9 @@ final class Ground {
         return new Ground(clusters, known);
     }
 
-    private Overview.Seen seen() {
+    private ClusterOverview.Seen seen() {
         List<PodFacts> all = pods.all();
-        return new Overview.Seen(
+        return new ClusterOverview.Seen(
                 all, ViewBuilder.build(all.stream().map(this::probe).toList(), Map.of()), Optional.empty());
     }
 
@@ -69,11 +69,11 @@ final class Ground {
     }
 
     /** As the administrator. */
-    Answer ask(String method, String path, String body) {
+    Response ask(String method, String path, String body) {
         return ask(FakeApiServer.ADMIN, method, path, body);
     }
 
-    Answer ask(String token, String method, String path, String body) {
+    Response ask(String token, String method, String path, String body) {
         String[] parts = path.split("\\?", 2);
         return api.answer(new Request(
                 method,
@@ -89,7 +89,7 @@ final class Ground {
         return json(ask("GET", path, ""));
     }
 
-    static JsonNode json(Answer answer) {
+    static JsonNode json(Response answer) {
         try {
             return JSON.readTree(answer.body());
         } catch (IOException e) {

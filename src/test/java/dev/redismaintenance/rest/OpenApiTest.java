@@ -35,7 +35,7 @@ class OpenApiTest {
 
     @Test
     void it_is_served_to_everybody() {
-        Answer answer = ground.api.answer(
+        Response answer = ground.api.answer(
                 new Request("GET", Api.DESCRIPTION, "", "localhost", Optional.empty(), Optional.empty(), ""));
         assertEquals(200, answer.status());
         assertEquals("3.0.3", Ground.json(answer).path("openapi").asText());

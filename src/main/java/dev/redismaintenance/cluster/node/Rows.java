@@ -17,11 +17,11 @@ import java.util.Set;
  */
 public final class Rows extends AbstractList<NodeRow> implements RandomAccess {
     private final Lines said;
-    private final Map<NodeId, Standing> since;
+    private final Map<NodeId, GossipState> since;
     /** What {@link #lists} was last found to be true of: asked for every server at each imagined step, always of the same. */
     private Set<NodeId> listed;
 
-    private Rows(Lines said, Map<NodeId, Standing> since) {
+    private Rows(Lines said, Map<NodeId, GossipState> since) {
         this.said = said;
         this.since = since;
     }
@@ -34,12 +34,12 @@ public final class Rows extends AbstractList<NodeRow> implements RandomAccess {
     }
 
     /** What has become of nodes since it spoke; it lists all of them. */
-    public Map<NodeId, Standing> since() {
+    public Map<NodeId, GossipState> since() {
         return since;
     }
 
     /** @param nodes all that have changed since it spoke, as they are now */
-    public Rows since(Map<NodeId, Standing> nodes) {
+    public Rows since(Map<NodeId, GossipState> nodes) {
         Rows rows = new Rows(said, nodes);
         rows.listed = listed;
         return rows;
@@ -80,7 +80,7 @@ public final class Rows extends AbstractList<NodeRow> implements RandomAccess {
     }
 
     private NodeRow now(NodeRow row) {
-        Standing seen = since.get(row.id());
+        GossipState seen = since.get(row.id());
         return seen == null ? row : of(seen, row.myself(), Optional.of(row));
     }
 
@@ -90,7 +90,7 @@ public final class Rows extends AbstractList<NodeRow> implements RandomAccess {
      * @param myself whether the node is the server
      * @param before what it said of it, if it did
      */
-    public static NodeRow of(Standing seen, boolean myself, Optional<NodeRow> before) {
+    public static NodeRow of(GossipState seen, boolean myself, Optional<NodeRow> before) {
         Set<String> flags = new HashSet<>(before.map(NodeRow::flags).orElse(Set.of()));
         flags.removeAll(Set.of("master", "slave"));
         flags.add(seen.role() == Role.PRIMARY ? "master" : "slave");

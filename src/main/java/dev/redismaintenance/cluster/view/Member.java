@@ -4,8 +4,8 @@ import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.GossipState;
 import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.cluster.node.Standing;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Optional;
 
@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public record Member(NodeId id, Address address, Role role, Optional<NodeId> primary, SlotRanges slots, long configEpoch,
                      boolean failing, boolean inSync, boolean isolated, Optional<PodFacts> pod,
-                     Optional<NodeReport> report, Optional<String> problem) implements Standing {
+                     Optional<NodeReport> report, Optional<String> problem) implements GossipState {
 
     public boolean reachable() {
         return report.isPresent();

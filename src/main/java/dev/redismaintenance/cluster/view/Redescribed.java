@@ -2,12 +2,12 @@ package dev.redismaintenance.cluster.view;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.GossipState;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.ReplicaLink;
 import dev.redismaintenance.cluster.node.Replication;
 import dev.redismaintenance.cluster.node.Rows;
-import dev.redismaintenance.cluster.node.Standing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -35,7 +35,7 @@ public final class Redescribed {
     /** Replicas that are new to their primary, by that. */
     private final Map<NodeId, List<Member>> newcomers;
     /** What has changed since servers spoke, by what had until now: by identity, for nearly all servers share one. */
-    private final Map<Map<NodeId, Standing>, Map<NodeId, Standing>> since = new IdentityHashMap<>();
+    private final Map<Map<NodeId, GossipState>, Map<NodeId, GossipState>> since = new IdentityHashMap<>();
 
     private Redescribed(ClusterView before, ClusterView after) {
         this.before = before;
@@ -57,8 +57,8 @@ public final class Redescribed {
                 : said.lines().since(since.computeIfAbsent(said.lines().since(), this::andChanged)));
     }
 
-    private Map<NodeId, Standing> andChanged(Map<NodeId, Standing> earlier) {
-        Map<NodeId, Standing> both = new HashMap<>(earlier);
+    private Map<NodeId, GossipState> andChanged(Map<NodeId, GossipState> earlier) {
+        Map<NodeId, GossipState> both = new HashMap<>(earlier);
         both.putAll(changed);
         return Map.copyOf(both);
     }

@@ -3,7 +3,7 @@ package dev.redismaintenance.kubernetes.client;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.kubernetes.Machines;
 import dev.redismaintenance.kubernetes.node.NodeReader;
-import dev.redismaintenance.kubernetes.node.Removal;
+import dev.redismaintenance.kubernetes.node.RemovalTaints;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import io.fabric8.kubernetes.api.model.Node;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class DrainSource {
                 node.getMetadata().getName(),
                 NodeReader.cordoned(node),
                 Fabric8Machines.words(notes.get(Machines.CORDONED_FOR)),
-                Removal.of(node),
+                RemovalTaints.of(node),
                 Fabric8Machines.words(notes.get(Machines.DECLINED)));
     }
 }

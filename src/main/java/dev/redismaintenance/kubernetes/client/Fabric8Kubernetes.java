@@ -10,11 +10,11 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.ApiCalls;
-import dev.redismaintenance.kubernetes.Keeper;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
-import dev.redismaintenance.kubernetes.Pages;
+import dev.redismaintenance.kubernetes.ManagingOperator;
+import dev.redismaintenance.kubernetes.PagedList;
 import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.node.NodeReader;
@@ -128,9 +128,9 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
-    public Optional<Keeper> keeper(String namespace, String pod) throws KubernetesException {
+    public Optional<ManagingOperator> keeper(String namespace, String pod) throws KubernetesException {
         return ApiCalls.call("get", "pods", () -> Optional.ofNullable(client.pods().inNamespace(namespace).withName(pod).get())
-                .flatMap(p -> Keeper.of(p, name -> statefulSet(namespace, name))));
+                .flatMap(p -> ManagingOperator.of(p, name -> statefulSet(namespace, name))));
     }
 
     @Override
@@ -177,7 +177,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public List<NodeMaintenance> maintenances(String namespace) throws KubernetesException {
         return reads.of(Informers.Kind.MAINTENANCES, "nodemaintenances", namespace,
-                () -> Pages.list("nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace), Optional::of));
+                () -> PagedList.list("nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace), Optional::of));
     }
 
     @Override
@@ -210,14 +210,14 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public List<Snapshot> snapshots(String namespace) throws KubernetesException {
-        return reads.of(Informers.Kind.SNAPSHOTS, "snapshots", namespace, () -> Pages.list("configmaps",
+        return reads.of(Informers.Kind.SNAPSHOTS, "snapshots", namespace, () -> PagedList.list("configmaps",
                 client.configMaps().inNamespace(namespace).withLabel(SnapshotMap.LABEL)
                         .withLabelNotIn(SnapshotMap.LABEL, SnapshotMap.REQUESTED), map -> Optional.of(SnapshotMap.read(map))));
     }
 
     @Override
     public List<Snapshot> requestedSnapshots(String namespace) throws KubernetesException {
-        return reads.of(Informers.Kind.SNAPSHOTS, "requested snapshots", namespace, () -> Pages.list("configmaps",
+        return reads.of(Informers.Kind.SNAPSHOTS, "requested snapshots", namespace, () -> PagedList.list("configmaps",
                 client.configMaps().inNamespace(namespace).withLabel(SnapshotMap.LABEL, SnapshotMap.REQUESTED),
                 map -> Optional.of(SnapshotMap.read(map))));
     }

@@ -2,23 +2,23 @@ package dev.redismaintenance.kubernetes.client;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
-import dev.redismaintenance.cluster.pod.Elsewhere;
-import dev.redismaintenance.cluster.pod.Eviction;
+import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machines;
-import dev.redismaintenance.kubernetes.Pages;
+import dev.redismaintenance.kubernetes.PagedList;
 import dev.redismaintenance.kubernetes.node.NodeReader;
-import dev.redismaintenance.kubernetes.pod.Asks;
+import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
+import dev.redismaintenance.kubernetes.pod.EvictionClient;
 import dev.redismaintenance.kubernetes.pod.PodReader;
-import dev.redismaintenance.kubernetes.pod.PodRemoval;
-import dev.redismaintenance.kubernetes.pod.Standstill;
-import dev.redismaintenance.kubernetes.scheduling.LeanNodes;
-import dev.redismaintenance.kubernetes.scheduling.Relocation;
+import dev.redismaintenance.kubernetes.pod.UnreadyCause;
+import dev.redismaintenance.kubernetes.scheduling.NodeReducer;
+import dev.redismaintenance.kubernetes.scheduling.ReschedulingCheck;
+import dev.redismaintenance.kubernetes.watch.AffinityPods;
 import dev.redismaintenance.kubernetes.watch.Informers;
-import dev.redismaintenance.kubernetes.watch.Neighbours;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -41,12 +41,12 @@ class Fabric8Machines implements Machines {
 
     private final KubernetesClient client;
     private final Optional<Informers> informers;
-    private final PodRemoval removal;
+    private final EvictionClient removal;
 
     Fabric8Machines(KubernetesClient client, Optional<Informers> informers) {
         this.client = client;
         this.informers = informers;
-        this.removal = new PodRemoval(client);
+        this.removal = new EvictionClient(client);
     }
 
     @Override
@@ -129,7 +129,7 @@ class Fabric8Machines implements Machines {
     private boolean asks(String namespace, String set) throws KubernetesException {
         try {
             return Optional.ofNullable(ApiCalls.call("get", "statefulsets", () -> client.apps().statefulSets().inNamespace(namespace)
-                    .withName(set).get())).filter(s -> Asks.of(s.getMetadata().getAnnotations())).isPresent();
+                    .withName(set).get())).filter(s -> AutomaticOptIn.of(s.getMetadata().getAnnotations())).isPresent();
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return true;
@@ -176,7 +176,7 @@ class Fabric8Machines implements Machines {
     }
 
     @Override
-    public Elsewhere elsewhere(String namespace, String pod) throws KubernetesException {
+    public ReschedulingVerdict elsewhere(String namespace, String pod) throws KubernetesException {
         Pod found = wholePod(namespace, pod)
                 .orElseThrow(() -> new KubernetesException("there is no pod " + pod + " any more", false, null));
         Map<String, PersistentVolume> volumes = new HashMap<>();
@@ -185,8 +185,8 @@ class Fabric8Machines implements Machines {
         }
         Optional<List<Node>> watched = informers.flatMap(Informers::nodes);
         List<Node> nodes = watched.isPresent() ? watched.get()
-                : Pages.list("nodes", client.nodes(), node -> Optional.of(LeanNodes.of(node)));
-        return new Relocation(found, nodes, new Neighbours(client, informers).of(found), volumes).answer();
+                : PagedList.list("nodes", client.nodes(), node -> Optional.of(NodeReducer.of(node)));
+        return new ReschedulingCheck(found, nodes, new AffinityPods(client, informers).of(found), volumes).answer();
     }
 
     private Optional<Pod> wholePod(String namespace, String name) throws KubernetesException {
@@ -204,7 +204,7 @@ class Fabric8Machines implements Machines {
     }
 
     @Override
-    public Eviction evict(String namespace, String pod, String uid) throws KubernetesException {
+    public EvictionResult evict(String namespace, String pod, String uid) throws KubernetesException {
         return removal.evict(namespace, pod, uid);
     }
 
@@ -215,6 +215,6 @@ class Fabric8Machines implements Machines {
 
     @Override
     public Optional<String> standstill(String namespace, String pod) throws KubernetesException {
-        return wholePod(namespace, pod).flatMap(Standstill::of);
+        return wholePod(namespace, pod).flatMap(UnreadyCause::of);
     }
 }

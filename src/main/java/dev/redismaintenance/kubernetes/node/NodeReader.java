@@ -1,7 +1,7 @@
 package dev.redismaintenance.kubernetes.node;
 
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.Pages;
+import dev.redismaintenance.kubernetes.PagedList;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
@@ -24,13 +24,13 @@ public final class NodeReader implements SharedNodes.Reader {
     @Override
     public Set<String> cordoned() throws KubernetesException {
         // a server that does not know the selector answers with all
-        return Set.copyOf(Pages.list("nodes", client.nodes().withField(CORDONED, "true"),
+        return Set.copyOf(PagedList.list("nodes", client.nodes().withField(CORDONED, "true"),
                 node -> Optional.of(node).filter(NodeReader::cordoned).map(cordoned -> cordoned.getMetadata().getName())));
     }
 
     @Override
     public Map<String, Optional<String>> zones() throws KubernetesException {
-        List<Map.Entry<String, Optional<String>>> zones = Pages.list("nodes", client.nodes(),
+        List<Map.Entry<String, Optional<String>>> zones = PagedList.list("nodes", client.nodes(),
                 node -> Optional.of(Map.entry(node.getMetadata().getName(), zone(node))));
         return zones.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }

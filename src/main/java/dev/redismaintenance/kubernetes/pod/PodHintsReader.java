@@ -53,7 +53,7 @@ public final class PodHintsReader {
         Optional<PodStatus> status = Optional.ofNullable(pod.getStatus());
         return new PodHints(
                 status.flatMap(reader::failing),
-                status.flatMap(Standstill::unscheduled),
+                status.flatMap(UnreadyCause::unscheduled),
                 reader.password(),
                 reader.mesh());
     }
@@ -63,7 +63,7 @@ public final class PodHintsReader {
         Stream<ContainerStatus> own = status.getContainerStatuses().stream()
                 .filter(c -> servers.stream().anyMatch(s -> s.getName().equals(c.getName())));
         Optional<String> why = Stream.concat(before, own)
-                .flatMap(c -> Standstill.of(c).or(() -> startedAgain(c)).map(words -> words + "; " + more(c)).stream())
+                .flatMap(c -> UnreadyCause.of(c).or(() -> startedAgain(c)).map(words -> words + "; " + more(c)).stream())
                 .findFirst();
         return why.or(() -> evicted(status))
                 .map(words -> "pod " + pod.getMetadata().getName() + ": " + words);

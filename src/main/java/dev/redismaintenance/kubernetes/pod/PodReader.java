@@ -60,7 +60,7 @@ public final class PodReader {
         return new Reach(Optional.ofNullable(pod.getStatus()).stream().flatMap(s -> s.getPodIPs().stream()).map(PodIP::getIp).toList(),
                 controller(pod).map(o -> keeper(pod, o)), ListeningReader.read(pod.getSpec().getContainers()),
                 Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), started(pod), Optional.empty(), label(pod, INSTANCE),
-                server.started() ? Optional.empty() : Standstill.of(pod), Asks.of(pod.getMetadata().getAnnotations()));
+                server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()));
     }
 
     /** A Deployment has another ReplicaSet for each version of its template, and is what stays. */

@@ -61,19 +61,19 @@ public final class NodeFilter {
     }
 
     /** The first that there is. */
-    Optional<Obstacle> obstacle(Node node) {
-        return Stream.of(Obstacle.values()).filter(o -> !passes(o, node)).findFirst();
+    Optional<SchedulingObstacle> obstacle(Node node) {
+        return Stream.of(SchedulingObstacle.values()).filter(o -> !passes(o, node)).findFirst();
     }
 
-    private boolean passes(Obstacle obstacle, Node node) {
+    private boolean passes(SchedulingObstacle obstacle, Node node) {
         return switch (obstacle) {
             case NOT_READY -> ready(node);
             case LABELS -> selected(node);
-            case TAINT -> Tolerance.ofTaints(pod, node);
+            case TAINT -> Tolerations.ofTaints(pod, node);
             case VOLUME -> volumes.stream().allMatch(v -> reaches(v, node));
             case ANTI_AFFINITY -> neighbours.stream().noneMatch(other -> apart(other, node));
             case SPREAD -> pod.getSpec().getTopologySpreadConstraints().stream().allMatch(c -> spread(c, node));
-            case CORDONED -> Tolerance.ofCordon(pod, node);
+            case CORDONED -> Tolerations.ofCordon(pod, node);
         };
     }
 
@@ -167,7 +167,7 @@ public final class NodeFilter {
         return labels(node).containsKey(constraint.getTopologyKey())
                 && ("Ignore".equals(constraint.getNodeAffinityPolicy()) || selected(node))
                 && (!"Honor".equals(constraint.getNodeTaintsPolicy())
-                        || (Tolerance.ofTaints(pod, node) && Tolerance.ofCordon(pod, node)));
+                        || (Tolerations.ofTaints(pod, node) && Tolerations.ofCordon(pod, node)));
     }
 
     private boolean alike(TopologySpreadConstraint constraint, Pod other) {

@@ -2,10 +2,10 @@ package dev.redismaintenance.kubernetes.watch;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.node.NodeReader;
-import dev.redismaintenance.kubernetes.pod.Asks;
-import dev.redismaintenance.kubernetes.scheduling.LeanNodes;
+import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
+import dev.redismaintenance.kubernetes.scheduling.NodeReducer;
 import dev.redismaintenance.snapshot.SnapshotMap;
-import dev.redismaintenance.threads.Daemons;
+import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
@@ -41,15 +41,15 @@ public final class Informers {
     private static final int LISTS = 2;
 
     private final ScheduledExecutorService executor =
-            Executors.newScheduledThreadPool(LISTS, Daemons.named("informer"));
+            Executors.newScheduledThreadPool(LISTS, DaemonThreads.named("informer"));
     private final Map<Scope, RetryingInformer<?>> informers = new LinkedHashMap<>();
     private final Map<Scope, Long> changes = new ConcurrentHashMap<>();
     private final PodCache pods = new PodCache(this::podChanged);
-    private final SlimCache<Node, Node> nodes =
-            new SlimCache<>(Node::new, node -> Optional.of(LeanNodes.of(node)), this::nodeChanged);
-    private final SlimCache<StatefulSet, Boolean> askingSets = new SlimCache<>(
+    private final ReducedCache<Node, Node> nodes =
+            new ReducedCache<>(Node::new, node -> Optional.of(NodeReducer.of(node)), this::nodeChanged);
+    private final ReducedCache<StatefulSet, Boolean> askingSets = new ReducedCache<>(
             StatefulSet::new,
-            set -> Optional.of(Asks.of(set.getMetadata().getAnnotations())).filter(asks -> asks),
+            set -> Optional.of(AutomaticOptIn.of(set.getMetadata().getAnnotations())).filter(asks -> asks),
             change -> {});
     private volatile Supplier<List<InformerState>> maintenances = List::of;
     private volatile BiConsumer<String, String> gatedPods = (namespace, pod) -> {};
@@ -76,7 +76,7 @@ public final class Informers {
      * @param automatic  whether automatic maintenance is on, which needs StatefulSets and Kubernetes Nodes
      */
     public Informers(KubernetesClient client, List<String> namespaces, boolean automatic) {
-        SlimCache<ConfigMap, String> snapshots = new SlimCache<>(
+        ReducedCache<ConfigMap, String> snapshots = new ReducedCache<>(
                 ConfigMap::new,
                 map -> Optional.ofNullable(map.getMetadata().getResourceVersion()),
                 change -> changed(Kind.SNAPSHOTS, change.namespace()));
@@ -104,7 +104,7 @@ public final class Informers {
     }
 
     private <T extends HasMetadata> void add(
-            Scope scope, boolean optional, FilterWatchListDeletable<T, ?, ?> source, SlimCache<T, ?> cache) {
+            Scope scope, boolean optional, FilterWatchListDeletable<T, ?, ?> source, ReducedCache<T, ?> cache) {
         Optional<String> namespace = Optional.of(scope.namespace()).filter(name -> !name.isEmpty());
         InformerState initial =
                 new InformerState(scope.kind().resource, namespace, optional, InformerState.Phase.CONNECTING);
@@ -169,7 +169,7 @@ public final class Informers {
     }
 
     /** Kubernetes Nodes come, go and report their state all the time; a running maintenance depends only on their cordons. */
-    private void nodeChanged(SlimCache.Change<Node> change) {
+    private void nodeChanged(ReducedCache.Change<Node> change) {
         if (change.before().filter(NodeReader::cordoned).isPresent()
                 != change.after().filter(NodeReader::cordoned).isPresent()) {
             changed(Kind.NODES, "");
@@ -202,7 +202,7 @@ public final class Informers {
         return pods;
     }
 
-    /** Returns all Kubernetes Nodes, reduced by {@link LeanNodes}, or empty while they are not watched. */
+    /** Returns all Kubernetes Nodes, reduced by {@link NodeReducer}, or empty while they are not watched. */
     public Optional<List<Node>> nodes() {
         return watching(Kind.NODES, "") ? Optional.of(List.copyOf(nodes.in("").values())) : Optional.empty();
     }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * maintenance has asked for them by name or by controller. Nothing is kept of any other pod, and its changes are not counted.
  */
 public final class PodCache {
-    private final SlimCache<Pod, Entry> cache = new SlimCache<>(Pod::new, this::keep, this::changed);
+    private final ReducedCache<Pod, Entry> cache = new ReducedCache<>(Pod::new, this::keep, this::changed);
     private final BiConsumer<String, Optional<PodFacts>> listener;
     private final Set<PodName> followedNames = ConcurrentHashMap.newKeySet();
     private final Map<String, Set<Reach.Controller>> followedControllers = new ConcurrentHashMap<>();
@@ -39,7 +39,7 @@ public final class PodCache {
         this.listener = listener;
     }
 
-    SlimCache<Pod, Entry> cache() {
+    ReducedCache<Pod, Entry> cache() {
         return cache;
     }
 
@@ -110,7 +110,7 @@ public final class PodCache {
                 : Optional.empty();
     }
 
-    private void changed(SlimCache.Change<Entry> change) {
+    private void changed(ReducedCache.Change<Entry> change) {
         boolean followedAndGone =
                 change.after().isEmpty() && followedNames.remove(new PodName(change.namespace(), change.name()));
         if (followedAndGone

@@ -4,10 +4,10 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.Pages;
+import dev.redismaintenance.kubernetes.PagedList;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.pod.PodReader;
-import dev.redismaintenance.threads.Daemons;
+import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -76,7 +76,7 @@ public final class PodSource {
                 1,
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(),
-                Daemons.named("pod-reader"));
+                DaemonThreads.named("pod-reader"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
@@ -152,10 +152,10 @@ public final class PodSource {
 
     private List<PodFacts> list(String namespace, Function<Pod, Optional<PodFacts>> keep) throws KubernetesException {
         if (informers.isEmpty()) {
-            return Pages.list("pods", client.pods().inNamespace(namespace), keep);
+            return PagedList.list("pods", client.pods().inNamespace(namespace), keep);
         }
         synchronized (listing) {
-            return Pages.list("pods", client.pods().inNamespace(namespace), keep);
+            return PagedList.list("pods", client.pods().inNamespace(namespace), keep);
         }
     }
 
@@ -166,7 +166,7 @@ public final class PodSource {
                 field + "=" + value,
                 namespace,
                 LIST_KEPT,
-                () -> Pages.list(
+                () -> PagedList.list(
                         "pods", client.pods().inNamespace(namespace).withField(field, value), PodSource::facts));
         // a server that does not know the selector answers with all
         return listed.stream().filter(query::matches).toList();

@@ -1,6 +1,6 @@
 package dev.redismaintenance.kubernetes.watch;
 
-import dev.redismaintenance.kubernetes.Pages;
+import dev.redismaintenance.kubernetes.PagedList;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -35,7 +35,7 @@ final class RetryingInformer<T extends HasMetadata> {
 
     private final InformerState initial;
     private final FilterWatchListDeletable<T, ?, ?> source;
-    private final SlimCache<T, ?> cache;
+    private final ReducedCache<T, ?> cache;
     private final ScheduledExecutorService executor;
     private final CountDownLatch attempted = new CountDownLatch(1);
     private Optional<SharedIndexInformer<T>> informer = Optional.empty();
@@ -52,7 +52,7 @@ final class RetryingInformer<T extends HasMetadata> {
     RetryingInformer(
             InformerState initial,
             FilterWatchListDeletable<T, ?, ?> source,
-            SlimCache<T, ?> cache,
+            ReducedCache<T, ?> cache,
             ScheduledExecutorService executor) {
         this.initial = initial;
         this.source = source;
@@ -92,7 +92,7 @@ final class RetryingInformer<T extends HasMetadata> {
             ItemStore<T> store = cache.store(initial.namespace(), () -> accepts(own));
             // with a limit the informer does not send resourceVersion=0, for which the API server would ignore the
             // limit
-            SharedIndexInformer<T> created = source.withLimit(Pages.SIZE)
+            SharedIndexInformer<T> created = source.withLimit(PagedList.SIZE)
                     .runnableInformer(0)
                     .itemStore(store)
                     .removeNamespaceIndex()

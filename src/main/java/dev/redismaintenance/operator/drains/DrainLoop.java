@@ -20,7 +20,7 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.plan.machine.Drain;
+import dev.redismaintenance.plan.machine.DrainAction;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.time.Clock;
@@ -51,7 +51,7 @@ public final class DrainLoop {
     private final Kubernetes kubernetes;
     private final DrainSettings settings;
     private final Clock clock;
-    private final Departures departures;
+    private final DrainSignals departures;
     /** When an automatic maintenance of a Kubernetes Node was seen last. */
     private final Map<Place, Instant> turns = new HashMap<>();
     /** Since when all pods of one have been gone from their machine. */
@@ -91,7 +91,7 @@ public final class DrainLoop {
         this.kubernetes = kubernetes;
         this.settings = settings;
         this.clock = clock;
-        this.departures = new Departures(kubernetes, settings.triggers(), clock);
+        this.departures = new DrainSignals(kubernetes, settings.triggers(), clock);
     }
 
     /** All Kubernetes Nodes, before the namespaces have their turns. */
@@ -106,20 +106,20 @@ public final class DrainLoop {
     }
 
     /** @return what was done */
-    public Optional<Drain> turn(String namespace, Asking asking, List<Machine> machines) throws KubernetesException {
+    public Optional<DrainAction> turn(String namespace, Asking asking, List<Machine> machines) throws KubernetesException {
         if (next(namespace, asking, machines).isEmpty()) {
             return Optional.empty();
         }
         // nothing is done on the word of what was listed before
         kubernetes.refresh(namespace);
-        Optional<Drain> drain = next(namespace, asking, machines);
+        Optional<DrainAction> drain = next(namespace, asking, machines);
         if (drain.isPresent()) {
             act(namespace, drain.get());
         }
         return drain;
     }
 
-    private Optional<Drain> next(String namespace, Asking asking, List<Machine> machines) throws KubernetesException {
+    private Optional<DrainAction> next(String namespace, Asking asking, List<Machine> machines) throws KubernetesException {
         waiting.keySet().removeIf(place -> place.namespace().equals(namespace));
         Map<Machine, String> why = new HashMap<>();
         for (Machine m : machines) {
@@ -223,11 +223,11 @@ public final class DrainLoop {
                 .orElse(Duration.ZERO);
     }
 
-    private void act(String namespace, Drain drain) throws KubernetesException {
+    private void act(String namespace, DrainAction drain) throws KubernetesException {
         LOG.info("{}: {}", namespace, drain);
-        if (drain instanceof Drain.Begin begin) {
+        if (drain instanceof DrainAction.Begin begin) {
             kubernetes.createMaintenance(maintenance(namespace, begin));
-        } else if (drain instanceof Drain.End end) {
+        } else if (drain instanceof DrainAction.End end) {
             NodeMaintenance m = kubernetes.maintenances(namespace).stream()
                     .filter(one -> one.getMetadata().getName().equals(end.maintenance()))
                     .findFirst()
@@ -238,7 +238,7 @@ public final class DrainLoop {
             }
             kubernetes.annotateMaintenance(m, Automatic.ENDED, end.why());
             kubernetes.deleteMaintenance(m);
-        } else if (drain instanceof Drain.Forget forget) {
+        } else if (drain instanceof DrainAction.Forget forget) {
             kubernetes.noteDeclined(forget.machine(), namespace, false);
         } else {
             throw new IllegalStateException("no way to carry out " + drain);
@@ -246,7 +246,7 @@ public final class DrainLoop {
     }
 
     /** Its pods are moved only where their shards cannot leave otherwise: the drain itself evicts them. */
-    private NodeMaintenance maintenance(String namespace, Drain.Begin begin) throws KubernetesException {
+    private NodeMaintenance maintenance(String namespace, DrainAction.Begin begin) throws KubernetesException {
         NodeMaintenance m = new NodeMaintenance();
         m.setMetadata(new ObjectMetaBuilder()
                 .withNamespace(namespace)

@@ -4,7 +4,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.kubernetes.client.DrainSource;
-import dev.redismaintenance.threads.Daemons;
+import dev.redismaintenance.threads.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ public final class DrainWatch {
     /** The asking StatefulSets whose pods have been read, by each namespace in which anybody has ever asked or that was included. */
     private final Map<String, Set<String>> known = new ConcurrentSkipListMap<>();
 
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(Daemons.named("drains"));
+    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("drains"));
 
     /** @param waiting is told after each look how long drains have waited */
     public DrainWatch(

@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.observe.Observation;
-import dev.redismaintenance.operator.report.Considered;
+import dev.redismaintenance.operator.report.PodDecision;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.underway.Flights;
@@ -46,11 +46,11 @@ final class Judgement {
     private final Phases phases;
     private final OperatorSettings settings;
     private final Undone undone;
-    private final EndedServers ended;
+    private final CrashedServers ended;
     private final ChangedBack changedBack = new ChangedBack();
 
     Judgement(SlotWorkers workers, ForcedOpenings forced, Flights flights, Phases phases, OperatorSettings settings, Undone undone,
-            EndedServers ended) {
+            CrashedServers ended) {
         this.undone = undone;
         this.ended = ended;
         this.workers = workers;
@@ -60,7 +60,7 @@ final class Judgement {
         this.settings = settings;
     }
 
-    Considered decide(NodeMaintenance resource, Observation seen, Instant now) {
+    PodDecision decide(NodeMaintenance resource, Observation seen, Instant now) {
         ChangedBack.Finding changed = changedBack.look(resource, seen.situation(), now);
         Situation situation = ChangedBack.without(ended.in(seen.situation(), seen.endpoints(), now), changed.settings());
         Undone.Finding takenBack = undone.look(resource, situation, now);
@@ -72,7 +72,7 @@ final class Judgement {
         }
         Optional<Decision> upgrade = outOfPatience ? Optional.empty() : UpgradePlanner.decide(situation, Intent.dryRun(resource));
         if (upgrade.isPresent()) {
-            return Considered.of(upgrade.get());
+            return PodDecision.of(upgrade.get());
         }
         Optional<Decision> blocked = seen.hindrance(resource, request, outOfPatience);
         if (blocked.isEmpty() && Intent.dryRun(resource)) {
@@ -81,13 +81,13 @@ final class Judgement {
                 workers.stop(Intent.pod(resource));
             }
             Rehearsal rehearsal = Rehearsal.of(situation, request, Intent.wants(resource));
-            return new Considered(rehearsal.decision(), Optional.of(rehearsal), false);
+            return new PodDecision(rehearsal.decision(), Optional.of(rehearsal), false);
         }
         if (blocked.isEmpty() && takenBack.refilled()) {
-            return Considered.of(undone.refusedSlots(resource, Promotion.since(situation, request).isPresent()));
+            return PodDecision.of(undone.refusedSlots(resource, Promotion.since(situation, request).isPresent()));
         }
         if (blocked.isEmpty() && changed.label()) {
-            return Considered.of(undone.refusedLabel(resource));
+            return PodDecision.of(undone.refusedLabel(resource));
         }
         Decision planned = blocked.orElseGet(() -> Intent.wants(resource) ? EnterPlanner.decide(situation, request)
                 : LeavePlanner.decide(situation, request, outOfPatience));
@@ -95,7 +95,7 @@ final class Judgement {
         inherit(resource, situation, now);
         Decision paced = flights.pace(resource.getMetadata().getNamespace(), request.name(), asAllowed(decided, situation),
                 situation.view(), now);
-        return new Considered(told(paced, changed.settings()), Optional.empty(), takenBack.attached());
+        return new PodDecision(told(paced, changed.settings()), Optional.empty(), takenBack.attached());
     }
 
     private static Decision told(Decision decided, Set<String> changed) {

@@ -16,7 +16,7 @@ import dev.redismaintenance.operator.observe.Copies;
 import dev.redismaintenance.operator.observe.MachineObservation;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
-import dev.redismaintenance.operator.observe.Seats;
+import dev.redismaintenance.operator.observe.PodLocations;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.report.MachineReport;
 import dev.redismaintenance.operator.report.StatusWriter;
@@ -29,17 +29,17 @@ import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Decision;
-import dev.redismaintenance.plan.Evicted;
+import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Trouble;
-import dev.redismaintenance.plan.machine.Evicting;
+import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.MachinePlanner;
 import dev.redismaintenance.plan.machine.MachineRehearsal;
 import dev.redismaintenance.plan.machine.MachineSituation;
 import dev.redismaintenance.plan.machine.Part;
-import dev.redismaintenance.plan.machine.Seat;
+import dev.redismaintenance.plan.machine.PodLocation;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,39 +70,39 @@ final class MachineLoop {
 
     private final Kubernetes kubernetes;
     private final Ahead ahead;
-    private final Seats seats;
-    private final Removals removals;
+    private final PodLocations seats;
+    private final PodEvictor removals;
     private final StepRunner runner;
     private final StatusWriter writer;
-    private final Watcher watcher;
+    private final LoopListener watcher;
     private final Pace pace;
-    private final Patience patience;
+    private final StallDetector patience;
     private final Phases phases = new Phases();
     private final boolean overrides;
     private final NamespaceLease lease;
     private final Resting resting;
-    private final Vigil vigil;
+    private final ReadyMonitor vigil;
     /** By uid, for which pods that had no NodeMaintenance of their own something was counted. */
     private final Map<String, Set<String>> counted = new ConcurrentHashMap<>();
 
-    MachineLoop(Kubernetes kubernetes, Observer observer, Census census, StepRunner runner, StatusWriter writer, Watcher watcher, Pace pace,
-            boolean overrides, NamespaceLease lease, Resting resting, Vigil vigil) {
+    MachineLoop(Kubernetes kubernetes, Observer observer, Census census, StepRunner runner, StatusWriter writer, LoopListener watcher, Pace pace,
+            boolean overrides, NamespaceLease lease, Resting resting, ReadyMonitor vigil) {
         this.lease = lease;
         this.resting = resting;
         this.vigil = vigil;
         this.kubernetes = kubernetes;
         this.ahead = new Ahead(kubernetes, observer, census);
-        this.seats = new Seats(kubernetes);
-        this.removals = new Removals(kubernetes, observer);
+        this.seats = new PodLocations(kubernetes);
+        this.removals = new PodEvictor(kubernetes, observer);
         this.runner = runner;
         this.writer = writer;
         this.watcher = watcher;
         this.pace = pace;
-        this.patience = new Patience(pace.waitsTooLong());
+        this.patience = new StallDetector(pace.waitsTooLong());
         this.overrides = overrides;
     }
 
-    Turn turn(NodeMaintenance resource, List<NodeMaintenance> all, Instant now) throws KubernetesException {
+    ReconcileResult turn(NodeMaintenance resource, List<NodeMaintenance> all, Instant now) throws KubernetesException {
         MachineObservation seen = unseen(resource, all);
         try {
             lease.renew(resource.getMetadata().getNamespace());
@@ -113,22 +113,22 @@ final class MachineLoop {
             return finish(resource, seen, unsupported.map(Trouble::refusal).orElse(decide(resource, seen.situation())), now);
         } catch (KubernetesException e) {
             e.unlessForbidden();
-            return report(resource, seen, Troubles.forbidden(e).refusal(), now);
+            return report(resource, seen, ErrorReporter.forbidden(e).refusal(), now);
         }
     }
 
-    private Turn finish(NodeMaintenance resource, MachineObservation seen, Decision decision, Instant now) throws KubernetesException {
+    private ReconcileResult finish(NodeMaintenance resource, MachineObservation seen, Decision decision, Instant now) throws KubernetesException {
         String namespace = resource.getMetadata().getNamespace();
         if (decision.reason() == Reason.CountingSlots && decision instanceof Decision.Wait && Reported.restsOnCount(resource)) {
             // what is counted again now and then does not take back what was said
-            return new Turn(pace.waiting(), false);
+            return new ReconcileResult(pace.waiting(), false);
         }
         if (!(decision instanceof Decision.Act act)) {
             lease.leave(namespace, resource.getMetadata().getName());
             return report(resource, seen, decision, now);
         }
         if (act.changes() && resting.wake(resource) && kubernetes.refresh(namespace)) {
-            return new Turn(pace.afterStep(), false);
+            return new ReconcileResult(pace.afterStep(), false);
         }
         Optional<NamespaceLease.Holder> other = act.changes() ? lease.take(namespace, resource.getMetadata().getName()) : Optional.empty();
         if (other.isPresent()) {
@@ -161,10 +161,10 @@ final class MachineLoop {
             throw e;
         }
         boolean again = act.step() instanceof Step.CountSlots && Reported.restsOnCount(resource);
-        return again ? new Turn(pace.next(act, Duration.ZERO, false), false) : report(resource, seen, act, now);
+        return again ? new ReconcileResult(pace.next(act, Duration.ZERO, false), false) : report(resource, seen, act, now);
     }
 
-    private Turn returnWhereItIs(Step.EvictPod evict, String why, Decision.Act act, NodeMaintenance resource, MachineObservation seen,
+    private ReconcileResult returnWhereItIs(Step.EvictPod evict, String why, Decision.Act act, NodeMaintenance resource, MachineObservation seen,
             Instant now) throws KubernetesException {
         Decision.Act end = new Decision.Act(new Step.EndPod(evict.pod()), Reason.LeavingNodes,
                 "pod " + evict.pod() + " returns to service where it is: " + why, act.gates());
@@ -172,11 +172,11 @@ final class MachineLoop {
         return report(resource, seen, end, now);
     }
 
-    private Turn report(NodeMaintenance resource, MachineObservation seen, Decision decided, Instant now) throws KubernetesException {
+    private ReconcileResult report(NodeMaintenance resource, MachineObservation seen, Decision decided, Instant now) throws KubernetesException {
         MachineSituation s = seen.situation();
         boolean begun = !seen.children().isEmpty() || s.cordon().filter(c -> c.heldFor(s.self())).isPresent();
         boolean stuck = needsAPerson(resource, seen, decided, now);
-        Decision decision = GivingUp.instead(resource, decided, stuck, begun).orElse(decided);
+        Decision decision = GiveUpPolicy.instead(resource, decided, stuck, begun).orElse(decided);
         NodeMaintenanceStatus status = MachineReport.of(resource, seen, decision, stuck, pace.overdue(), TimeText.of(now));
         String namespace = resource.getMetadata().getNamespace();
         boolean news = !status.equals(resource.getStatus());
@@ -184,7 +184,7 @@ final class MachineLoop {
             return elsewhere(resource);
         }
         if (news && !lease.holds(namespace) && writer.overtaken(resource)) {
-            return new Turn(pace.afterStep(), false);
+            return new ReconcileResult(pace.afterStep(), false);
         }
         writer.write(resource, status);
         watcher.seen(resource, status);
@@ -198,7 +198,7 @@ final class MachineLoop {
             resting.rest(resource);
         }
         Optional<Duration> peace = decision.reason() == Reason.InMaintenance ? vigil.settled(resource, now) : Optional.empty();
-        return new Turn(peace.orElseGet(() -> pace.next(decision, waited(seen.children(), now), false)), released);
+        return new ReconcileResult(peace.orElseGet(() -> pace.next(decision, waited(seen.children(), now), false)), released);
     }
 
     /** A pod whose turn has come waits, and not for another maintenance. Those that have begun tell of themselves. */
@@ -208,7 +208,7 @@ final class MachineLoop {
                 .flatMap(one -> Optional.ofNullable(seen.ahead().get(one.pod()))).map(Ahead.Look::observation);
         Phases.Phase phase = phases.at(resource, decided, next.map(Observation::copies).orElse(Copies.NONE), now);
         return decided instanceof Decision.Wait && decided.reason() != Reason.CountingSlots
-                && next.filter(o -> !Patience.waitsForMaintenanceOnly(decided, o.situation())).isPresent()
+                && next.filter(o -> !StallDetector.waitsForMaintenanceOnly(decided, o.situation())).isPresent()
                 && patience.isOver(resource, decided, phase, now);
     }
 
@@ -234,9 +234,9 @@ final class MachineLoop {
     }
 
     /** Another process of this operator acts and reports. */
-    private Turn elsewhere(NodeMaintenance resource) {
+    private ReconcileResult elsewhere(NodeMaintenance resource) {
         watcher.gone(resource.getMetadata().getNamespace(), resource.getMetadata().getName());
-        return new Turn(pace.refused(), false);
+        return new ReconcileResult(pace.refused(), false);
     }
 
     /** For telling why nothing could be seen. */
@@ -244,7 +244,7 @@ final class MachineLoop {
         List<NodeMaintenance> children = Children.of(resource, all);
         return new MachineObservation(new MachineSituation(resource.getSpec().getNodeName(), "", Optional.empty(),
                 children.stream().map(c -> part(c, resource, Optional.empty())).toList(), List.of(),
-                Map.of(), Optional.empty(), false, false, false, false, List.of(), false, Evicting.NEVER, Automatic.is(resource)), all,
+                Map.of(), Optional.empty(), false, false, false, false, List.of(), false, EvictionPolicy.NEVER, Automatic.is(resource)), all,
                 children, Map.of());
     }
 
@@ -252,11 +252,11 @@ final class MachineLoop {
         String namespace = resource.getMetadata().getNamespace();
         String machine = resource.getSpec().getNodeName();
         List<NodeMaintenance> children = Children.of(resource, all);
-        Map<String, Seat> nowSeated = seats.of(children);
+        Map<String, PodLocation> nowSeated = seats.of(children);
         List<Part> parts = children.stream().map(child -> part(child, resource,
                 Optional.ofNullable(nowSeated.get(child.getSpec().getPodName())))).toList();
         boolean entering = Intent.wants(resource);
-        Evicting evicting = seats.evicting(resource, children, nowSeated, now);
+        EvictionPolicy evicting = seats.evicting(resource, children, nowSeated, now);
         Optional<Cordon> cordon = cordon(resource, entering);
         boolean mayGoOn = parts.stream().allMatch(p -> p.state().out() || p.hasLeft(machine));
         Ahead.Coming coming = entering ? coming(resource, all, parts, mayGoOn && cordon.isPresent(), evicting, now) : returning(resource,
@@ -275,7 +275,7 @@ final class MachineLoop {
         return new MachineObservation(situation, all, children, coming.looks());
     }
 
-    private Ahead.Coming coming(NodeMaintenance resource, List<NodeMaintenance> all, List<Part> parts, boolean next, Evicting evicting,
+    private Ahead.Coming coming(NodeMaintenance resource, List<NodeMaintenance> all, List<Part> parts, boolean next, EvictionPolicy evicting,
             Instant now)
             throws KubernetesException {
         return next ? ahead.in(resource, all, parts, evicting, now) : Ahead.Coming.known(resource, parts);
@@ -322,7 +322,7 @@ final class MachineLoop {
                 : MachinePlanner.leave(situation, !resource.getSpec().isSkipShardsRestore(), Intent.dryRun(resource));
     }
 
-    private static Part part(NodeMaintenance child, NodeMaintenance owner, Optional<Seat> seat) {
+    private static Part part(NodeMaintenance child, NodeMaintenance owner, Optional<PodLocation> seat) {
         Optional<Condition> ready = ConditionList.find(child, ConditionType.Ready);
         Optional<Reason> reason = ready.map(Condition::getReason).flatMap(MachineLoop::reason);
         Part.State state = state(child, reason);
@@ -377,7 +377,7 @@ final class MachineLoop {
             kubernetes.deleteMaintenance(Children.ofPod(e.pod(), seen.children()));
         } else if (step instanceof Step.GiveUp g) {
             kubernetes.annotateMaintenance(resource, EvictionNotes.ANNOTATION,
-                    EvictionNotes.with(resource, g.pod(), g.uid(), Evicted.Purpose.GIVEN_UP, now));
+                    EvictionNotes.with(resource, g.pod(), g.uid(), EvictionRecord.Purpose.GIVEN_UP, now));
         } else if (step instanceof Step.EvictPod e) {
             return removals.evict(e, resource, Children.ofPod(e.pod(), seen.children()), seen.all(), now);
         } else {

@@ -12,8 +12,8 @@ import dev.redismaintenance.operator.observe.Census;
 import dev.redismaintenance.operator.observe.Copies;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
-import dev.redismaintenance.operator.report.Considered;
 import dev.redismaintenance.operator.report.Outcomes;
+import dev.redismaintenance.operator.report.PodDecision;
 import dev.redismaintenance.operator.report.StatusReport;
 import dev.redismaintenance.operator.report.StatusWriter;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -80,10 +80,10 @@ public final class MaintenanceLoop {
     private final SlotWorkers workers;
     private final ForcedOpenings forced;
     private final EndingNamespaces endings;
-    private final Watcher watcher;
+    private final LoopListener watcher;
     private final Clock clock;
     private final Pace pace;
-    private final Patience patience;
+    private final StallDetector patience;
     private final OperatorSettings settings;
     private final NamespaceLease lease;
     private final Map<String, ReentrantLock> locks = new ConcurrentHashMap<>();
@@ -91,11 +91,11 @@ public final class MaintenanceLoop {
     private final Judgement judgement;
     private final MovesTold moves;
     private final Undone undone;
-    private final Vigil vigil;
-    private final Troubles troubles;
+    private final ReadyMonitor vigil;
+    private final ErrorReporter troubles;
     private final Traces traces;
     private final Resting resting = new Resting();
-    private final Drainables drainables;
+    private final DrainableLabeler drainables;
     /** Which resource was met last under a namespace and name. */
     private final Map<String, String> uids = new ConcurrentHashMap<>();
 
@@ -105,13 +105,13 @@ public final class MaintenanceLoop {
      *
      * @param seen empty where nothing could be looked at
      */
-    private record Look(NodeMaintenance resource, Situation situation, Considered considered, Optional<Observation> seen, Instant now) {
+    private record Look(NodeMaintenance resource, Situation situation, PodDecision considered, Optional<Observation> seen, Instant now) {
         static Look ofNothing(NodeMaintenance resource, Decision decision, Instant now) {
-            return new Look(resource, Situation.NOTHING_SEEN, Considered.of(decision), Optional.empty(), now);
+            return new Look(resource, Situation.NOTHING_SEEN, PodDecision.of(decision), Optional.empty(), now);
         }
 
         Look with(Decision other) {
-            return new Look(resource, situation, Considered.of(other), seen, now);
+            return new Look(resource, situation, PodDecision.of(other), seen, now);
         }
 
         Decision decision() {
@@ -129,12 +129,12 @@ public final class MaintenanceLoop {
      * @param labour   runs work on slots, which takes as long as there is data
      * @param lease    says whether this process may act
      */
-    public MaintenanceLoop(Kubernetes kubernetes, Servers servers, SlotWork slotWork, Executor executor, Executor labour, Watcher watcher,
+    public MaintenanceLoop(Kubernetes kubernetes, Servers servers, SlotWork slotWork, Executor executor, Executor labour, LoopListener watcher,
             Clock clock, Pace pace, OperatorSettings settings, NamespaceLease lease) {
         this.settings = settings;
         this.lease = lease;
         this.kubernetes = kubernetes;
-        this.drainables = new Drainables(kubernetes, lease);
+        this.drainables = new DrainableLabeler(kubernetes, lease);
         this.endings = new EndingNamespaces(kubernetes);
         this.flights = new Flights(foreign, watcher::failover);
         this.workers = new SlotWorkers(slotWork, LogContext.carriedBy(labour), clock, lease::holds);
@@ -142,15 +142,15 @@ public final class MaintenanceLoop {
         this.observer = new Observer(kubernetes, servers, workers, foreign, new OthersAtWork(lease::holds), questions, settings.snapshotsKept());
         this.runner = new StepRunner(kubernetes, servers, flights, workers);
         this.writer = new StatusWriter(kubernetes);
-        this.vigil = new Vigil(new Glances(servers, questions), kubernetes::version);
+        this.vigil = new ReadyMonitor(new TopologyProbes(servers, questions), kubernetes::version);
         this.traces = new Traces(kubernetes);
-        this.troubles = new Troubles(writer, lease, traces);
+        this.troubles = new ErrorReporter(writer, lease, traces);
         this.machines = new MachineLoop(kubernetes, observer, new Census(kubernetes, servers, questions), runner, writer, watcher, pace,
                 settings.overrideGates(), lease, resting, vigil);
         this.watcher = watcher;
         this.clock = clock;
         this.pace = pace;
-        this.patience = new Patience(pace.waitsTooLong());
+        this.patience = new StallDetector(pace.waitsTooLong());
         this.forced = new ForcedOpenings(pace.waitsTooLong());
         this.undone = new Undone(kubernetes);
         this.judgement = new Judgement(workers, forced, flights, phases, settings, undone, runner.ended());
@@ -161,7 +161,7 @@ public final class MaintenanceLoop {
      * @return when to come again; {@code released} when the resource is being deleted and nothing of it is left to undo
      * @throws KubernetesException when the API server could not be asked; to be tried again
      */
-    public Turn turn(String namespace, String name) throws KubernetesException {
+    public ReconcileResult turn(String namespace, String name) throws KubernetesException {
         // fair: while a server does not answer a look takes seconds, and the next one must not be the same resource's again
         ReentrantLock lock = locks.computeIfAbsent(namespace, ns -> new ReentrantLock(true));
         lock.lock();
@@ -174,7 +174,7 @@ public final class MaintenanceLoop {
             Optional<NodeMaintenance> resource = all.stream().filter(m -> m.getMetadata().getName().equals(name)).findFirst();
             Optional<Duration> peace = resource.flatMap(m -> vigil.unchanged(m, rests, clock.instant()));
             if (peace.isPresent()) {
-                return new Turn(peace.get(), false);
+                return new ReconcileResult(peace.get(), false);
             }
             lease.keep(namespace, Stream.concat(Stream.of(name), all.stream().map(m -> m.getMetadata().getName())).collect(Collectors.toSet()));
             workers.keep(namespace, Stream.concat(all.stream().filter(m -> !Intent.hasNodeName(m)).map(Intent::pod),
@@ -183,13 +183,13 @@ public final class MaintenanceLoop {
                 watcher.gone(namespace, name);
                 lease.leave(namespace, name);
                 gone(namespace, name);
-                return new Turn(pace.settled(), true);
+                return new ReconcileResult(pace.settled(), true);
             }
             String uid = resource.get().getMetadata().getUid();
             Optional.ofNullable(uids.put(namespace + "/" + name, uid)).filter(before -> !before.equals(uid)).ifPresent(this::forget);
             endings.letGo(resource.get());
-            Turn turn = turn(resource.get(), all);
-            return endings.learn(resource.get(), turn.released(), clock.instant()) ? new Turn(pace.afterStep(), false) : turn;
+            ReconcileResult turn = turn(resource.get(), all);
+            return endings.learn(resource.get(), turn.released(), clock.instant()) ? new ReconcileResult(pace.afterStep(), false) : turn;
         } finally {
             lock.unlock();
         }
@@ -251,9 +251,9 @@ public final class MaintenanceLoop {
     }
 
     /** What is thrown is thrown on, to be tried again. */
-    private Turn turn(NodeMaintenance resource, List<NodeMaintenance> all) throws KubernetesException {
+    private ReconcileResult turn(NodeMaintenance resource, List<NodeMaintenance> all) throws KubernetesException {
         try {
-            Turn turn = look(resource, all);
+            ReconcileResult turn = look(resource, all);
             troubles.over(resource.getMetadata().getUid());
             return turn;
         } catch (KubernetesException | RuntimeException e) {
@@ -262,7 +262,7 @@ public final class MaintenanceLoop {
         }
     }
 
-    private Turn look(NodeMaintenance resource, List<NodeMaintenance> all) throws KubernetesException {
+    private ReconcileResult look(NodeMaintenance resource, List<NodeMaintenance> all) throws KubernetesException {
         Instant now = clock.instant();
         if (Reported.givenUp(resource)) {
             return restGivenUp(resource);
@@ -281,25 +281,25 @@ public final class MaintenanceLoop {
             return finish(new Look(resource, seen.situation(), judgement.decide(resource, seen, now), Optional.of(seen), now));
         } catch (KubernetesException e) {
             e.unlessForbidden();
-            return finish(Look.ofNothing(resource, Troubles.forbidden(e).refusal(), now));
+            return finish(Look.ofNothing(resource, ErrorReporter.forbidden(e).refusal(), now));
         }
     }
 
     /** Nobody is asked whether it could begin now. A new process learns of it here, for its metrics. */
-    private Turn restGivenUp(NodeMaintenance resource) throws KubernetesException {
+    private ReconcileResult restGivenUp(NodeMaintenance resource) throws KubernetesException {
         lease.leave(resource.getMetadata().getNamespace(), resource.getMetadata().getName());
         watcher.seen(resource, resource.getStatus());
         resting.rest(resource);
-        return new Turn(Pace.OVER, false);
+        return new ReconcileResult(Pace.OVER, false);
     }
 
-    private Turn finish(Look look) throws KubernetesException {
+    private ReconcileResult finish(Look look) throws KubernetesException {
         NodeMaintenance resource = look.resource();
         Decision decision = look.decision();
         String namespace = resource.getMetadata().getNamespace();
         if (decision.changes() && resting.wake(resource) && kubernetes.refresh(namespace)) {
             // nothing is done on the word of what was listed before
-            return new Turn(pace.afterStep(), false);
+            return new ReconcileResult(pace.afterStep(), false);
         }
         Optional<NamespaceLease.Holder> other = decision.changes() ? lease.take(namespace, resource.getMetadata().getName())
                 : Optional.empty();
@@ -313,24 +313,24 @@ public final class MaintenanceLoop {
         }
         Phases.Phase phase = phases.at(resource, decision, look.seen().map(Observation::copies).orElse(Copies.NONE), look.now());
         if (viewsSettle(look, phase)) {
-            return new Turn(pace.waiting(), false);
+            return new ReconcileResult(pace.waiting(), false);
         }
         if (decision.reason() == Reason.CountingSlots && Reported.restsOnCount(resource)) {
             // what is counted again now and then does not take back what was said
             return look.seen().isPresent() && decision instanceof Decision.Act again ? act(resource, again, look.seen().get(), phase,
             look.now())
-                    : new Turn(pace.next(decision, phase.waited(look.now()), look.working()), false);
+                    : new ReconcileResult(pace.next(decision, phase.waited(look.now()), look.working()), false);
         }
         Decision told = phase.told(decision);
         boolean stuck = needsAPerson(look, phase);
-        Optional<Decision> givenUp = GivingUp.instead(resource, told, stuck, begun(look));
+        Optional<Decision> givenUp = GiveUpPolicy.instead(resource, told, stuck, begun(look));
         if (givenUp.isPresent()) {
             return finish(look.with(givenUp.get()));
         }
         NodeMaintenanceStatus status = StatusReport.of(resource, look.situation(), look.considered().with(told),
                 look.seen().flatMap(Observation::wanted), stuck, pace.overdue(), TimeText.of(look.now()));
         boolean news = !status.equals(resource.getStatus());
-        Optional<Turn> elsewhere = news && !decision.changes() ? leftToAnotherOperator(resource) : Optional.empty();
+        Optional<ReconcileResult> elsewhere = news && !decision.changes() ? leftToAnotherOperator(resource) : Optional.empty();
         if (elsewhere.isPresent()) {
             return elsewhere.get();
         }
@@ -371,18 +371,18 @@ public final class MaintenanceLoop {
     /** What is waited for does not come by itself, or has not for so long that somebody should look. */
     private boolean needsAPerson(Look look, Phases.Phase phase) {
         boolean waits = look.decision() instanceof Decision.Wait && !look.working()
-                && !Patience.waitsForMaintenanceOnly(look.decision(), look.situation());
+                && !StallDetector.waitsForMaintenanceOnly(look.decision(), look.situation());
         return (waits || phase.failure().isPresent()) && patience.isOver(look.resource(), look.decision(), phase, look.now());
     }
 
     /** Of two processes that only look, one reports: who holds the Lease, or who has looked last. */
-    private Optional<Turn> leftToAnotherOperator(NodeMaintenance resource) throws KubernetesException {
+    private Optional<ReconcileResult> leftToAnotherOperator(NodeMaintenance resource) throws KubernetesException {
         String namespace = resource.getMetadata().getNamespace();
         Optional<NamespaceLease.Holder> reporter = lease.otherOperator(namespace);
         if (reporter.isPresent()) {
             return Optional.of(watch(resource, reporter.get()));
         }
-        return !lease.holds(namespace) && writer.overtaken(resource) ? Optional.of(new Turn(pace.afterStep(), false)) : Optional.empty();
+        return !lease.holds(namespace) && writer.overtaken(resource) ? Optional.of(new ReconcileResult(pace.afterStep(), false)) : Optional.empty();
     }
 
     /** @return whether the status stands now */
@@ -398,7 +398,7 @@ public final class MaintenanceLoop {
     }
 
     /** Nothing is to be done now; what is held for it is let go, and all of it where the maintenance has ended. */
-    private Turn rest(Look look, Phases.Phase phase, NodeMaintenanceStatus status, boolean written, boolean news)
+    private ReconcileResult rest(Look look, Phases.Phase phase, NodeMaintenanceStatus status, boolean written, boolean news)
             throws KubernetesException {
         NodeMaintenance resource = look.resource();
         Decision decision = look.decision();
@@ -408,7 +408,7 @@ public final class MaintenanceLoop {
         boolean released = decision instanceof Decision.Done && !Intent.wants(resource);
         if (released && written && Outcomes.differ(resource, status)
                 && !Outcomes.noted(resource, status, kubernetes.maintenances(resource.getMetadata().getNamespace()))) {
-            return new Turn(pace.waiting(), false);
+            return new ReconcileResult(pace.waiting(), false);
         }
         if (released) {
             release(resource, decision);
@@ -421,7 +421,7 @@ public final class MaintenanceLoop {
                 .filter(c -> c.getStatus() == ConditionStatus.False).isPresent();
         Optional<Duration> peace = decision.reason() == Reason.InMaintenance
                 ? look.seen().flatMap(o -> vigil.settled(resource, look.situation(), o.endpoints(), look.now())) : Optional.empty();
-        return new Turn(outOfService ? pace.refused()
+        return new ReconcileResult(outOfService ? pace.refused()
                 : peace.orElseGet(() -> pace.next(decision, phase.waited(look.now()), look.working())), released);
     }
 
@@ -435,25 +435,25 @@ public final class MaintenanceLoop {
     }
 
     /** Another process of this operator acts and reports. Should this one have to take over, it is as new as one that starts. */
-    private Turn watch(NodeMaintenance resource, NamespaceLease.Holder holder) {
+    private ReconcileResult watch(NodeMaintenance resource, NamespaceLease.Holder holder) {
         LOG.debug("{} is at work in this namespace", holder.name());
         phases.forget(resource.getMetadata().getUid());
         forced.forget(resource);
         watcher.gone(resource.getMetadata().getNamespace(), resource.getMetadata().getName());
         foreign.forget(resource.getMetadata().getNamespace());
-        return new Turn(holder.left().compareTo(pace.refused()) > 0 ? pace.refused() : holder.left().plus(pace.waiting()), false);
+        return new ReconcileResult(holder.left().compareTo(pace.refused()) > 0 ? pace.refused() : holder.left().plus(pace.waiting()), false);
     }
 
     /** A step that fails shows at the next look as not done; why it failed is told until the decision changes. */
-    private Turn act(NodeMaintenance resource, Decision.Act act, Observation seen, Phases.Phase phase, Instant now) throws KubernetesException {
+    private ReconcileResult act(NodeMaintenance resource, Decision.Act act, Observation seen, Phases.Phase phase, Instant now) throws KubernetesException {
         if (act.changes() && !lease.holds(resource.getMetadata().getNamespace())) {
             // telling of it took the API server so long that somebody else may be at work by now
-            return new Turn(pace.waiting(), false);
+            return new ReconcileResult(pace.waiting(), false);
         }
         LOG.info("{}: {} ({})", act.reason(), act.message(), act.step());
         try {
             runner.run(act.step(), resource, seen.request(resource, now), seen, now);
-            return new Turn(pace.next(act, Duration.ZERO, false), false);
+            return new ReconcileResult(pace.next(act, Duration.ZERO, false), false);
         } catch (ServerException e) {
             return failed(resource, act, phase, new Phases.Failure(e.getMessage(), Optional.empty()), now);
         } catch (KubernetesException e) {
@@ -461,14 +461,14 @@ public final class MaintenanceLoop {
                 throw e;
             }
             return failed(resource, act, phase, new Phases.Failure(e.getMessage(), Optional.of(e).filter(KubernetesException::forbidden)
-                    .map(f -> Troubles.forbidden(f).reason())), now);
+                    .map(f -> ErrorReporter.forbidden(f).reason())), now);
         }
     }
 
-    private Turn failed(NodeMaintenance resource, Decision.Act act, Phases.Phase phase, Phases.Failure failure, Instant now) {
+    private ReconcileResult failed(NodeMaintenance resource, Decision.Act act, Phases.Phase phase, Phases.Failure failure, Instant now) {
         LOG.warn("{} did not succeed: {}", act.step(), failure.message());
         phases.failed(resource, phase, failure);
         Decision wait = new Decision.Wait(act.reason(), act.message(), act.gates());
-        return new Turn(pace.next(wait, phase.waited(now), false), false);
+        return new ReconcileResult(pace.next(wait, phase.waited(now), false), false);
     }
 }

@@ -37,7 +37,7 @@ public final class StepRunner {
     private final Servers servers;
     private final Flights flights;
     private final SlotWorkers workers;
-    private final EndedServers ended = new EndedServers();
+    private final CrashedServers ended = new CrashedServers();
 
     public StepRunner(Kubernetes kubernetes, Servers servers, Flights flights, SlotWorkers workers) {
         this.kubernetes = kubernetes;
@@ -46,7 +46,7 @@ public final class StepRunner {
         this.workers = workers;
     }
 
-    EndedServers ended() {
+    CrashedServers ended() {
         return ended;
     }
 

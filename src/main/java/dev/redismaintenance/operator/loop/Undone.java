@@ -7,9 +7,9 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.kubernetes.Keeper;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
@@ -106,21 +106,21 @@ final class Undone {
 
     private Decision refusal(NodeMaintenance resource, String what, String otherCause) {
         String pod = resource.getSpec().getPodName();
-        Optional<Keeper> keeper = keeper(resource.getMetadata().getNamespace(), pod);
+        Optional<ManagingOperator> keeper = keeper(resource.getMetadata().getNamespace(), pod);
         return new Decision.Refuse(
                 Reason.UndoneByOthers,
                 "pod " + pod + " " + what + ", "
                         + keeper.map(k -> "most likely by the operator that manages " + k.name())
                                 .orElse("most likely by an operator of the cluster")
                         + ". Pause that operator until this maintenance is over, "
-                        + keeper.flatMap(Keeper::pause)
+                        + keeper.flatMap(ManagingOperator::pause)
                                 .map(command -> "with: " + command)
                                 .orElse("for example by scaling its Deployment to 0")
                         + "; then change this NodeMaintenance, for example its reason, and it continues" + otherCause,
                 List.of());
     }
 
-    private Optional<Keeper> keeper(String namespace, String pod) {
+    private Optional<ManagingOperator> keeper(String namespace, String pod) {
         try {
             return kubernetes.keeper(namespace, pod);
         } catch (KubernetesException e) {

@@ -13,7 +13,7 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Trouble;
-import dev.redismaintenance.plan.machine.Evicting;
+import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.MachineRehearsal;
 import dev.redismaintenance.plan.machine.MachineReturn;
 import dev.redismaintenance.plan.machine.Part;
@@ -36,7 +36,7 @@ public final class Ahead {
     private final Kubernetes kubernetes;
     private final Observer observer;
     private final Census census;
-    private final MoversChoice movers;
+    private final EvictionCandidates movers;
 
     /** @param maintenance the resource that would be made, or as it would be when it is ended */
     public record Look(NodeMaintenance maintenance, Observation observation) {
@@ -59,7 +59,7 @@ public final class Ahead {
         this.kubernetes = kubernetes;
         this.observer = observer;
         this.census = census;
-        this.movers = new MoversChoice(kubernetes);
+        this.movers = new EvictionCandidates(kubernetes);
     }
 
     /**
@@ -67,7 +67,7 @@ public final class Ahead {
      *
      * @param evicting whether pods may move to another machine, where the others cannot leave without
      */
-    public Coming in(NodeMaintenance resource, List<NodeMaintenance> all, List<Part> begun, Evicting evicting, Instant now)
+    public Coming in(NodeMaintenance resource, List<NodeMaintenance> all, List<Part> begun, EvictionPolicy evicting, Instant now)
             throws KubernetesException {
         Set<String> known = begun.stream().map(Part::pod).collect(Collectors.toSet());
         List<NodeMaintenance> children = Children.of(resource, all);
@@ -91,7 +91,7 @@ public final class Ahead {
         Optional<MachineRehearsal> rehearsal = plain;
         if (evicting.whenNeeded() && rehearsal.filter(MachineRehearsal::movesSlotsOrFails).isPresent()) {
             boolean refused = rehearsal.filter(MachineRehearsal::refused).isPresent();
-            MoversChoice.Choice choice = movers(resource, candidates, evicting, refused);
+            EvictionCandidates.Choice choice = movers(resource, candidates, evicting, refused);
             // a shard that cannot move may give its slots to one that can
             Optional<MachineRehearsal> moving = choice.pods().isEmpty() ? Optional.empty()
                     : Optional.of(MachineRehearsal.moving(candidates, choice.pods()))
@@ -114,7 +114,7 @@ public final class Ahead {
     }
 
     /** Who may not look whether pods can run elsewhere moves none, where the slots can move instead. */
-    private MoversChoice.Choice movers(NodeMaintenance resource, List<MachineRehearsal.Candidate> candidates, Evicting evicting,
+    private EvictionCandidates.Choice movers(NodeMaintenance resource, List<MachineRehearsal.Candidate> candidates, EvictionPolicy evicting,
             boolean refused) throws KubernetesException {
         try {
             return movers.of(resource.getMetadata().getNamespace(), resource.getSpec().getNodeName(),
@@ -123,7 +123,7 @@ public final class Ahead {
             if (refused || !e.forbidden()) {
                 throw e;
             }
-            return MoversChoice.Choice.NONE;
+            return EvictionCandidates.Choice.NONE;
         }
     }
 

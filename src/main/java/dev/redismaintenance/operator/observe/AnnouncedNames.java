@@ -2,7 +2,7 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.threads.Daemons;
+import dev.redismaintenance.threads.DaemonThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -52,7 +52,7 @@ final class AnnouncedNames {
     }
 
     private static Executor threads() {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(1 + OTHERS, 1 + OTHERS, THREAD_KEPT.toSeconds(), TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING), Daemons.named("names"));
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(1 + OTHERS, 1 + OTHERS, THREAD_KEPT.toSeconds(), TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING), DaemonThreads.named("names"));
         threads.allowCoreThreadTimeOut(true);
         return threads;
     }

@@ -270,7 +270,7 @@ public final class Census {
 
     private Answer ask(PodFacts pod, Way way) {
         try {
-            return Answer.of(pod, Greeting.of(servers, way.to(pod)));
+            return Answer.of(pod, ServerIdentifier.of(servers, way.to(pod)));
         } catch (ServerException e) {
             return unanswered(pod, way, e);
         }

@@ -16,15 +16,15 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.cluster.view.Rollout;
 import dev.redismaintenance.cluster.view.ViewBuilder;
-import dev.redismaintenance.gate.Others;
+import dev.redismaintenance.gate.OtherOperations;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
+import dev.redismaintenance.operator.connect.ConnectionDiagnosis;
 import dev.redismaintenance.operator.connect.Connections;
-import dev.redismaintenance.operator.connect.Diagnosis;
 import dev.redismaintenance.operator.connect.InvalidConnection;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
@@ -34,20 +34,20 @@ import dev.redismaintenance.operator.underway.ForeignFailovers;
 import dev.redismaintenance.operator.underway.LeftSlots;
 import dev.redismaintenance.operator.underway.OthersAtWork;
 import dev.redismaintenance.operator.underway.SlotWorkers;
+import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
-import dev.redismaintenance.plan.Rights;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
-import dev.redismaintenance.plan.Subject;
+import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
+import dev.redismaintenance.snapshot.NodeLocator;
 import dev.redismaintenance.snapshot.Snapshot;
-import dev.redismaintenance.snapshot.Whereabouts;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -159,13 +159,13 @@ public final class Observer {
             Map<NodeId, Denied> denied = preflight ? denied(view) : Map.of();
             SlotRanges ours = choice.recorded().map(r -> r.ours(view)).orElse(SlotRanges.NONE);
             SlotRanges left = leftSlots.look(namespace, view, ours, endpoints, servers::keysInSlot, now);
-            Subject subject = new Subject(pod.map(p -> asFound(p, choice)), node, trouble());
+            TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble());
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
             List<Peer> peers = Peers.of(self, all, List.copyOf(pods.values()), snapshots, view).stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();
-            Others beside = new Others(peers, lentByOthers(), guests,
+            OtherOperations beside = new OtherOperations(peers, lentByOthers(), guests,
                     Rollout.of(view, pods.values(), serviced(), plans(view)), foreign.look(namespace, view, now));
-            Rights rights = new Rights(lacking(denied, Denied::always), lacking(denied, Denied::slots),
+            Permissions rights = new Permissions(lacking(denied, Denied::always), lacking(denied, Denied::slots),
                     OverrideRequest.of(overrider(choice)),
                     Intent.keyLoss(self));
             SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> workers.seen(namespace + "/" + podName, left, now));
@@ -221,7 +221,7 @@ public final class Observer {
         /** The pod that the request names; of a maintenance that has begun, the one in which its node is now. */
         private Optional<PodFacts> find(Function<String, Optional<NodeId>> answers) {
             Optional<Snapshot> begun = begun();
-            return begun.isPresent() ? Whereabouts.of(begun.get(), pods.values(), answers) : Optional.ofNullable(pods.get(podName));
+            return begun.isPresent() ? NodeLocator.of(begun.get(), pods.values(), answers) : Optional.ofNullable(pods.get(podName));
         }
 
         /** The name of the pod as it is now. */
@@ -350,13 +350,13 @@ public final class Observer {
                         + ", the namespace of this NodeMaintenance. The maintenance starts when the pod exists"));
             }
             if (!pod.get().running() || pod.get().ip().isEmpty()) {
-                return Optional.of(Diagnosis.notRunning(called(), hints()));
+                return Optional.of(ConnectionDiagnosis.notRunning(called(), hints()));
             }
             if (survey.report(called()).filter(NodeReport::alone).filter(r -> r.own().slots().isEmpty()).isPresent()) {
                 return Optional.of(new Trouble(Reason.NotAClusterMember, "the server in pod " + called()
                         + " knows no other node, so it is not a member of a cluster. The maintenance starts when it has joined one"));
             }
-            return survey.error(called()).map(e -> Diagnosis.of(e, chosen, hints()));
+            return survey.error(called()).map(e -> ConnectionDiagnosis.of(e, chosen, hints()));
         }
 
         private PodHints hints() {

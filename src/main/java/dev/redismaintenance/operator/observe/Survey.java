@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  *     has answered, or the one whose name its announced hostname begins with. These are asked who they are; only those whose id the
  *     cluster names count.</li>
  * <li>By id again, of those still missing, among pods that may be of the same cluster: where each shard has a controller of its own, or
- *     that plainly run a server. They may be anybody's, so the login is shown only to what asks for one ({@link Greeting}).</li>
+ *     that plainly run a server. They may be anybody's, so the login is shown only to what asks for one ({@link ServerIdentifier}).</li>
  * <li>By address again, of nodes not found so far: a pod with its machine's address (hostNetwork) that neither says the named port nor
  *     has the controller of one that has answered may be anybody's, and another pod's server be reached through that machine (NodePort).</li>
  * </ol>
@@ -304,7 +304,7 @@ final class Survey {
         Optional<ServerException> error = Optional.empty();
         for (Endpoint place : places) {
             try {
-                NodeReport report = q.stranger() ? Greeting.of(servers, place) : servers.report(place);
+                NodeReport report = q.stranger() ? ServerIdentifier.of(servers, place) : servers.report(place);
                 if (place.equals(first) || q.expected().filter(id -> !id.equals(report.id())).isEmpty()) {
                     return new Asked(Probe.answered(q.pod(), report), place, Optional.empty());
                 }

@@ -15,7 +15,7 @@ import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.api.PlanStep;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.Cordon;
-import dev.redismaintenance.cluster.text.Counted;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.observe.MachineObservation;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -174,7 +174,7 @@ public final class MachineReport {
         Finding finding = cordon.unschedulable() ? cordoned : Finding.Uncordoned;
         String moved = String.join("; ", movedAway());
         conditions.add(ConditionType.Closed, cordon.unschedulable() ? True : False, moved.isEmpty() || !cordon.unschedulable() ? finding : Finding.MovedAway,
-                (marked ? Counted.of(seen.children().size(), "pod") + " labelled as in maintenance; " : "") + "Kubernetes Node "
+                (marked ? Plural.of(seen.children().size(), "pod") + " labelled as in maintenance; " : "") + "Kubernetes Node "
                         + s.kubernetesNode() + ": " + finding.sentence()
                         + since().map(at -> " Put into maintenance " + StatusReport.who(resource, at)).orElse("")
                         + (moved.isEmpty() ? "" : "; " + moved));

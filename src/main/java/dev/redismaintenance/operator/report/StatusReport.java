@@ -38,7 +38,7 @@ import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.pod.Differences;
 import dev.redismaintenance.plan.pod.LeftBehind;
 import dev.redismaintenance.plan.pod.Promotion;
-import dev.redismaintenance.plan.pod.Unclosed;
+import dev.redismaintenance.plan.pod.RefusingServer;
 import dev.redismaintenance.plan.pod.WantedSnapshot;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -72,7 +72,7 @@ public final class StatusReport {
     private final Instant now;
     private final ConditionList conditions;
 
-    private StatusReport(NodeMaintenance resource, Situation situation, Considered considered, Optional<WantedSnapshot> wanted,
+    private StatusReport(NodeMaintenance resource, Situation situation, PodDecision considered, Optional<WantedSnapshot> wanted,
             boolean stuck, Duration overdueAfter, String now) {
         this.resource = resource;
         this.looked = !situation.equals(Situation.NOTHING_SEEN);
@@ -94,7 +94,7 @@ public final class StatusReport {
      * @param stuck        it has waited for longer than waiting should take
      * @param overdueAfter how long a node may be closed before that is said
      */
-    public static NodeMaintenanceStatus of(NodeMaintenance resource, Situation situation, Considered considered,
+    public static NodeMaintenanceStatus of(NodeMaintenance resource, Situation situation, PodDecision considered,
             Optional<WantedSnapshot> wanted, boolean stuck, Duration overdueAfter, String now) {
         return new StatusReport(resource, situation, considered, wanted, stuck, overdueAfter, now).build();
     }
@@ -274,7 +274,7 @@ public final class StatusReport {
 
     private void closed() {
         Optional<Mark> mark = s.mark();
-        Optional<Trouble> unclosed = entering ? Unclosed.of(s) : Optional.empty();
+        Optional<Trouble> unclosed = entering ? RefusingServer.of(s) : Optional.empty();
         if (mark.isPresent() && unclosed.isPresent()) {
             conditions.add(ConditionType.Closed, False, Finding.NotClosed, unclosed.get().message());
         } else if (mark.isPresent()) {

@@ -2,8 +2,8 @@ package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.text.TimeText;
-import dev.redismaintenance.plan.Evicted;
-import dev.redismaintenance.plan.Evicted.Purpose;
+import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.plan.EvictionRecord.Purpose;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +23,7 @@ public final class EvictionNotes {
 
     private EvictionNotes() {}
 
-    public static List<Evicted> read(NodeMaintenance resource, Instant now) {
+    public static List<EvictionRecord> read(NodeMaintenance resource, Instant now) {
         return Arrays.stream(text(resource).split(","))
                 .flatMap(one -> read(one.strip().split("/"), now).stream())
                 .toList();
@@ -47,12 +47,12 @@ public final class EvictionNotes {
     }
 
     /** What a person has garbled is nothing that was asked for. */
-    private static Optional<Evicted> read(String[] parts, Instant now) {
+    private static Optional<EvictionRecord> read(String[] parts, Instant now) {
         if (parts.length != PARTS) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new Evicted(
+            return Optional.of(new EvictionRecord(
                     parts[1], Purpose.valueOf(parts[0]), parts[2], Duration.between(Instant.parse(parts[3]), now)));
         } catch (IllegalArgumentException | DateTimeException e) {
             return Optional.empty();

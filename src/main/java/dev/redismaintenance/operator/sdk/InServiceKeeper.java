@@ -9,8 +9,8 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.pod.InService;
+import dev.redismaintenance.snapshot.NodeLocator;
 import dev.redismaintenance.snapshot.Snapshot;
-import dev.redismaintenance.snapshot.Whereabouts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,13 +60,13 @@ public final class InServiceKeeper {
 
     /** Its maintenance was begun in a pod of another name, and has not marked this one yet. */
     private boolean madeAnew(String namespace, PodFacts pod, List<Snapshot> recorded) throws KubernetesException {
-        List<Snapshot> possible = recorded.stream().filter(s -> Whereabouts.mayBeIn(s, pod)).toList();
+        List<Snapshot> possible = recorded.stream().filter(s -> NodeLocator.mayBeIn(s, pod)).toList();
         if (possible.isEmpty()) {
             return false;
         }
         List<PodFacts> pods = kubernetes.pods(namespace, PodQuery.ownedBy(pod.reach().controller().stream().toList())
                 .and(PodQuery.named(List.of(pod.name()))));
-        return possible.stream().flatMap(s -> Whereabouts.of(s, pods, name -> Optional.empty()).stream())
+        return possible.stream().flatMap(s -> NodeLocator.of(s, pods, name -> Optional.empty()).stream())
                 .anyMatch(p -> p.name().equals(pod.name()));
     }
 }

@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.sdk;
 
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.threads.Daemons;
+import dev.redismaintenance.threads.DaemonThreads;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ final class InServiceQueue {
 
     private final Work work;
     private final ScheduledExecutorService executor =
-            Executors.newScheduledThreadPool(THREADS, Daemons.named("in-service"));
+            Executors.newScheduledThreadPool(THREADS, DaemonThreads.named("in-service"));
     private final Map<PodName, State> states = new HashMap<>();
     /** The pause before the retry that is scheduled for each pod whose last call failed. */
     private final Map<PodName, Duration> retries = new HashMap<>();

@@ -4,7 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
-import dev.redismaintenance.operator.loop.Turn;
+import dev.redismaintenance.operator.loop.ReconcileResult;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -49,7 +49,7 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
 
     @Override
     public List<EventSource<?, NodeMaintenance>> prepareEventSources(EventSourceContext<NodeMaintenance> context) {
-        return List.of(new Sweep<>(context), new Watchman(loop::disturbed), informers.of(context));
+        return List.of(new Sweep<>(context), new RecheckTrigger(loop::disturbed), informers.of(context));
     }
 
     @Override
@@ -59,7 +59,7 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
 
     @Override
     public DeleteControl cleanup(NodeMaintenance resource, Context<NodeMaintenance> context) throws KubernetesException {
-        Turn turn = turn(resource);
+        ReconcileResult turn = turn(resource);
         if (!turn.released()) {
             return DeleteControl.noFinalizerRemoval().rescheduleAfter(again(resource, turn));
         }
@@ -83,11 +83,11 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
         client.resource(fresh).patch(PatchContext.of(PatchType.JSON_MERGE), patch);
     }
 
-    private static Duration again(NodeMaintenance resource, Turn turn) {
+    private static Duration again(NodeMaintenance resource, ReconcileResult turn) {
         return Spread.next(turn.again(), resource.getMetadata().getUid(), Instant.now());
     }
 
-    private Turn turn(NodeMaintenance resource) throws KubernetesException {
+    private ReconcileResult turn(NodeMaintenance resource) throws KubernetesException {
         loop.heard(resource);
         return loop.turn(resource.getMetadata().getNamespace(), resource.getMetadata().getName());
     }

@@ -9,7 +9,7 @@ import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.metrics.Sample;
 import dev.redismaintenance.metrics.StatusSamples;
 import dev.redismaintenance.operator.drains.DrainLoop;
-import dev.redismaintenance.operator.loop.Watcher;
+import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Step;
 import io.micrometer.core.instrument.Counter;
@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  * Records what the loop tells in the registry: the numbers of each maintenance that exists, and counts of what was done. What they are
  * says {@link Metric}, and what a status says in numbers {@link StatusSamples}.
  */
-public final class OperatorMetrics implements Watcher {
+public final class OperatorMetrics implements LoopListener {
     private final MeterRegistry registry;
     private final Map<String, Map<Sample.Series, Held>> maintenances = new HashMap<>();
     private final Map<String, Begun> begun = new HashMap<>();

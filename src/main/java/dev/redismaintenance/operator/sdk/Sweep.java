@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.sdk;
 
-import dev.redismaintenance.threads.Daemons;
+import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.processing.event.Event;
@@ -28,7 +28,7 @@ final class Sweep<P extends HasMetadata> extends AbstractEventSource<Void, P> {
 
     private final Cache<P> resources;
     private final Duration every;
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(Daemons.named("sweep"));
+    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("sweep"));
 
     Sweep(EventSourceContext<P> context) {
         this(context.getPrimaryCache(), EVERY);

@@ -104,33 +104,33 @@ public final class DrainPlanner {
      * @param declined  Kubernetes Nodes for which a person does not want it
      * @param cordonFor how long a cordon has to last
      */
-    public static Optional<Drain> next(
+    public static Optional<DrainAction> next(
             List<Leaving> leaving, List<Running> running, Set<String> declined, Duration cordonFor) {
         DrainPlanner p = new DrainPlanner(leaving, running, declined);
-        return Stream.<Supplier<Optional<Drain>>>of(p::forget, p::end, () -> p.takeTurns(cordonFor))
+        return Stream.<Supplier<Optional<DrainAction>>>of(p::forget, p::end, () -> p.takeTurns(cordonFor))
                 .flatMap(step -> step.get().stream())
                 .findFirst();
     }
 
-    private Optional<Drain> forget() {
+    private Optional<DrainAction> forget() {
         return declined.stream()
                 .filter(machine -> leaves(machine).isEmpty())
                 .sorted()
                 .findFirst()
-                .map(Drain.Forget::new);
+                .map(DrainAction.Forget::new);
     }
 
-    private Optional<Drain> end() {
+    private Optional<DrainAction> end() {
         return running.stream()
                 .filter(r -> !r.ending())
                 .flatMap(r ->
                         over(r)
-                                .map(why -> new Drain.End(
+                                .map(why -> new DrainAction.End(
                                         r.maintenance(),
                                         why,
                                         leaves(r.machine()).isPresent()))
                                 .stream())
-                .map(Drain.class::cast)
+                .map(DrainAction.class::cast)
                 .findFirst();
     }
 
@@ -145,7 +145,7 @@ public final class DrainPlanner {
                 : Optional.empty();
     }
 
-    private Optional<Drain> takeTurns(Duration cordonFor) {
+    private Optional<DrainAction> takeTurns(Duration cordonFor) {
         Optional<Leaving> next = leaving.stream()
                 .filter(l -> l.pods() && !l.taken() && !declined.contains(l.machine()))
                 .filter(l -> l.certain() || l.since().compareTo(cordonFor) >= 0)
@@ -161,7 +161,7 @@ public final class DrainPlanner {
         }
         String waiting = "Kubernetes Node " + next.get().machine() + " is waiting";
         if (running.stream().noneMatch(r -> r.pods() == Pods.ELSEWHERE || r.holdsUp())) {
-            return next.map(l -> new Drain.Begin(l.machine(), l.why()));
+            return next.map(l -> new DrainAction.Begin(l.machine(), l.why()));
         }
         return end(r -> r.pods() == Pods.ELSEWHERE, "all its pods run on other Kubernetes Nodes, and " + waiting, true)
                 .or(() -> end(
@@ -170,12 +170,12 @@ public final class DrainPlanner {
                         false));
     }
 
-    private Optional<Drain> end(Predicate<Running> which, String why, boolean stay) {
+    private Optional<DrainAction> end(Predicate<Running> which, String why, boolean stay) {
         return running.stream()
                 .filter(r -> !r.ending())
                 .filter(which)
                 .findFirst()
-                .map(r -> new Drain.End(r.maintenance(), why, stay));
+                .map(r -> new DrainAction.End(r.maintenance(), why, stay));
     }
 
     private Optional<Leaving> leaves(String machine) {

@@ -1,10 +1,10 @@
 package dev.redismaintenance.plan.machine;
 
 import dev.redismaintenance.cluster.pod.Cordon;
-import dev.redismaintenance.cluster.text.Counted;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
-import dev.redismaintenance.plan.Evicted;
+import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.machine.Part.State;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * <li>The Kubernetes Node is cordoned, unless somebody else has done so. When somebody uncordons it later, that is theirs to decide.
  * An automatic maintenance never cordons, nor shares a cordon: nobody who may patch the Kubernetes Node has asked for it.</li>
  * <li>One after another, in the order of the rehearsal; the next when the one before is in maintenance. Where a shard has no copy
- * elsewhere, one of its pods moves to another machine first ({@link Evictions}).</li>
+ * elsewhere, one of its pods moves to another machine first ({@link EvictionPlanner}).</li>
  * </ol>
  * Out:
  * <ol>
@@ -51,7 +51,7 @@ public final class MachinePlanner {
 
     public static Decision enter(MachineSituation situation, boolean dryRun) {
         MachinePlanner p = new MachinePlanner(situation);
-        Evictions evictions = new Evictions(situation);
+        EvictionPlanner evictions = new EvictionPlanner(situation);
         Supplier<Optional<Decision>> tell = () -> p.tell(Reason.EnteringNodes, Part::begun);
         Stream<Supplier<Optional<Decision>>> steps = dryRun
                 ? Stream.of(p::exists, tell, () -> p.underWay(true), p::troubled, p::rehearsed, p::planned)
@@ -94,18 +94,18 @@ public final class MachinePlanner {
                 "a NodeMaintenance is created for pod "
                         + one.pod(), one.rehearsal().steps())), one.moves() ? moved(one.pod()) : Stream.of()));
         Stream<MachineStep> emptied = parts.stream().filter(one -> s.evicting().empties(one.pod()) && !one.moves())
-                .map(one -> evicted(one.pod(), Evicted.Purpose.EMPTY, "when all are in maintenance, pod " + one.pod() + " is evicted"));
+                .map(one -> evicted(one.pod(), EvictionRecord.Purpose.EMPTY, "when all are in maintenance, pod " + one.pod() + " is evicted"));
         return Stream.concat(begun, emptied);
     }
 
     private static Stream<MachineStep> moved(String pod) {
-        return Stream.of(evicted(pod, Evicted.Purpose.MOVE, "pod " + pod + " is evicted, and recreated on another Kubernetes Node"),
+        return Stream.of(evicted(pod, EvictionRecord.Purpose.MOVE, "pod " + pod + " is evicted, and recreated on another Kubernetes Node"),
                 new MachineStep(new Step.EndPod(pod), pod, "the NodeMaintenance of pod " + pod
                         + " is deleted, and the pod returns to service there",
                 List.of()));
     }
 
-    private static MachineStep evicted(String pod, Evicted.Purpose purpose, String message) {
+    private static MachineStep evicted(String pod, EvictionRecord.Purpose purpose, String message) {
         return new MachineStep(new Step.EvictPod(pod, "", purpose), pod, message, List.of());
     }
 
@@ -243,7 +243,7 @@ public final class MachinePlanner {
     }
 
     private static String inPlan(long steps) {
-        return "; status.plan has " + Counted.of(steps, "step");
+        return "; status.plan has " + Plural.of(steps, "step");
     }
 
     private static long count(List<MachineStep> steps) {
@@ -311,9 +311,9 @@ public final class MachinePlanner {
         Optional<Decision> wait = left.stream().filter(p -> p.state() == State.ENDING).findFirst()
                 .map(p -> Decisions.wait(Reason.LeavingNodes, "pod " + p.pod() + ": " + p.message()));
         Optional<Decision> next = left.stream().filter(p -> !p.state().ending()).findFirst()
-                .map(p -> new Evictions(s).sendHome(p)
+                .map(p -> new EvictionPlanner(s).sendHome(p)
                 .orElseGet(() -> Decisions.act(new Step.EndPod(p.pod()), Reason.LeavingNodes,
-                "pod " + p.pod() + " returns to service; " + Counted.of(left.size(), "pod") + " left")));
+                "pod " + p.pod() + " returns to service; " + Plural.of(left.size(), "pod") + " left")));
         return wait.or(() -> next).or(() -> left.stream().findFirst()
                 .map(p -> Decisions.refuse(p.reason().orElse(Reason.CannotRestore), "pod " + p.pod() + ": " + p.message())));
     }

@@ -27,7 +27,7 @@ import java.util.Optional;
  */
 public record MachineSituation(String kubernetesNode, String self, Optional<Cordon> cordon, List<Part> parts, List<String> ignored,
                                Map<String, Trouble> troubles, Optional<MachineRehearsal> ahead, boolean closed, boolean undone,
-                               boolean wasLeaving, boolean uncordoned, List<String> marked, boolean standsStill, Evicting evicting,
+                               boolean wasLeaving, boolean uncordoned, List<String> marked, boolean standsStill, EvictionPolicy evicting,
                                boolean automatic) {
     public MachineSituation {
         parts = List.copyOf(parts);

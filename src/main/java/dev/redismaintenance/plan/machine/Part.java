@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param moves   it is to serve on another machine
  * @param seat    where the pod is now; empty where there is none
  */
-public record Part(String pod, State state, boolean told, Optional<Reason> reason, String message, boolean moves, Optional<Seat> seat) {
+public record Part(String pod, State state, boolean told, Optional<Reason> reason, String message, boolean moves, Optional<PodLocation> seat) {
 
     /** How far the NodeMaintenance of one pod is. */
     public enum State {
@@ -53,7 +53,7 @@ public record Part(String pod, State state, boolean told, Optional<Reason> reaso
 
     /** It serves nothing, and not there: whatever is done to it keeps nobody from servicing that machine. */
     public boolean hasLeft(String machine) {
-        return state != State.AHEAD && !moves && seat.flatMap(Seat::machine).filter(machine::equals).isEmpty();
+        return state != State.AHEAD && !moves && seat.flatMap(PodLocation::machine).filter(machine::equals).isEmpty();
     }
 
     public boolean begun() {

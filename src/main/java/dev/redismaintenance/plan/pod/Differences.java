@@ -6,7 +6,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Position;
-import dev.redismaintenance.plan.Layout;
+import dev.redismaintenance.plan.PlacementRisks;
 import dev.redismaintenance.plan.Situation;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * In what does the cluster differ from what was recorded? One clause a node. What other maintenances have taken, they give back: spares they have lent,
  * slots they have told to go, and whoever was in the shard of a node that is in maintenance are not told. That the node's pod runs on
- * another machine is told where the next failure would cost more there ({@link Layout}).
+ * another machine is told where the next failure would cost more there ({@link PlacementRisks}).
  */
 public final class Differences {
     private Differences() {
@@ -28,7 +28,7 @@ public final class Differences {
     public static List<String> of(Situation s) {
         Map<String, String> machines = new HashMap<>();
         s.view().all().forEach(m -> m.machine().ifPresent(machine -> machines.put(m.name(), machine)));
-        return Stream.concat(nodes(s), s.recorded().flatMap(r -> Layout.worse(r.placement(), machines)).stream()).toList();
+        return Stream.concat(nodes(s), s.recorded().flatMap(r -> PlacementRisks.worse(r.placement(), machines)).stream()).toList();
     }
 
     private static Stream<String> nodes(Situation s) {

@@ -8,9 +8,9 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Verdict;
+import dev.redismaintenance.plan.AssumedOutages;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
-import dev.redismaintenance.plan.Departure;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
@@ -22,7 +22,7 @@ import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.member.Membership;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.member.Succession;
-import dev.redismaintenance.plan.replica.Followers;
+import dev.redismaintenance.plan.replica.ChainedReplicas;
 import dev.redismaintenance.plan.replica.StandIn;
 import dev.redismaintenance.plan.slots.LeftOpen;
 import java.util.List;
@@ -46,8 +46,8 @@ import java.util.stream.Stream;
  * <li>Bring servers together again that all came back at new addresses ({@link Reunion}).</li>
  * <li>Bring the node back into the cluster, or make it tell its right address, where it came back changed. Finish slots that are half-way,
  *     its own and those that somebody has left so ({@link LeftOpen}).</li>
- * <li>A primary gives up its slots in the safest way that there is ({@link WayOut}). Replicas that still follow it then are sent to the new
- *     primary ({@link Followers}).</li>
+ * <li>A primary gives up its slots in the safest way that there is ({@link DemotionPlanner}). Replicas that still follow it then are sent to the new
+ *     primary ({@link ChainedReplicas}).</li>
  * <li>A replica's duty goes to a spare that is pinned to the shard and in sync before the node lets go; without a spare it stays.</li>
  * <li>Nothing left to do: the gates are asked once more, and only when they pass is the node in maintenance. Where other nodes of its
  *     machine have still to follow, it waits for them ({@link Scope}).</li>
@@ -61,12 +61,12 @@ public final class EnterPlanner {
 
     private final Situation s;
     private final Request request;
-    private final Departure departure;
+    private final AssumedOutages departure;
 
     private EnterPlanner(Situation situation, Request request) {
         this.s = situation;
         this.request = request;
-        this.departure = Departure.of(situation, request.scope());
+        this.departure = AssumedOutages.of(situation, request.scope());
     }
 
     public static Decision decide(Situation situation, Request request) {
@@ -124,7 +124,7 @@ public final class EnterPlanner {
         if (left.isPresent()) {
             return left;
         }
-        return target.voter() ? new WayOut(s, request, target, departure).admit()
+        return target.voter() ? new DemotionPlanner(s, request, target, departure).admit()
                 : Decisions.blocked(Moment.STEP, Decisions.ask(s, s.view(), departure.admission(request.scope()), departure.touched()),
                 Reason.GateRefused);
     }
@@ -188,11 +188,11 @@ public final class EnterPlanner {
 
     private Optional<Decision> giveUpSlots() {
         return s.target().filter(Member::voter)
-                .flatMap(voter -> Unclosed.refuses(s).or(() -> new WayOut(s, request, voter, departure).next()));
+                .flatMap(voter -> RefusingServer.refuses(s).or(() -> new DemotionPlanner(s, request, voter, departure).next()));
     }
 
     private Optional<Decision> gatherReplicas() {
-        return Followers.gather(s, departure.steps(), Reason.HandingOver);
+        return ChainedReplicas.gather(s, departure.steps(), Reason.HandingOver);
     }
 
     private Optional<Decision> moveReplicaDuty() {

@@ -25,9 +25,9 @@ import dev.redismaintenance.plan.member.Membership;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.member.Succession;
 import dev.redismaintenance.plan.replica.Candidates;
-import dev.redismaintenance.plan.replica.Fitness;
-import dev.redismaintenance.plan.replica.Followers;
-import dev.redismaintenance.plan.replica.Wanderers;
+import dev.redismaintenance.plan.replica.ChainedReplicas;
+import dev.redismaintenance.plan.replica.MigratedReplicas;
+import dev.redismaintenance.plan.replica.TakeoverChecks;
 import dev.redismaintenance.plan.settings.Pin;
 import dev.redismaintenance.plan.settings.SettingsBack;
 import dev.redismaintenance.plan.slots.LeftOpen;
@@ -55,9 +55,9 @@ import java.util.stream.Stream;
  * <li>Slots that moved come back ({@link SlotsBack}); a replica of the node that was promoted meanwhile follows it again.</li>
  * <li>Replica duty: the node becomes a replica of whoever is primary of its shard now, and gets in sync.
  *     Primary role: handed back by a coordinated failover, when all prechecks hold.</li>
- * <li>Replicas of the shard follow whoever is its primary now ({@link Followers}).</li>
+ * <li>Replicas of the shard follow whoever is its primary now ({@link ChainedReplicas}).</li>
  * <li>Lent spares go back to where they were, one at a time; one that is a member and silent is waited for, one that is gone is not.
- *     So do replicas that have left their shard by themselves because the node was away ({@link Wanderers}).</li>
+ *     So do replicas that have left their shard by themselves because the node was away ({@link MigratedReplicas}).</li>
  * <li>Settings are put back where they still have the value that maintenance gave them.</li>
  * <li>Its own snapshot goes, where another was restored from. The mark goes; the pod is in service again, where it declares the readiness gate; the
  *     shard's other replicas follow; then the snapshot goes: last, since nothing can be put back without it. One that was made ahead stays.</li>
@@ -192,7 +192,7 @@ public final class LeavePlanner {
         }
         if (s.target().filter(Member::reachable).isEmpty()) {
             return Optional.of(s.trouble().filter(t -> !t.passes())
-                    .map(t -> Decisions.refuse(t.reason(), Unclosed.explained(s, t)))
+                    .map(t -> Decisions.refuse(t.reason(), RefusingServer.explained(s, t)))
                     .orElseGet(() -> Decisions.wait(Reason.WaitingForPod, "pod " + request.podName() + " does not answer yet"
                             + s.trouble().map(t -> ": " + t.message()).orElse(""))));
         }
@@ -270,12 +270,12 @@ public final class LeavePlanner {
 
     /** Why it could not do what it did. A replica that has got what it missed needs no full copy. */
     private Optional<String> unfit(Member node, Member owner) {
-        if (!node.receivesStream() && !Fitness.follows(node, owner)) {
-            return Optional.of(node.name() + " runs " + Fitness.version(node) + " and cannot load a copy of " + owner.name()
+        if (!node.receivesStream() && !TakeoverChecks.follows(node, owner)) {
+            return Optional.of(node.name() + " runs " + TakeoverChecks.version(node) + " and cannot load a copy of " + owner.name()
                     + ", which runs "
-                    + Fitness.version(owner) + ": update it");
+                    + TakeoverChecks.version(owner) + ": update it");
         }
-        return Fitness.cannotWrite(node).filter(why -> placement().own().role() == Role.PRIMARY)
+        return TakeoverChecks.cannotWrite(node).filter(why -> placement().own().role() == Role.PRIMARY)
                 .map(why -> node.name() + " " + why + ": free space there");
     }
 
@@ -326,11 +326,11 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> gatherReplicas() {
-        return request.skipShardsRestore() ? Optional.empty() : Followers.gather(s, s.awayWithoutTarget(), Reason.RestoringShards);
+        return request.skipShardsRestore() ? Optional.empty() : ChainedReplicas.gather(s, s.awayWithoutTarget(), Reason.RestoringShards);
     }
 
     private Optional<Decision> returnWanderers() {
-        return request.skipShardsRestore() ? Optional.empty() : new Wanderers(s, s.recorded().orElseThrow()).next();
+        return request.skipShardsRestore() ? Optional.empty() : new MigratedReplicas(s, s.recorded().orElseThrow()).next();
     }
 
     private Optional<Decision> returnSpares() {

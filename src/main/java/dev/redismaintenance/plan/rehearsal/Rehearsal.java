@@ -2,7 +2,7 @@ package dev.redismaintenance.plan.rehearsal;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.text.Bytes;
-import dev.redismaintenance.cluster.text.Counted;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -81,7 +81,7 @@ public record Rehearsal(List<Foreseen> steps, Decision end, int survivesInMainte
             return end instanceof Decision.Refuse ? new Decision.Refuse(end.reason(), "dry run: it would be refused: "
                     + end.message(), end.gates()) : end;
         }
-        String so = "dry run: nothing was changed; status.plan has " + Counted.of(steps.size(), "step");
+        String so = "dry run: nothing was changed; status.plan has " + Plural.of(steps.size(), "step");
         if (end instanceof Decision.Refuse) {
             return new Decision.Refuse(end.reason(), so + ". After that the maintenance would stall: " + end.message(), end.gates());
         }

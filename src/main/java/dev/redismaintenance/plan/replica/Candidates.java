@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 /**
  * Which replica should take over from this primary?
  *
- * <p>Eligible is a replica of it on an available node that is counted on, and that could serve the shard ({@link Fitness},
+ * <p>Eligible is a replica of it on an available node that is counted on, and that could serve the shard ({@link TakeoverChecks},
  * {@link Room}). Among those: in sync first, then one whose machine is neither cordoned nor asked for, another machine, the same version,
  * another zone, the least lag, and by id so that the answer is always the same. A spare that another maintenance has lent comes last: it
  * has to go home.
@@ -59,7 +59,7 @@ public final class Candidates {
                         .thenComparing(m -> lent.contains(m.id()))
                         .thenComparing(m -> avoided.contains(m.id()))
                         .thenComparing(m -> m.onMachineOf(primary))
-                        .thenComparing(m -> !Fitness.version(m).equals(Fitness.version(primary)))
+                        .thenComparing(m -> !TakeoverChecks.version(m).equals(TakeoverChecks.version(primary)))
                         .thenComparing(m -> m.pod().flatMap(PodFacts::zone).equals(primary.pod().flatMap(PodFacts::zone)))
                         .thenComparing(m -> -offset(m))
                         .thenComparing(Member::id));
@@ -110,12 +110,12 @@ public final class Candidates {
     }
 
     private Optional<String> unable(Member m) {
-        if (Fitness.keptByOwner(m, primary)) {
+        if (TakeoverChecks.keptByOwner(m, primary)) {
             return Optional.of("must not be promoted (" + Setting.REPLICA_NO_FAILOVER + " is yes)");
         }
-        return Fitness.cannotWrite(m).or(() -> Room.cannotServe(m, primary))
-                .or(() -> view.shardOf(primary.id()).filter(other -> !forGood && !Fitness.follows(other, m)).findFirst()
-                .map(older -> "runs " + Fitness.version(m) + ", and " + older.name() + " with " + Fitness.version(older)
+        return TakeoverChecks.cannotWrite(m).or(() -> Room.cannotServe(m, primary))
+                .or(() -> view.shardOf(primary.id()).filter(other -> !forGood && !TakeoverChecks.follows(other, m)).findFirst()
+                .map(older -> "runs " + TakeoverChecks.version(m) + ", and " + older.name() + " with " + TakeoverChecks.version(older)
                         + " cannot load its data: update that one first, or set demoteNode: true if it returns updated"));
     }
 
@@ -139,7 +139,7 @@ public final class Candidates {
         if (!to.report().get().stateOk()) {
             return Optional.of(to.name() + " does not report a healthy cluster yet and would answer CLUSTERDOWN");
         }
-        Optional<String> lag = Fitness.cannotWrite(to)
+        Optional<String> lag = TakeoverChecks.cannotWrite(to)
                 .or(() -> InSync.lacks(to.report().get(), from.report().get()).map(l -> l + cause(from, to)));
         if (lag.isPresent()) {
             return lag.map(l -> to.name() + " is not ready to take over: " + l);
@@ -163,10 +163,10 @@ public final class Candidates {
 
     /** Why its link may never come up by itself. A primary that cannot write answers even its replicas' PING with an error. */
     private static String cause(Member from, Member to) {
-        if (!Fitness.follows(to, from)) {
-            return "; it runs " + Fitness.version(to) + " and cannot load a copy of " + Fitness.version(from) + ": update it";
+        if (!TakeoverChecks.follows(to, from)) {
+            return "; it runs " + TakeoverChecks.version(to) + " and cannot load a copy of " + TakeoverChecks.version(from) + ": update it";
         }
-        return Fitness.cannotWrite(from).map(why -> "; " + from.name() + " " + why + ": free space there").orElse("");
+        return TakeoverChecks.cannotWrite(from).map(why -> "; " + from.name() + " " + why + ": free space there").orElse("");
     }
 
     /** The primary's list may name other addresses than anybody else does: then all that are alive have to be online for one to be. */

@@ -21,7 +21,7 @@ import java.util.Set;
  * <p>A spare is an available node that is counted on and holds no data: an empty primary, or a replica whose shard
  * keeps another in-sync replica that may be promoted, and as many as its min-replicas-to-write demands, without it, and whose owner allows
  * replicas to leave their shards ({@code cluster-allow-replica-migration}). It can serve the shard,
- * and the primary could follow it ({@link Fitness}). It has room for the shard, and the primary has room to fork for the copy; so has the
+ * and the primary could follow it ({@link TakeoverChecks}). It has room for the shard, and the primary has room to fork for the copy; so has the
  * primary to which it returns ({@link Room}). What another maintenance has lent is not lent again: it goes home when that one ends.
  * Empty primaries first, then one whose machine is neither cordoned nor asked for, another machine than the primary's, another zone, then
  * by id.
@@ -68,9 +68,9 @@ final class Spares {
     }
 
     private boolean able(Member m) {
-        return hasRoom(m) && Fitness.cannotWrite(m).isEmpty() && m.report().filter(r -> r.persistence().ended()).isEmpty()
-                && !Fitness.keptByOwner(m, primary) && Fitness.follows(m, primary)
-                && Fitness.follows(primary, m);
+        return hasRoom(m) && TakeoverChecks.cannotWrite(m).isEmpty() && m.report().filter(r -> r.persistence().ended()).isEmpty()
+                && !TakeoverChecks.keptByOwner(m, primary) && TakeoverChecks.follows(m, primary)
+                && TakeoverChecks.follows(primary, m);
     }
 
     /** Its owner wants no replica to leave its shard. The snapshot has the owner's word: since then maintenance may have set the same. */
@@ -89,7 +89,7 @@ final class Spares {
                 .filter(r -> !r.id().equals(m.id()) && r.inSync() && !r.failing() && !gone.contains(r.id())).toList();
         Optional<Member> left = view.member(itsPrimary);
         boolean heir = others.stream()
-                .anyMatch(r -> Fitness.cannotWrite(r).isEmpty() && left.filter(p -> Fitness.keptByOwner(r, p)).isEmpty());
+                .anyMatch(r -> TakeoverChecks.cannotWrite(r).isEmpty() && left.filter(p -> TakeoverChecks.keptByOwner(r, p)).isEmpty());
         int demanded = left.flatMap(Member::report).flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE)).map(Integer::parseInt).orElse(0);
         return heir && others.size() >= demanded && left.flatMap(Room::cannotFork).isEmpty();
     }

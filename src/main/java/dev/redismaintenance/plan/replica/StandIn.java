@@ -2,7 +2,7 @@ package dev.redismaintenance.plan.replica;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Away;
+import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -27,7 +27,7 @@ public final class StandIn {
     private final Situation s;
     private final Member source;
     private final NodeId going;
-    private final Away away;
+    private final UnavailableNodes away;
     private final Set<NodeId> gone;
     private final Spares spares;
     private final String duty;
@@ -37,7 +37,7 @@ public final class StandIn {
      * @param going the node that gives its duty away
      * @param duty  what the spare is to take over, in words
      */
-    public StandIn(Situation situation, Away away, Member source, NodeId going, String duty) {
+    public StandIn(Situation situation, UnavailableNodes away, Member source, NodeId going, String duty) {
         this.s = situation;
         this.source = source;
         this.going = going;

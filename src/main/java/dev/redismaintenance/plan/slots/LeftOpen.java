@@ -5,8 +5,8 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Away;
 import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -42,7 +42,7 @@ public final class LeftOpen {
      * @param away    is not counted on meanwhile
      * @param touched must not be another maintenance's business
      */
-    public static Optional<Decision> finish(Situation s, Away away, Set<NodeId> touched) {
+    public static Optional<Decision> finish(Situation s, UnavailableNodes away, Set<NodeId> touched) {
         if (s.slots().moving()) {
             return s.slots().working().filter(w -> w.transfers().stream().anyMatch(t -> t.slots().intersects(s.slots().left())))
                     .map(w -> Decisions.wait(Reason.WaitingForTurn, "completing a slot migration that someone else left unfinished"));

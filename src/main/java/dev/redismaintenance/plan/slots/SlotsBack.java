@@ -21,7 +21,7 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotPlan;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.replica.Candidates;
-import dev.redismaintenance.plan.replica.Fitness;
+import dev.redismaintenance.plan.replica.TakeoverChecks;
 import dev.redismaintenance.plan.settings.MoveSetting;
 import dev.redismaintenance.plan.settings.Pin;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * <li>What is still on its way out is stopped, and what is half-way is finished: a slot that is half-way is sooner safe where it was
  *     going, and comes back from there. Atomic jobs that are not being copied yet are cancelled instead: their slots
  *     are still the node's.</li>
- * <li>The node must be able to read and write what comes back ({@link Fitness}). A worker counts what the slots hold where they are now;
+ * <li>The node must be able to read and write what comes back ({@link TakeoverChecks}). A worker counts what the slots hold where they are now;
  *     the node must have room for them ({@code CapacityAvailable}).</li>
  * <li>A node that was made a replica meanwhile takes its primary's role back where that has nothing but the node's slots, else
  *     becomes an empty primary.</li>
@@ -131,10 +131,10 @@ public final class SlotsBack {
     /** Before the first slot is opened: one that the node turns out not to be able to take would stay half-way. */
     private Optional<Decision> unfit(SlotRanges missing) {
         Member node = s.target().orElseThrow();
-        List<String> why = Stream.concat(Fitness.cannotWrite(node).stream().map(w -> node.name() + " " + w + ": free space there"),
-                s.view().ownersOf(missing).stream().filter(m -> !Fitness.readsSlotsOf(node, m))
+        List<String> why = Stream.concat(TakeoverChecks.cannotWrite(node).stream().map(w -> node.name() + " " + w + ": free space there"),
+                s.view().ownersOf(missing).stream().filter(m -> !TakeoverChecks.readsSlotsOf(node, m))
                         .map(m -> "slots " + m.slots().common(missing) + " are on " + m.name()
-                        + ", which runs " + Fitness.version(m) + ", and " + node.name() + " with " + Fitness.version(node)
+                        + ", which runs " + TakeoverChecks.version(m) + ", and " + node.name() + " with " + TakeoverChecks.version(node)
                                 + " cannot read its keys: update it")).toList();
         return why.isEmpty() ? Optional.empty()
                 : Optional.of(Decisions.refuse(Reason.CannotRestore, String.join("; ", why) + ", or set skipShardsRestore: true"));

@@ -9,22 +9,22 @@ import dev.redismaintenance.cluster.slots.BigKey;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.Transfer;
-import dev.redismaintenance.cluster.text.Counted;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Away;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Room;
+import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.gate.Verdict;
+import dev.redismaintenance.plan.AssumedOutages;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
-import dev.redismaintenance.plan.Departure;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotPlan;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.replica.Fitness;
+import dev.redismaintenance.plan.replica.TakeoverChecks;
 import dev.redismaintenance.plan.settings.MoveSetting;
 import dev.redismaintenance.plan.settings.Pin;
 import java.time.Duration;
@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  * The next step of a primary that keeps its role and gives its slots away.
  *
  * <ol>
- * <li>A worker counts what the slots hold; a primary that could not serve them ({@link Fitness}), or lacks a function library of the node
+ * <li>A worker counts what the slots hold; a primary that could not serve them ({@link TakeoverChecks}), or lacks a function library of the node
  *     that they do not bring, takes none of them.</li>
  * <li>{@link Destinations} makes the whole plan, and every gate is asked for the cluster after it, before anything is changed.</li>
  * <li>Replicas of the node are pinned to it: else they, like the node itself, would follow the taker of its last slot (measured).</li>
@@ -61,11 +61,11 @@ public final class SlotsOut {
 
     private final Situation s;
     private final Member target;
-    private final Departure departure;
+    private final AssumedOutages departure;
     private final boolean forGood;
 
     /** @param forGood slots may also go where the node could not take them back from as it is now */
-    public SlotsOut(Situation situation, Member target, Departure departure, boolean forGood) {
+    public SlotsOut(Situation situation, Member target, AssumedOutages departure, boolean forGood) {
         this.forGood = forGood;
         this.s = situation;
         this.target = target;
@@ -77,7 +77,7 @@ public final class SlotsOut {
      *
      * @param away is not counted on when all slots have moved
      */
-    public Optional<Decision> admit(Away away) {
+    public Optional<Decision> admit(UnavailableNodes away) {
         // what would refuse anyway does so before the servers are troubled with counting
         List<Verdict> before = Decisions.ask(s, emptied(), away, departure.touched());
         Optional<Decision> uncounted = Decisions.blocked(Moment.SLOTS_GO, before, Reason.GateRefused).or(this::nobodyAble).or(this::count)
@@ -157,7 +157,7 @@ public final class SlotsOut {
     private Map<NodeId, String> unable(boolean alsoForGood) {
         Map<NodeId, String> unable = new TreeMap<>();
         toCount().keySet().stream().filter(id -> !id.equals(target.id())).map(s.view().members()::get)
-                .forEach(m -> Fitness.cannotTake(m, target, alsoForGood).ifPresent(why -> unable.put(m.id(), m.name() + " " + why)));
+                .forEach(m -> TakeoverChecks.cannotTake(m, target, alsoForGood).ifPresent(why -> unable.put(m.id(), m.name() + " " + why)));
         return unable;
     }
 
@@ -244,7 +244,7 @@ public final class SlotsOut {
         Duration timeout = target.report().flatMap(NodeReport::nodeTimeout).orElse(Duration.ofSeconds(15));
         List<BigKey> keys = s.slots().counted().get(target.id()).bigKeys().stream()
                 .filter(k -> k.blocks().multipliedBy(2).compareTo(timeout) > 0).toList();
-        return keys.isEmpty() ? Optional.empty() : Optional.of(Counted.of(keys.size(), "key")
+        return keys.isEmpty() ? Optional.empty() : Optional.of(Plural.of(keys.size(), "key")
                 + " cannot move, because the servers would be blocked until they are reported as failed (" + Setting.NODE_TIMEOUT + " "
                 + timeout.toMillis() + " ms): "
                 + keys.stream().limit(3).map(BigKeyText::of).collect(Collectors.joining("; "))

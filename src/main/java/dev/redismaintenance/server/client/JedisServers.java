@@ -14,12 +14,12 @@ import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.keybykey.ForeignKeys;
 import dev.redismaintenance.server.reply.ClusterNodesText;
 import dev.redismaintenance.server.reply.Command;
-import dev.redismaintenance.server.reply.Glance;
 import dev.redismaintenance.server.reply.NeededCommand;
 import dev.redismaintenance.server.reply.Refusals;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.reply.ReportQuestions;
 import dev.redismaintenance.server.reply.SlotJobsText;
+import dev.redismaintenance.server.reply.TopologyDigest;
 import dev.redismaintenance.server.reply.WayAnswers;
 import dev.redismaintenance.server.slots.Databases;
 import dev.redismaintenance.server.wire.Exchange;
@@ -89,13 +89,13 @@ public final class JedisServers implements Servers {
 
     @Override
     public String glance(Endpoint server) throws ServerException {
-        List<Reply> replies = exchange.with(server, Glance.COMMANDS);
+        List<Reply> replies = exchange.with(server, TopologyDigest.COMMANDS);
         for (int i = 0; i < replies.size(); i++) {
             if (replies.get(i) instanceof Reply.Failure failure) {
-                throw Refusals.of(server, Glance.COMMANDS.get(i), failure);
+                throw Refusals.of(server, TopologyDigest.COMMANDS.get(i), failure);
             }
         }
-        return Glance.of(replies);
+        return TopologyDigest.of(replies);
     }
 
     @Override

@@ -10,8 +10,8 @@ import dev.redismaintenance.server.SlotWork.Listener;
 import dev.redismaintenance.server.SlotWork.Order;
 import dev.redismaintenance.server.slots.BlockingEstimate;
 import dev.redismaintenance.server.slots.Databases;
+import dev.redismaintenance.server.slots.IncompatibleTarget;
 import dev.redismaintenance.server.slots.Libraries;
-import dev.redismaintenance.server.slots.Unreadable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +23,7 @@ import java.util.Optional;
  * Moves slots with {@code SETSLOT} and {@code MIGRATE}, the way that every server has.
  * <ol>
  * <li>Look at both ends ({@link HalfWay}); what the target owns already, the source is told. Where the target cannot read the source's keys
- * nothing is opened ({@link Unreadable}).</li>
+ * nothing is opened ({@link IncompatibleTarget}).</li>
  * <li>Slots that are open already go first, the others ascending, in groups ({@link SlotGroup}).</li>
  * <li>A group is opened when the target has room for it ({@link TargetMemory}) and its {@link Leftovers} are gone, in the same writes that
  * close the one before ({@link SlotStates}).</li>
@@ -103,8 +103,8 @@ public final class KeyByKeyMove {
             Databases databases = Databases.of(source.first());
             databases.requireAlsoAt(target.first());
             Map<Integer, Long> keys = databases.count(start.open().plus(start.fresh()));
-            Optional<Unreadable> unreadable = keys.isEmpty() ? Optional.empty()
-                    : Unreadable.between(order.transfer(), source.first(), target.first());
+            Optional<IncompatibleTarget> unreadable = keys.isEmpty() ? Optional.empty()
+                    : IncompatibleTarget.between(order.transfer(), source.first(), target.first());
             if (unreadable.isPresent()) {
                 SlotRanges left = SlotRanges.of(keys.keySet());
                 states.close(start.open().minus(left));

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public final class ClusterNodesText {
     private static final int FIXED_FIELDS = 8;
-    private static final KnownLines KNOWN = new KnownLines(ClusterNodesText::row);
+    private static final ParsedLineCache KNOWN = new ParsedLineCache(ClusterNodesText::row);
     /** An IPv6 address stands without brackets, so the port is what follows the last colon. */
     private static final Pattern ADDRESS = Pattern.compile("(.*):(\\d+)(?:@(\\d+))?");
 

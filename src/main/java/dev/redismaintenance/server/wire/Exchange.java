@@ -80,12 +80,12 @@ public final class Exchange {
         if (settings.user().isEmpty() && settings.password().isEmpty()) {
             return server;
         }
-        List<String> passwords = settings.password().isEmpty() ? List.of("") : TakenPasswords.inOrder(server);
+        List<String> passwords = settings.password().isEmpty() ? List.of("") : AcceptedPasswords.inOrder(server);
         Optional<Reply.Failure> refusal = Optional.empty();
         for (String password : passwords) {
             Optional<Reply.Failure> failure = authenticate(connection, settings.user(), password);
             if (failure.isEmpty()) {
-                TakenPasswords.note(server, password);
+                AcceptedPasswords.note(server, password);
                 return new Endpoint(server.host(), server.port(), settings.with(password));
             }
             refusal = refusal.or(() -> failure);

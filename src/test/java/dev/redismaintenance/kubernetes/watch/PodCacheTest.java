@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
-import dev.redismaintenance.kubernetes.pod.Asks;
+import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -68,7 +68,7 @@ class PodCacheTest {
                 .endSpec());
         put(pod("annotation", "own:1")
                 .editMetadata()
-                .addToAnnotations(Asks.ANNOTATION, "true")
+                .addToAnnotations(AutomaticOptIn.ANNOTATION, "true")
                 .endMetadata());
         put(pod("label", "own:1")
                 .editMetadata()

@@ -15,8 +15,8 @@ import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.Subject;
-import dev.redismaintenance.plan.machine.Evicting;
+import dev.redismaintenance.plan.TargetNode;
+import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.MachineSituation;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.time.Duration;
@@ -42,8 +42,8 @@ class OverdueTest {
     private static NodeMaintenanceStatus status(Optional<String> since, String now) {
         Optional<PodFacts> pod = since.map(at -> new PodFacts("cache-2", "u", Optional.empty(), Optional.empty(), Optional.empty(), false, true, true, false,
                 List.of(), Optional.of(new Mark("patch", "kernel patch", at, "snapshot", false))));
-        Situation situation = Situation.NOTHING_SEEN.with(new Subject(pod, Optional.empty(), Optional.empty()));
-        return StatusReport.of(resource(), situation, Considered.of(new Decision.Wait(Reason.WaitingForPod, "waits", List.of())),
+        Situation situation = Situation.NOTHING_SEEN.with(new TargetNode(pod, Optional.empty(), Optional.empty()));
+        return StatusReport.of(resource(), situation, PodDecision.of(new Decision.Wait(Reason.WaitingForPod, "waits", List.of())),
                 java.util.Optional.empty(), false, FOUR_HOURS, now);
     }
 
@@ -76,7 +76,7 @@ class OverdueTest {
         m.setStatus(new NodeMaintenanceStatus());
         m.getStatus().setSince("2026-11-24T08:00:00Z");
         MachineSituation situation = new MachineSituation("worker-2", "cache/patch", Optional.of(new Cordon(true, Set.of("cache/patch"))), List.of(), List.of(), Map.of(),
-                Optional.empty(), true, true, false, false, List.of(), false, Evicting.NEVER, false);
+                Optional.empty(), true, true, false, false, List.of(), false, EvictionPolicy.NEVER, false);
         NodeMaintenanceStatus status = MachineReport.of(m, new MachineObservation(situation, List.of(m), List.of(), Map.of()),
                 new Decision.Done(Reason.InMaintenance, "cordoned", List.of()), false, FOUR_HOURS, now);
         return ConditionList.find(status.getConditions(), ConditionType.Overdue);

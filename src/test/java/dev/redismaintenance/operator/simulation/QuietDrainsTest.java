@@ -7,7 +7,7 @@ import dev.redismaintenance.ground.EmbeddedApiServer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
-import dev.redismaintenance.kubernetes.pod.Asks;
+import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
@@ -70,7 +70,7 @@ class QuietDrainsTest {
                 person.resource(cache)
                         .edit(set -> new StatefulSetBuilder(set)
                                 .editMetadata()
-                                .addToAnnotations(Asks.ANNOTATION, "true")
+                                .addToAnnotations(AutomaticOptIn.ANNOTATION, "true")
                                 .endMetadata()
                                 .build());
                 Awaitility.await("the annotation")

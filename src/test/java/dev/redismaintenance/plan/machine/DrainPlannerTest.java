@@ -33,12 +33,12 @@ class DrainPlannerTest {
         return new Running(machine, machine, away, where, away, false);
     }
 
-    private static Optional<Drain> next(List<Leaving> leaving, List<Running> running) {
+    private static Optional<DrainAction> next(List<Leaving> leaving, List<Running> running) {
         return DrainPlanner.next(leaving, running, Set.of(), CORDON_FOR);
     }
 
-    private static Optional<Drain> begins(String machine) {
-        return Optional.of(new Drain.Begin(machine, "it was cordoned"));
+    private static Optional<DrainAction> begins(String machine) {
+        return Optional.of(new DrainAction.Begin(machine, "it was cordoned"));
     }
 
     @Test
@@ -62,7 +62,7 @@ class DrainPlannerTest {
 
     @Test
     void it_ends_when_the_machine_is_schedulable_again_or_gone() {
-        Drain.End end = (Drain.End) next(List.of(), List.of(at("a", 0))).orElseThrow();
+        DrainAction.End end = (DrainAction.End) next(List.of(), List.of(at("a", 0))).orElseThrow();
         assertEquals("a", end.maintenance());
     }
 
@@ -75,8 +75,8 @@ class DrainPlannerTest {
         assertEnds("a", next(List.of(removed), List.of(moved)));
     }
 
-    private static void assertEnds(String machine, Optional<Drain> drain) {
-        Drain.End end = (Drain.End) drain.orElseThrow();
+    private static void assertEnds(String machine, Optional<DrainAction> drain) {
+        DrainAction.End end = (DrainAction.End) drain.orElseThrow();
         assertEquals(machine, end.maintenance());
         assertTrue(end.stay(), end.why());
     }
@@ -108,7 +108,7 @@ class DrainPlannerTest {
     @Test
     void one_for_which_nobody_comes_leaves_its_turn_to_the_next_and_has_another() {
         List<Leaving> all = List.of(cordoned("a", 100), cordoned("b", 100));
-        assertEquals("a", ((Drain.End) next(all, List.of(at("a", 30))).orElseThrow()).maintenance());
+        assertEquals("a", ((DrainAction.End) next(all, List.of(at("a", 30))).orElseThrow()).maintenance());
         assertEquals(begins("b"), next(List.of(waited(cordoned("a", 101), 1), cordoned("b", 101)), List.of()));
         assertEquals(
                 begins("a"), next(List.of(waited(cordoned("a", 140), 40), waited(cordoned("b", 140), 1)), List.of()));
@@ -124,7 +124,7 @@ class DrainPlannerTest {
         assertEquals(
                 Optional.empty(), DrainPlanner.next(List.of(cordoned("a", 100)), List.of(), Set.of("a"), CORDON_FOR));
         assertEquals(
-                Optional.of(new Drain.Forget("a")), DrainPlanner.next(List.of(), List.of(), Set.of("a"), CORDON_FOR));
+                Optional.of(new DrainAction.Forget("a")), DrainPlanner.next(List.of(), List.of(), Set.of("a"), CORDON_FOR));
         assertEquals(
                 Optional.empty(),
                 next(List.of(waited(cordoned("a", 100), 1)), List.of()),

@@ -9,7 +9,7 @@ import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.PodController;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Traffic;
-import dev.redismaintenance.kubernetes.pod.Asks;
+import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.support.ChartRelease;
 import dev.redismaintenance.operator.support.Ground;
@@ -107,7 +107,7 @@ class AutomaticDrainIT {
                         .withNewMetadata()
                         .withNamespace(ground.namespace)
                         .withName("cache")
-                        .addToAnnotations(Asks.ANNOTATION, "true")
+                        .addToAnnotations(AutomaticOptIn.ANNOTATION, "true")
                         .endMetadata()
                         .withNewSpec()
                         .withNewSelector()

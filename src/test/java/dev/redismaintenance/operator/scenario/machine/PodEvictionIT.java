@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.chart.Chart;
-import dev.redismaintenance.cluster.pod.Elsewhere;
-import dev.redismaintenance.cluster.pod.Eviction;
-import dev.redismaintenance.cluster.pod.Eviction.Answer;
+import dev.redismaintenance.cluster.pod.EvictionResult;
+import dev.redismaintenance.cluster.pod.EvictionResult.Answer;
+import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
@@ -137,7 +137,7 @@ class PodEvictionIT {
         return ground.client.pods().inNamespace(ground.namespace).withName(name).get();
     }
 
-    private static Eviction evict(Pod pod) throws KubernetesException {
+    private static EvictionResult evict(Pod pod) throws KubernetesException {
         return kubernetes.evict(
                 ground.namespace, pod.getMetadata().getName(), pod.getMetadata().getUid());
     }
@@ -145,7 +145,7 @@ class PodEvictionIT {
     @Test
     void a_pod_is_evicted_and_no_other_one_of_its_name() throws Exception {
         Pod old = pod("evicted");
-        assertEquals(new Eviction(Answer.EVICTED, "pod evicted is evicted"), evict(old));
+        assertEquals(new EvictionResult(Answer.EVICTED, "pod evicted is evicted"), evict(old));
         assertNull(now("evicted"));
         assertEquals(Answer.ANOTHER_POD, evict(old).answer());
         pod("evicted");
@@ -168,7 +168,7 @@ class PodEvictionIT {
                 .withConfig(ground.accountConfig())
                 .withHttpClientBuilderConsumer(b -> b.addOrReplaceInterceptor("counter", counter))
                 .build()) {
-            Eviction refused = new Fabric8Kubernetes(counted)
+            EvictionResult refused = new Fabric8Kubernetes(counted)
                     .evict(ground.namespace, "kept", pod.getMetadata().getUid());
             assertEquals(Answer.REFUSED_BY_BUDGET, refused.answer());
             assertEquals(
@@ -185,7 +185,7 @@ class PodEvictionIT {
         Pod pod = pod("twice");
         budget("one", "twice", 1);
         budget("two", "twice", 1);
-        Eviction refused = evict(pod);
+        EvictionResult refused = evict(pod);
         assertEquals(Answer.REFUSED_BY_BUDGET, refused.answer(), refused::message);
         assertTrue(refused.message().contains("more than one PodDisruptionBudget"), refused::message);
     }
@@ -206,7 +206,7 @@ class PodEvictionIT {
     void where_a_pod_can_run_is_read_with_its_volumes() throws Exception {
         pod("free");
         assertEquals(
-                new Elsewhere(Elsewhere.Kind.POSSIBLE, "pod free can run on worker-1, worker-2, worker-3"),
+                new ReschedulingVerdict(ReschedulingVerdict.Kind.POSSIBLE, "pod free can run on worker-1, worker-2, worker-3"),
                 kubernetes.elsewhere(ground.namespace, "free"));
         String volume = "disk-" + ground.namespace;
         ground.client.resource("""
@@ -226,8 +226,8 @@ class PodEvictionIT {
                 metadata: {name: data-free, namespace: %s}
                 spec: {accessModes: [ReadWriteOnce], volumeName: %s, storageClassName: '', resources: {requests: {storage: 1Gi}}}
                 """.formatted(ground.namespace, volume)).create();
-        Elsewhere bound = kubernetes.elsewhere(ground.namespace, "free");
-        assertEquals(Elsewhere.Kind.VOLUME_BOUND, bound.kind(), bound::message);
+        ReschedulingVerdict bound = kubernetes.elsewhere(ground.namespace, "free");
+        assertEquals(ReschedulingVerdict.Kind.VOLUME_BOUND, bound.kind(), bound::message);
         assertTrue(bound.message().contains("the volume " + volume + " of its claim data-free"), bound::message);
         ground.client.persistentVolumes().withName(volume).delete();
     }

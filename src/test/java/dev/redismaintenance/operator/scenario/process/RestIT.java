@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
-import dev.redismaintenance.operator.observe.Overview;
+import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.rest.Curl;
@@ -42,7 +42,7 @@ class RestIT {
         private final RestServer server;
 
         Served(KubernetesClient operator, String namespace, Path files) {
-            Overview overview = new Overview(new Fabric8Kubernetes(operator), new JedisServers(), questions);
+            ClusterOverview overview = new ClusterOverview(new Fabric8Kubernetes(operator), new JedisServers(), questions);
             server = new RestServer(
                     vertx,
                     operator.getConfiguration(),

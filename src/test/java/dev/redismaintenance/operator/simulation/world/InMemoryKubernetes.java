@@ -5,10 +5,10 @@ import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.Cordon;
-import dev.redismaintenance.cluster.pod.Elsewhere;
-import dev.redismaintenance.cluster.pod.Eviction;
+import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
@@ -378,24 +378,24 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
-    public synchronized Elsewhere elsewhere(String namespace, String pod) {
-        return pods.scheduler().elsewhere(pod).map(machine -> new Elsewhere(Elsewhere.Kind.POSSIBLE, machine + " could take it"))
+    public synchronized ReschedulingVerdict elsewhere(String namespace, String pod) {
+        return pods.scheduler().elsewhere(pod).map(machine -> new ReschedulingVerdict(ReschedulingVerdict.Kind.POSSIBLE, machine + " could take it"))
                 .orElseGet(() -> pods.scheduler().isBound(pod)
-                ? new Elsewhere(Elsewhere.Kind.VOLUME_BOUND, "its volume is on " + pods.machineOf(pod) + " only")
-                        : new Elsewhere(Elsewhere.Kind.NO_MACHINE, "no other Kubernetes Node takes it"));
+                ? new ReschedulingVerdict(ReschedulingVerdict.Kind.VOLUME_BOUND, "its volume is on " + pods.machineOf(pod) + " only")
+                        : new ReschedulingVerdict(ReschedulingVerdict.Kind.NO_MACHINE, "no other Kubernetes Node takes it"));
     }
 
     @Override
-    public synchronized Eviction evict(String namespace, String pod, String uid) {
+    public synchronized EvictionResult evict(String namespace, String pod, String uid) {
         if (pods.find(pod).filter(p -> p.uid().equals(uid)).isEmpty()) {
-            return new Eviction(Eviction.Answer.ANOTHER_POD, "");
+            return new EvictionResult(EvictionResult.Answer.ANOTHER_POD, "");
         }
         if (!pods.scheduler().allows()) {
-            return new Eviction(Eviction.Answer.REFUSED_BY_BUDGET, "PodDisruptionBudget cache refuses");
+            return new EvictionResult(EvictionResult.Answer.REFUSED_BY_BUDGET, "PodDisruptionBudget cache refuses");
         }
         writes++;
         pods.scheduler().evictUnneeded(pod);
-        return new Eviction(Eviction.Answer.EVICTED, "");
+        return new EvictionResult(EvictionResult.Answer.EVICTED, "");
     }
 
     @Override

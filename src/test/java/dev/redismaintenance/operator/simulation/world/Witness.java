@@ -14,7 +14,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.memory.Call;
 import dev.redismaintenance.memory.Ready;
-import dev.redismaintenance.operator.loop.Watcher;
+import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
@@ -36,7 +36,7 @@ import java.util.function.Consumer;
  * Is every status true, and everything that is done told? At each turn the status is compared with what servers, pods and snapshots
  * themselves are at that moment, before the step; each call that changes something, with what the status says is being done.
  */
-public final class Witness implements Watcher {
+public final class Witness implements LoopListener {
     /** Whose snapshot is named for this maintenance alone. */
     private static final Set<SnapshotOrigin> OWN = Set.of(SnapshotOrigin.Taken, SnapshotOrigin.Joined);
 

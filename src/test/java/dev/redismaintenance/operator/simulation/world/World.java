@@ -18,10 +18,10 @@ import dev.redismaintenance.memory.MemorySlotWork;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
-import dev.redismaintenance.operator.loop.Watcher;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -59,7 +59,7 @@ public final class World {
     private boolean foreignHands;
     private boolean kept = true;
     private Runnable eachSecond = () -> { };
-    private Watcher watcher = (resource, decision) -> { };
+    private LoopListener watcher = (resource, decision) -> { };
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
     public World(Topology topology, Flavour flavour, Timing timing) {
@@ -110,7 +110,7 @@ public final class World {
     }
 
     /** From now on operators tell this one what they do. */
-    public World watchedBy(Watcher one) {
+    public World watchedBy(LoopListener one) {
         watcher = one;
         return this;
     }

@@ -19,7 +19,7 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
-import dev.redismaintenance.plan.Subject;
+import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.machine.MachineRehearsal.Candidate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -89,7 +89,7 @@ final class BigCluster {
     }
 
     private Candidate asked(int i) {
-        return new Candidate(Situation.NOTHING_SEEN.with(view).with(new Subject(Optional.of(pod(i)), Optional.of(id(i)), Optional.empty())),
+        return new Candidate(Situation.NOTHING_SEEN.with(view).with(new TargetNode(Optional.of(pod(i)), Optional.of(id(i)), Optional.empty())),
                 new Request("patch", "uid-" + i, "cache-" + i, "kernel patch", "2026-11-22T20:00:00Z", false, Optional.empty(), true, false));
     }
 

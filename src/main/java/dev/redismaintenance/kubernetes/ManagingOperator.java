@@ -1,0 +1,65 @@
+package dev.redismaintenance.kubernetes;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Which custom resource is behind a pod, and which program says of itself that it manages it?
+ *
+ * @param name  in a person's words
+ * @param pause the command that pauses its operator for this cluster alone, where that is known
+ */
+public record ManagingOperator(String name, Optional<String> pause) {
+    private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
+    /** Helm installs, and does not come back to what is installed. */
+    private static final String HELM = "Helm";
+    /** Of the pods of a ValkeyCluster (valkey-io/valkey-operator). */
+    private static final String VALKEY_CLUSTER = "valkey.io/cluster";
+    /** Of a RedisCluster (OT-CONTAINER-KIT/redis-operator). */
+    private static final String REDIS_GROUP = "redis.redis.opstreelabs.in/";
+
+    /** @param statefulSet by its name, where it may be read */
+    public static Optional<ManagingOperator> of(Pod pod, Function<String, Optional<? extends HasMetadata>> statefulSet) {
+        Optional<OwnerReference> controller = controller(pod);
+        Optional<HasMetadata> set =
+                controller.filter(o -> o.getKind().equals("StatefulSet")).flatMap(o -> statefulSet.apply(o.getName()));
+        Optional<OwnerReference> owner =
+                set.flatMap(ManagingOperator::controller).or(() -> controller.filter(o -> set.isEmpty() && !builtIn(o)));
+        Optional<String> program = label(pod, MANAGED_BY)
+                .or(() -> set.flatMap(s -> label(s, MANAGED_BY)))
+                .filter(name -> !name.equals(HELM));
+        return owner.map(o -> o.getKind() + " " + o.getName()
+                        + program.map(p -> " (" + MANAGED_BY + ": " + p + ")").orElse(""))
+                .or(() -> program.map(p -> "the pod (" + MANAGED_BY + ": " + p + ")"))
+                .map(name -> new ManagingOperator(name, pause(pod, owner)));
+    }
+
+    private static Optional<String> pause(Pod pod, Optional<OwnerReference> owner) {
+        String namespace = " -n " + pod.getMetadata().getNamespace() + " ";
+        return label(pod, VALKEY_CLUSTER)
+                .map(cluster -> "kubectl annotate" + namespace + "valkeycluster " + cluster
+                        + " valkey.io/pause-reconciliation=true")
+                .or(() -> owner.filter(o -> o.getApiVersion().startsWith(REDIS_GROUP)
+                                && o.getKind().equals("RedisCluster"))
+                        .map(o -> "kubectl annotate" + namespace + "rediscluster " + o.getName()
+                                + " rediscluster.opstreelabs.in/skip-reconcile=true"));
+    }
+
+    private static boolean builtIn(OwnerReference owner) {
+        return owner.getApiVersion().startsWith("apps/")
+                || owner.getApiVersion().equals("v1");
+    }
+
+    private static Optional<OwnerReference> controller(HasMetadata object) {
+        return object.getMetadata().getOwnerReferences().stream()
+                .filter(o -> Boolean.TRUE.equals(o.getController()))
+                .findFirst();
+    }
+
+    private static Optional<String> label(HasMetadata object, String name) {
+        return Optional.ofNullable(object.getMetadata().getLabels()).map(labels -> labels.get(name));
+    }
+}

@@ -1,0 +1,53 @@
+package dev.redismaintenance.kubernetes.scheduling;
+
+import dev.redismaintenance.kubernetes.Machines;
+import dev.redismaintenance.kubernetes.node.NodeReader;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Taint;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reduces a Kubernetes Node to what {@link Machine} and {@link NodeFilter} read. A whole one is 10 to 20 KB. */
+public final class NodeReducer {
+    private static final Set<String> NOTES = Set.of(Machines.CORDONED_FOR, Machines.DECLINED);
+
+    private NodeReducer() {}
+
+    public static Node of(Node node) {
+        ObjectMeta meta = node.getMetadata();
+        Map<String, String> notes =
+                new HashMap<>(Optional.ofNullable(meta.getAnnotations()).orElse(Map.of()));
+        notes.keySet().retainAll(NOTES);
+        // most labels are the same on all Nodes of a pool
+        Map<String, String> labels = Selectors.labels(node).entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        label -> label.getKey().intern(),
+                        label -> label.getValue().intern()));
+        List<Taint> taints = node.getSpec() == null ? List.of() : node.getSpec().getTaints();
+        Node lean = new NodeBuilder()
+                .withNewMetadata()
+                .withName(meta.getName())
+                .withDeletionTimestamp(meta.getDeletionTimestamp())
+                .endMetadata()
+                .withNewSpec()
+                .withUnschedulable(NodeReader.cordoned(node))
+                .withTaints(taints)
+                .endSpec()
+                .withNewStatus()
+                .addNewCondition()
+                .withType("Ready")
+                .withStatus(NodeFilter.ready(node) ? "True" : "False")
+                .endCondition()
+                .endStatus()
+                .build();
+        lean.getMetadata().setLabels(labels);
+        lean.getMetadata().setAnnotations(Map.copyOf(notes));
+        return lean;
+    }
+}

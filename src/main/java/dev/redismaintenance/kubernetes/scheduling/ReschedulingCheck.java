@@ -1,0 +1,100 @@
+package dev.redismaintenance.kubernetes.scheduling;
+
+import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
+import dev.redismaintenance.cluster.pod.ReschedulingVerdict.Kind;
+import dev.redismaintenance.kubernetes.pod.PodReader;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Which other Kubernetes Nodes could take a pod if it were recreated now, and if none, what is in the way? */
+public final class ReschedulingCheck {
+    private static final int NAMED = 5;
+
+    private final Pod pod;
+    private final List<Node> others;
+    private final Map<String, PersistentVolume> volumes;
+    private final NodeFilter filter;
+
+    /**
+     * @param nodes   all there are
+     * @param pods    the pod's {@link Neighbours}
+     * @param volumes those that the pod's claims are bound to, by the name of the claim
+     */
+    public ReschedulingCheck(Pod pod, List<Node> nodes, List<Pod> pods, Map<String, PersistentVolume> volumes) {
+        this.pod = pod;
+        this.others = nodes.stream()
+                .filter(n -> PodReader.machine(pod).filter(name(n)::equals).isEmpty())
+                .sorted(Comparator.comparing(ReschedulingCheck::name))
+                .toList();
+        this.volumes = volumes;
+        this.filter = new NodeFilter(pod, nodes, pods, volumes.values());
+    }
+
+    public ReschedulingVerdict answer() {
+        if (pod.getMetadata().getOwnerReferences().stream().noneMatch(o -> Boolean.TRUE.equals(o.getController()))) {
+            return new ReschedulingVerdict(
+                    Kind.NO_MACHINE,
+                    "pod " + name(pod)
+                            + " has no controller that would recreate it on another machine; move it by hand");
+        }
+        Optional<String> claim = volumes.keySet().stream()
+                .sorted()
+                .filter(c -> bound(volumes.get(c)))
+                .findFirst();
+        if (claim.isPresent()) {
+            return new ReschedulingVerdict(
+                    Kind.VOLUME_BOUND,
+                    "pod " + name(pod) + " is bound to its machine by the volume "
+                            + name(volumes.get(claim.get())) + " of its claim " + claim.get()
+                            + "; add a replica or an empty node on another machine");
+        }
+        List<String> free = new ArrayList<>();
+        Map<SchedulingObstacle, List<String>> excluded = new EnumMap<>(SchedulingObstacle.class);
+        others.forEach(n -> filter.obstacle(n)
+                .map(o -> excluded.computeIfAbsent(o, none -> new ArrayList<>()))
+                .orElse(free)
+                .add(name(n)));
+        return free.isEmpty()
+                ? new ReschedulingVerdict(Kind.NO_MACHINE, nowhere(excluded))
+                : new ReschedulingVerdict(Kind.POSSIBLE, "pod " + name(pod) + " can run on " + some(free));
+    }
+
+    private boolean bound(PersistentVolume volume) {
+        return !others.isEmpty() && others.stream().noneMatch(n -> NodeFilter.reaches(volume, n));
+    }
+
+    private String nowhere(Map<SchedulingObstacle, List<String>> excluded) {
+        Optional<List<String>> cordoned = Optional.ofNullable(excluded.get(SchedulingObstacle.CORDONED));
+        if (excluded.isEmpty()) {
+            return "there is no other Kubernetes Node that pod " + name(pod) + " could run on; add one";
+        }
+        if (cordoned.isPresent() && excluded.size() == 1) {
+            return "pod " + name(pod)
+                    + " can run on no other machine, because every other Kubernetes Node is cordoned: "
+                    + some(cordoned.get()) + "; uncordon one of them";
+        }
+        return "no other Kubernetes Node can take pod " + name(pod) + ": "
+                + excluded.entrySet().stream()
+                        .map(e -> some(e.getValue()) + " (" + e.getKey().text + ")")
+                        .collect(Collectors.joining(", "))
+                + cordoned.map(names -> "; uncordon " + names.get(0)).orElse("; add one that can");
+    }
+
+    private static String some(List<String> names) {
+        String first = String.join(", ", names.subList(0, Math.min(NAMED, names.size())));
+        return names.size() > NAMED ? first + " and " + (names.size() - NAMED) + " more" : first;
+    }
+
+    private static String name(HasMetadata object) {
+        return object.getMetadata().getName();
+    }
+}

@@ -1,0 +1,170 @@
+package dev.redismaintenance.kubernetes.watch;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.client.informers.cache.ItemStore;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * What the informers of one kind keep: a reduced value of each object that matters, and nothing of the others.
+ *
+ * @param <V> the reduced value; an update that leaves it equal is no change
+ */
+final class ReducedCache<T extends HasMetadata, V> {
+    private final Supplier<T> blank;
+    private final Function<T, Optional<V>> keep;
+    private final Consumer<Change<V>> listener;
+    /** Values by namespace and name. The namespace of a Kubernetes Node is the empty string. */
+    private final Map<String, Map<String, V>> values = new HashMap<>();
+
+    /** Both values are empty for the deletion of an object of which nothing was kept. */
+    record Change<V>(String namespace, String name, Optional<V> before, Optional<V> after) {}
+
+    /**
+     * @param blank    creates an empty object of the kind
+     * @param listener is called while the cache is locked, so it must not block
+     */
+    ReducedCache(Supplier<T> blank, Function<T, Optional<V>> keep, Consumer<Change<V>> listener) {
+        this.blank = blank;
+        this.keep = keep;
+        this.listener = listener;
+    }
+
+    synchronized Map<String, V> in(String namespace) {
+        return Map.copyOf(values.getOrDefault(namespace, Map.of()));
+    }
+
+    synchronized Optional<V> get(String namespace, String name) {
+        return Optional.ofNullable(values.getOrDefault(namespace, Map.of()).get(name));
+    }
+
+    synchronized Set<String> namespaces() {
+        return Set.copyOf(values.keySet());
+    }
+
+    /**
+     * Adds an object that was read directly, unless an informer has reported it.
+     *
+     * @param wanted is asked while the cache is locked, so that no deletion comes in between
+     */
+    synchronized void offer(T object, BooleanSupplier wanted) {
+        if (get(namespace(object), object.getMetadata().getName()).isEmpty() && wanted.getAsBoolean()) {
+            update(object);
+        }
+    }
+
+    private synchronized void update(T object) {
+        String namespace = namespace(object);
+        String name = object.getMetadata().getName();
+        Change<V> change = new Change<>(namespace, name, get(namespace, name), keep.apply(object));
+        if (!change.before().equals(change.after())) {
+            apply(change);
+        }
+    }
+
+    private synchronized void delete(String namespace, String name) {
+        apply(new Change<>(namespace, name, get(namespace, name), Optional.empty()));
+    }
+
+    private void apply(Change<V> change) {
+        set(change.namespace(), change.name(), change.after());
+        listener.accept(change);
+    }
+
+    private void set(String namespace, String name, Optional<V> value) {
+        Map<String, V> named = values.computeIfAbsent(namespace, none -> new HashMap<>());
+        value.ifPresentOrElse(present -> named.put(name, present), () -> named.remove(name));
+        if (named.isEmpty()) {
+            values.remove(namespace);
+        }
+    }
+
+    private static String namespace(HasMetadata object) {
+        return Objects.requireNonNullElse(object.getMetadata().getNamespace(), "");
+    }
+
+    /**
+     * Returns the store for one informer. After a list, an informer deletes whatever its store holds and the list did not, so the store
+     * shows only the informer's own namespace.
+     *
+     * @param namespace empty for an informer of all namespaces
+     * @param current   is asked before each write: an informer that was stopped still finishes its list, which must change nothing
+     */
+    ItemStore<T> store(Optional<String> namespace, BooleanSupplier current) {
+        return new Store(namespace, current);
+    }
+
+    private final class Store implements ItemStore<T> {
+        private final Optional<String> scope;
+        private final BooleanSupplier current;
+
+        Store(Optional<String> scope, BooleanSupplier current) {
+            this.scope = scope;
+            this.current = current;
+        }
+
+        @Override
+        public String getKey(T object) {
+            return namespace(object) + "/" + object.getMetadata().getName();
+        }
+
+        /** Returning the object as its own predecessor keeps the informer from queueing a notification, which would hold it whole. */
+        @Override
+        public T put(String key, T object) {
+            if (current.getAsBoolean()) {
+                update(object);
+            }
+            return object;
+        }
+
+        @Override
+        public T remove(String key) {
+            ObjectMeta meta = named(key).getMetadata();
+            if (current.getAsBoolean()) {
+                delete(meta.getNamespace(), meta.getName());
+            }
+            return null;
+        }
+
+        @Override
+        public Stream<String> keySet() {
+            return scope.map(Set::of).orElseGet(ReducedCache.this::namespaces).stream()
+                    .flatMap(namespace -> in(namespace).keySet().stream().map(name -> namespace + "/" + name));
+        }
+
+        @Override
+        public Stream<T> values() {
+            return keySet().map(this::named);
+        }
+
+        @Override
+        public int size() {
+            return (int) keySet().count();
+        }
+
+        @Override
+        public T get(String key) {
+            return keySet().filter(key::equals).map(this::named).findFirst().orElse(null);
+        }
+
+        private T named(String key) {
+            String[] names = key.split("/", 2);
+            T object = blank.get();
+            object.setMetadata(new ObjectMetaBuilder()
+                    .withNamespace(names[0])
+                    .withName(names[1])
+                    .build());
+            return object;
+        }
+    }
+}

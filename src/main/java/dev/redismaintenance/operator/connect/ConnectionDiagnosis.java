@@ -1,0 +1,68 @@
+package dev.redismaintenance.operator.connect;
+
+import dev.redismaintenance.api.AuthSpec;
+import dev.redismaintenance.kubernetes.PodHints;
+import dev.redismaintenance.kubernetes.PodHints.Login;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.ServerException.Kind;
+import java.util.Optional;
+
+/**
+ * Why can a pod's server not be looked at, and what is to be done? What the pod tells of itself comes before guesses about ports and
+ * passwords.
+ */
+public final class ConnectionDiagnosis {
+    private static final String USUAL_KEY = new AuthSpec().getPasswordKey();
+
+    private ConnectionDiagnosis() {}
+
+    /** Of a pod in which nothing runs. */
+    public static Trouble notRunning(String pod, PodHints hints) {
+        String waiting = hints.pending().map(why -> ": " + why).orElse("");
+        return hints.failing()
+                .map(why -> new Trouble(Reason.PodFailing, why))
+                .orElseGet(() -> new Trouble(Reason.PodNotRunning, "pod " + pod + " is not running" + waiting));
+    }
+
+    /** @param tried how its server was asked */
+    public static Trouble of(ServerException e, ConnectionChoice tried, PodHints hints) {
+        if (e.kind() == Kind.Unreachable && hints.failing().isPresent()) {
+            return new Trouble(Reason.PodFailing, hints.failing().get());
+        }
+        Trouble trouble = tried.trouble(e);
+        if (e.turnedAway() || (e.kind() == Kind.TlsMismatch && hints.mesh().isPresent())) {
+            // how to connect is not the question then
+            return new Trouble(trouble.reason(), e.getMessage() + mesh(tried.port(), hints.mesh()));
+        }
+        Optional<String> secret = hints.password()
+                .filter(its -> e.kind() == Kind.AuthenticationFailed)
+                .map(its -> password(its, Optional.ofNullable(tried.spec().getAuth())));
+        return new Trouble(trouble.reason(), trouble.message() + secret.orElse(""));
+    }
+
+    private static String mesh(int port, Optional<String> container) {
+        return container
+                        .map(name -> ". The pod belongs to a service mesh (container " + name
+                                + "), which refuses connections from outside")
+                        .orElse(". A service mesh does this with connections from outside")
+                + ": add the operator's pod to the mesh, or exclude "
+                + "port " + port
+                + " from it (Istio: traffic.sidecar.istio.io/excludeInboundPorts; Linkerd: config.linkerd.io/skip-inbound-ports)";
+    }
+
+    private static String password(Login its, Optional<AuthSpec> named) {
+        String key = its.key().orElse(USUAL_KEY);
+        if (named.filter(auth -> auth.getSecretName().equals(its.secret())
+                        && auth.getPasswordKey().equals(key))
+                .isPresent()) {
+            return ". The pod reads " + its.variable()
+                    + " from the same Secret, but only when its container starts. If the Secret has "
+                    + "changed since, restart the pod, or set the new password on its server";
+        }
+        return ". The pod reads " + its.variable() + " from the Secret " + its.secret()
+                + its.key().map(k -> ", key '" + k + "'").orElse("") + ". To use it, set auth: {secretName: "
+                + its.secret() + (key.equals(USUAL_KEY) ? "" : ", passwordKey: " + key) + "}";
+    }
+}

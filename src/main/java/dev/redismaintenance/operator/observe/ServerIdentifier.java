@@ -1,0 +1,29 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.server.ConnectionSettings;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.ServerException.Kind;
+import dev.redismaintenance.server.Servers;
+import java.util.Optional;
+
+/** Asks who is there, of a pod that may be anybody's: a login is shown only to what asks for one as a Redis server does. */
+final class ServerIdentifier {
+    private ServerIdentifier() {}
+
+    static NodeReport of(Servers servers, Endpoint server) throws ServerException {
+        ConnectionSettings settings = server.settings();
+        if (settings.password().isPresent()) {
+            ConnectionSettings unnamed = new ConnectionSettings(Optional.empty(), Optional.empty(), settings.tls());
+            try {
+                return servers.report(new Endpoint(server.host(), server.port(), unnamed));
+            } catch (ServerException e) {
+                if (e.kind() != Kind.AuthenticationFailed && e.kind() != Kind.NotPermitted) {
+                    throw e;
+                }
+            }
+        }
+        return servers.report(server);
+    }
+}

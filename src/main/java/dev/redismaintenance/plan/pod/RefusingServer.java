@@ -1,0 +1,59 @@
+package dev.redismaintenance.plan.pod;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Trouble;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Does the node's server run and refuse the operator, so that it cannot be kept in its shard, nor be restored later?
+ *
+ * <p>A restart undoes what was set at run time, and with it a user that was made by {@code ACL SETUSER}. The machine may be serviced all
+ * the same while the other nodes say that the server owns no slot.
+ */
+public final class RefusingServer {
+    /** The server answers, and a person has to do something before it lets the operator in. */
+    private static final Set<Reason> REFUSES = Set.of(
+            Reason.AuthenticationFailed, Reason.TlsMismatch, Reason.CommandNotPermitted, Reason.ServerUnsupported);
+
+    private RefusingServer() {}
+
+    /** Why it could not be closed; empty where it lets the operator in, or is down. */
+    public static Optional<Trouble> of(Situation s) {
+        boolean runs = s.target().filter(t -> !t.reachable() && !t.failing()).isPresent()
+                && s.pod().filter(PodFacts::running).isPresent();
+        return s.trouble()
+                .filter(why -> runs && s.begun() && REFUSES.contains(why.reason()))
+                .map(why -> new Trouble(
+                        why.reason(),
+                        "the operator cannot check or change the settings of the server in pod "
+                                + s.pod().orElseThrow().name() + ": " + explained(s, why)));
+    }
+
+    /** A node that owns slots cannot give them up as long as its server refuses the operator. */
+    static Optional<Decision> refuses(Situation s) {
+        return s.trouble()
+                .filter(t -> REFUSES.contains(t.reason())
+                        && s.target().filter(Member::reachable).isEmpty())
+                .map(t -> Decisions.refuse(t.reason(), explained(s, t)));
+    }
+
+    /** With what the others' answers add: where they take the same login, it was lost with this server's restart. */
+    static String explained(Situation s, Trouble trouble) {
+        long others = s.view().all().stream()
+                .filter(m -> m.reachable() && !s.node().equals(Optional.of(m.id())))
+                .count();
+        if (trouble.reason() != Reason.AuthenticationFailed || others == 0) {
+            return trouble.message();
+        }
+        return trouble.message() + ". The other " + (others == 1 ? "node accepts" : others + " nodes accept")
+                + " this login, so keep it: what was set with ACL SETUSER or CONFIG SET requirepass "
+                + "is lost when a server restarts. Set it there again, and save it in "
+                + "the configuration or the ACL file of the server (ACL SAVE)";
+    }
+}

@@ -1,0 +1,80 @@
+package dev.redismaintenance.plan.replica;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.gate.UnavailableNodes;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Does every replica of the node's shard follow its primary, or does one hang on another replica?
+ *
+ * <p>A Redis replica that hears of a handover from the old primary before it hears of it from the new one goes on following the old one
+ * (clusterProcessPacket; measured on 8.0.6 and 8.8.0). So it would lose its stream with the very machine that is to be serviced, and nobody
+ * would vote for it when the new primary fails. Valkey puts that right by itself.
+ */
+public final class ChainedReplicas {
+    private ChainedReplicas() {}
+
+    /** Empty: all that live follow the primary. */
+    public static Optional<Decision> gather(Situation s, UnavailableNodes away, Reason reason) {
+        return s.view().all().stream()
+                .filter(m -> hangs(s, m))
+                .min(Comparator.comparing(m -> !m.reachable()))
+                .map(m -> {
+                    Member primary = s.view().primaryOf(m.id()).orElseThrow();
+                    String what = m.name() + " still replicates from "
+                            + m.primary().map(s.view()::nameOf).orElse("an unknown node")
+                            + ", which is no longer a primary";
+                    return m.reachable()
+                            ? Decisions.gated(
+                                    s,
+                                    s.view().afterReplicate(m.id(), Optional.of(primary.id())),
+                                    away,
+                                    Set.of(m.id()),
+                                    new Step.Replicate(m.id(), primary.id()),
+                                    reason,
+                                    what + "; it becomes a replica of " + primary.name())
+                            : Decisions.wait(
+                                    Reason.WaitingForReplica,
+                                    what + ", and does not answer"
+                                            + m.problem()
+                                                    .map(p -> " (" + p + ")")
+                                                    .orElse("") + ". Run CLUSTER REPLICATE "
+                                            + primary.id().value()
+                                            + " on it");
+                });
+    }
+
+    /** One that is dead is no copy, whomever it follows; what goes with the node's machine is none for long. */
+    private static boolean hangs(Situation s, Member m) {
+        boolean onReplica = m.role() == Role.REPLICA
+                && m.primary()
+                        .flatMap(s.view()::member)
+                        .filter(p -> p.role() == Role.REPLICA)
+                        .isPresent();
+        return onReplica
+                && !m.failing()
+                && s.view()
+                        .primaryOf(m.id())
+                        .filter(p -> p.voter() && hasShardOfNode(s, p))
+                        .isPresent()
+                && (m.reachable() || !s.machineOfTarget().contains(m.id()));
+    }
+
+    private static boolean hasShardOfNode(Situation s, Member primary) {
+        Optional<NodeId> now = s.node().flatMap(s.view()::primaryOf).map(Member::id);
+        SlotRanges recorded = s.recorded()
+                .map(r -> r.placement().shardSlots(r.placement().node()))
+                .orElse(SlotRanges.NONE);
+        return now.filter(primary.id()::equals).isPresent() || primary.slots().intersects(recorded);
+    }
+}

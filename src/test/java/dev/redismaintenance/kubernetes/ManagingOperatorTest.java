@@ -1,0 +1,75 @@
+package dev.redismaintenance.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Is a person told whose operator is at work, and how it is paused? */
+class ManagingOperatorTest {
+    private static Pod pod(String version, String kind, String owner) {
+        return new PodBuilder()
+                .withNewMetadata()
+                .withNamespace("shop")
+                .withName("cache-leader-1")
+                .addNewOwnerReference()
+                .withApiVersion(version)
+                .withKind(kind)
+                .withName(owner)
+                .withUid("u")
+                .withController(true)
+                .endOwnerReference()
+                .endMetadata()
+                .build();
+    }
+
+    @Test
+    void a_redis_cluster_is_annotated() {
+        StatefulSet set = new StatefulSetBuilder()
+                .withNewMetadata()
+                .withName("cache-leader")
+                .addNewOwnerReference()
+                .withApiVersion("redis.redis.opstreelabs.in/v1beta2")
+                .withKind("RedisCluster")
+                .withName("cache")
+                .withUid("v")
+                .withController(true)
+                .endOwnerReference()
+                .endMetadata()
+                .build();
+        assertEquals(
+                Optional.of(
+                        new ManagingOperator(
+                                "RedisCluster cache",
+                                Optional.of(
+                                        "kubectl annotate -n shop rediscluster cache rediscluster.opstreelabs.in/skip-reconcile=true"))),
+                ManagingOperator.of(pod("apps/v1", "StatefulSet", "cache-leader"), name -> Optional.of(set)));
+    }
+
+    @Test
+    void so_is_a_valkey_cluster_which_the_pods_name_in_a_label() {
+        Pod pod = new PodBuilder(pod("valkey.io/v1alpha1", "ValkeyNode", "cache-1-0"))
+                .editMetadata()
+                .addToLabels("valkey.io/cluster", "cache")
+                .endMetadata()
+                .build();
+        assertEquals(
+                Optional.of(new ManagingOperator(
+                        "ValkeyNode cache-1-0",
+                        Optional.of(
+                                "kubectl annotate -n shop valkeycluster cache valkey.io/pause-reconciliation=true"))),
+                ManagingOperator.of(pod, name -> Optional.empty()));
+    }
+
+    @Test
+    void of_another_one_it_is_not_known() {
+        assertEquals(
+                Optional.of(new ManagingOperator("CacheCluster cache", Optional.empty())),
+                ManagingOperator.of(pod("example.com/v1", "CacheCluster", "cache"), name -> Optional.empty()));
+        assertEquals(Optional.empty(), ManagingOperator.of(pod("apps/v1", "StatefulSet", "cache"), name -> Optional.empty()));
+    }
+}

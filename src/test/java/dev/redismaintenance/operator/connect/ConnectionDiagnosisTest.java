@@ -1,0 +1,126 @@
+package dev.redismaintenance.operator.connect;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.api.ConnectionSpec;
+import dev.redismaintenance.kubernetes.PodHints;
+import dev.redismaintenance.kubernetes.PodHints.Login;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.ServerException.Kind;
+import java.net.SocketException;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Is the trouble called by its name, and does its message say what to do? */
+class ConnectionDiagnosisTest {
+    private static final Login TAKEN = new Login("REDIS_PASSWORD", "cache-auth", Optional.of("redis-password"));
+
+    private static ConnectionChoice choice(String connection) throws InvalidConnection {
+        ConnectionSpec spec = ConnectionText.read("the test", connection);
+        return new ConnectionChoice(
+                spec, Optional.of("spec.connection"), "in plain text to port 6379", false, Optional.empty());
+    }
+
+    private static Trouble of(Kind kind, PodHints hints) throws InvalidConnection {
+        return ConnectionDiagnosis.of(new ServerException(kind, "10.0.0.1:6379 is strange"), choice("{port: 6379}"), hints);
+    }
+
+    private static PodHints failing(String why) {
+        return new PodHints(Optional.of(why), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    private static PodHints password(Login login) {
+        return new PodHints(Optional.empty(), Optional.empty(), Optional.of(login), Optional.empty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Unreachable, NodeUnreachable",
+        "Loading, ServerLoading",
+        "Refused, ServerRefuses",
+        "OutOfMemory, ServerRefuses",
+        "NotRedis, ServerUnsupported",
+        "Sentinel, ServerUnsupported",
+        "Unsupported, ServerUnsupported",
+        "NotClusterMode, NotAClusterMember",
+        "NotPermitted, CommandNotPermitted",
+        "AuthenticationFailed, AuthenticationFailed",
+        "TlsMismatch, TlsMismatch",
+        "SettingsInvalid, ConnectionSettingsInvalid"
+    })
+    void each_trouble_has_its_reason(Kind kind, Reason reason) throws InvalidConnection {
+        assertEquals(reason, of(kind, PodHints.NONE).reason());
+        assertTrue(of(kind, PodHints.NONE).message().startsWith("10.0.0.1:6379 is strange"));
+    }
+
+    @Test
+    void what_the_pod_says_of_itself_comes_before_guesses_about_ports_and_passwords() throws InvalidConnection {
+        assertEquals(new Trouble(Reason.PodFailing, "it ends"), of(Kind.Unreachable, failing("it ends")));
+        assertEquals(
+                Reason.AuthenticationFailed,
+                of(Kind.AuthenticationFailed, failing("it ended")).reason(),
+                "a server that answers runs");
+        assertEquals(new Trouble(Reason.PodFailing, "it ends"), ConnectionDiagnosis.notRunning("cache-1", failing("it ends")));
+        assertEquals(
+                new Trouble(Reason.PodNotRunning, "pod cache-1 is not running: no room"),
+                ConnectionDiagnosis.notRunning(
+                        "cache-1",
+                        new PodHints(Optional.empty(), Optional.of("no room"), Optional.empty(), Optional.empty())));
+    }
+
+    @Test
+    void who_is_turned_away_is_told_of_service_meshes_and_not_of_passwords() throws InvalidConnection {
+        ServerException reset = new ServerException(
+                Kind.Unreachable,
+                "10.0.0.1:6379 cannot be reached: Connection reset by peer",
+                new SocketException("Connection reset by peer"));
+        String unknown =
+                ConnectionDiagnosis.of(reset, choice("{port: 6379}"), PodHints.NONE).message();
+        assertTrue(
+                unknown.contains(
+                        "Connection reset by peer. A service mesh does this with connections from outside: add the operator's pod "
+                                + "to the mesh, or exclude port 6379 from it"),
+                unknown);
+        assertFalse(unknown.contains("tried to connect"), unknown);
+        PodHints member =
+                new PodHints(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("istio-proxy"));
+        assertTrue(ConnectionDiagnosis.of(reset, choice("{port: 6379}"), member)
+                .message()
+                .contains("belongs to a service mesh (container istio-proxy)"));
+        assertTrue(of(Kind.TlsMismatch, member).message().contains("istio-proxy"), "a mesh may answer in TLS");
+        assertFalse(of(Kind.TlsMismatch, PodHints.NONE).message().contains("mesh"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{port: 6379}|reads REDIS_PASSWORD from the Secret cache-auth, key "
+                        + "'redis-password'. To use it, set auth: {secretName: cache-auth, "
+                        + "passwordKey: redis-password}",
+                "{port: 6379, auth: {secretName: mine}}|To use it, set auth: {secretName: cache-auth, passwordKey: redis-password}",
+                "{port: 6379, auth: {secretName: cache-auth, passwordKey: redis-password}}|reads "
+                        + "REDIS_PASSWORD from the same Secret, but only "
+                        + "when its container starts"
+            })
+    void where_the_pod_itself_takes_the_password_from_a_secret_that_is_named(String connection, String words)
+            throws InvalidConnection {
+        String message = ConnectionDiagnosis.of(
+                        new ServerException(Kind.AuthenticationFailed, "no"), choice(connection), password(TAKEN))
+                .message();
+        assertTrue(message.contains(words), message);
+    }
+
+    @Test
+    void the_usual_key_is_left_out() throws InvalidConnection {
+        assertTrue(of(Kind.AuthenticationFailed, password(new Login("its environment", "all", Optional.empty())))
+                .message()
+                .endsWith("The pod reads its environment from the Secret all. To use it, set auth: {secretName: all}"));
+    }
+}

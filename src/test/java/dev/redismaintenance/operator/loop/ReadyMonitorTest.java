@@ -1,0 +1,109 @@
+package dev.redismaintenance.operator.loop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.memory.CallCounter;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
+import dev.redismaintenance.operator.simulation.world.World;
+import dev.redismaintenance.plan.Reason;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** While nothing happens a maintenance costs next to nothing, and what Ready says is true all the same. */
+class ReadyMonitorTest {
+    private final World world = new World(Topology.of(3, 1, 0));
+    private final AtomicInteger changes = new AtomicInteger();
+    private final AtomicInteger lists = new AtomicInteger();
+    private final MaintenanceLoop operator = world.operator(new CallCounter(0), watched());
+
+    /** Kubernetes with watches: what changes there is counted by the test. */
+    private Kubernetes watched() {
+        return (Kubernetes) Proxy.newProxyInstance(
+                Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> {
+                    if (method.getName().equals("version")) {
+                        return Optional.of(changes.get());
+                    }
+                    if (method.getName().equals("pods")) {
+                        lists.incrementAndGet();
+                    }
+                    return method.invoke(world.kubernetes, args);
+                });
+    }
+
+    private void settle() {
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        for (int i = 0; i < 5; i++) {
+            world.turn(operator);
+        }
+    }
+
+    @Test
+    void a_settled_maintenance_is_looked_at_in_full_once_a_minute() throws Exception {
+        settle();
+        lists.set(0);
+        for (int i = 0; i < 600; i++) {
+            world.turn(operator);
+        }
+        assertTrue(lists.get() <= 11, () -> lists + " full looks in ten minutes");
+        assertEquals(List.of(), operator.disturbed());
+    }
+
+    @Test
+    void slots_that_it_is_given_show_at_the_next_turn() throws Exception {
+        settle();
+        Thread.sleep(600);
+        world.foreignHands();
+        world.cluster.personMovesSlots("cache-0", "cache-1", SlotRanges.of(0, 9));
+        assertEquals(
+                List.of("patch"),
+                operator.disturbed().stream().map(ResourceID::getName).toList());
+        operator.turn(InMemoryKubernetes.NAMESPACE, "patch");
+        assertTrue(world.ready("patch").startsWith("False"), world.ready("patch"));
+    }
+
+    @Test
+    void a_change_in_Kubernetes_brings_a_full_look() {
+        settle();
+        lists.set(0);
+        changes.incrementAndGet();
+        world.turn(operator);
+        assertEquals(1, lists.get());
+    }
+
+    @Test
+    void an_exception_of_the_operators_own_stands_in_the_status_until_it_is_over() {
+        settle();
+        MaintenanceLoop broken = world.operator(new CallCounter(0), (Kubernetes) Proxy.newProxyInstance(
+                Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> {
+                    if (method.getName().equals("snapshots")) {
+                        throw new IllegalStateException("what nobody thought of");
+                    }
+                    return method.invoke(world.kubernetes, args);
+                }));
+        try {
+            broken.turn(InMemoryKubernetes.NAMESPACE, "patch");
+        } catch (Exception expected) {
+            assertEquals("what nobody thought of", expected.getMessage());
+        }
+        assertEquals("False " + Reason.InternalError, world.ready("patch"));
+        assertTrue(world.message("patch").contains("what nobody thought of"), world.message("patch"));
+        assertEquals(
+                ConditionStatus.True,
+                ConditionList.find(world.kubernetes.get("patch").orElseThrow(), ConditionType.Closed)
+                        .orElseThrow()
+                        .getStatus());
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+    }
+}

@@ -1,0 +1,65 @@
+package dev.redismaintenance.plan.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.Timing;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.plan.Story;
+import dev.redismaintenance.server.ServerException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A replica that the servers have sent to another shard because the node was away: does it come home with the node? */
+class MigratedReplicasTest {
+    /** cache-0 has two replicas, cache-3 and cache-6, the others one. */
+    private static final Topology UNEVEN = Topology.of(List.of(2, 1, 1), 0);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cache-1", "cache-4"})
+    void one_that_went_to_the_nodes_shard_while_that_had_no_replica_goes_home(String pod) {
+        Story story = Story.of(UNEVEN, Flavour.REDIS_7, Timing.PROMPT, pod);
+        story.maintenance().evictHaReplica(false);
+        story.enters();
+        story.pods().delete(pod);
+        story.tick(20);
+        assertEquals(1, story.cluster().migrations(), "the servers send one");
+        story.pods().recreate(pod);
+        story.tick(5).leaves().isAsBefore();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavour.class)
+    void one_that_could_not_be_pinned_is_told_of_and_comes_home_after_it_has_followed_the_last_slot(Flavour flavour) {
+        Story story = Story.of(Topology.of(3, 1, 0), flavour, Timing.PROMPT, "cache-0");
+        story.maintenance().demoteNode(false);
+        story.cluster().trouble("cache-3", ServerException.Kind.AuthenticationFailed, "refuses the login");
+        story.enters();
+        assertNotEquals("cache-0", story.cluster().primaryOf("cache-3").orElseThrow(), "it has followed the last slot");
+        assertTold(story, "a replica may leave the shard with the last slot");
+        assertTold(story, "cache-3 does not answer (refuses the login)");
+        story.cluster().noTrouble("cache-3");
+        story.leaves().isAsBefore();
+    }
+
+    @Test
+    void one_that_a_person_has_moved_stays_and_is_told() {
+        Story story = Story.of(Topology.of(3, 1, 0), "cache-0").enters();
+        story.cluster().personReplicates("cache-5", "cache-1");
+        story.tick(8).leaves();
+        assertEquals("cache-1", story.cluster().primaryOf("cache-5").orElseThrow());
+        assertTold(story, "cache-5 was replica of cache-2 and is replica of cache-1");
+    }
+
+    private static void assertTold(Story story, String what) {
+        assertTrue(
+                story.maintenance().decisions().stream()
+                        .anyMatch(d -> d.message().contains(what)),
+                what);
+    }
+}
