@@ -17,7 +17,8 @@ import java.util.Set;
  */
 public record OtherOperations(
         List<Peer> peers, Set<NodeId> lent, SlotRanges guests, List<Rollout> rollouts, List<Takeover> takeovers) {
-    public static final OtherOperations NONE = new OtherOperations(List.of(), Set.of(), SlotRanges.NONE, List.of(), List.of());
+    public static final OtherOperations NONE =
+            new OtherOperations(List.of(), Set.of(), SlotRanges.NONE, List.of(), List.of());
 
     public OtherOperations {
         peers = List.copyOf(peers);

@@ -22,12 +22,13 @@ public record ManagingOperator(String name, Optional<String> pause) {
     private static final String REDIS_GROUP = "redis.redis.opstreelabs.in/";
 
     /** @param statefulSet by its name, where it may be read */
-    public static Optional<ManagingOperator> of(Pod pod, Function<String, Optional<? extends HasMetadata>> statefulSet) {
+    public static Optional<ManagingOperator> of(
+            Pod pod, Function<String, Optional<? extends HasMetadata>> statefulSet) {
         Optional<OwnerReference> controller = controller(pod);
         Optional<HasMetadata> set =
                 controller.filter(o -> o.getKind().equals("StatefulSet")).flatMap(o -> statefulSet.apply(o.getName()));
-        Optional<OwnerReference> owner =
-                set.flatMap(ManagingOperator::controller).or(() -> controller.filter(o -> set.isEmpty() && !builtIn(o)));
+        Optional<OwnerReference> owner = set.flatMap(ManagingOperator::controller)
+                .or(() -> controller.filter(o -> set.isEmpty() && !builtIn(o)));
         Optional<String> program = label(pod, MANAGED_BY)
                 .or(() -> set.flatMap(s -> label(s, MANAGED_BY)))
                 .filter(name -> !name.equals(HELM));

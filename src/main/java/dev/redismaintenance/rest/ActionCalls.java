@@ -27,8 +27,8 @@ final class ActionCalls {
         Action action = Action.called(call.parameter("action"));
         Node node = Node.called(call);
         Cluster cluster = call.cluster();
-        ObjectNode spec =
-                ActionOptions.of(action, call.body(), new TreeSet<>(List.of("1", "db:1", cluster.name(), cluster.database())));
+        ObjectNode spec = ActionOptions.of(
+                action, call.body(), new TreeSet<>(List.of("1", "db:1", cluster.name(), cluster.database())));
         JsonNode snapshot = call.body().path(ActionOptions.SNAPSHOT_NAME);
         if (snapshot.isTextual()) {
             spec.put(
@@ -57,7 +57,8 @@ final class ActionCalls {
         return Json.object().put("status", "queued").put("task_id", id).put("action_uid", id);
     }
 
-    private static void change(Call call, Node node, Action action, ObjectNode notes, ObjectNode spec) throws RestException {
+    private static void change(Call call, Node node, Action action, ObjectNode notes, ObjectNode spec)
+            throws RestException {
         NodeMaintenance own = node.own().orElseThrow();
         Optional<NodeAction> present = node.task(NodeAction.present(own));
         if (own.getMetadata().getDeletionTimestamp() != null) {
@@ -112,7 +113,8 @@ final class ActionCalls {
     }
 
     private static RestException never(Action action) {
-        return RestException.notFound("action_not_exist", action.word() + " was not asked for on this node, or was cleared");
+        return RestException.notFound(
+                "action_not_exist", action.word() + " was not asked for on this node, or was cleared");
     }
 
     JsonNode ofNode(Call call) throws RestException {
@@ -153,8 +155,8 @@ final class ActionCalls {
         return all(call).stream()
                 .filter(t -> t.id().equals(call.parameter("action_uid")))
                 .findFirst()
-                .orElseThrow(
-                        () -> RestException.notFound("action_not_exist", "there is no action of this id, or it was cleared"));
+                .orElseThrow(() ->
+                        RestException.notFound("action_not_exist", "there is no action of this id, or it was cleared"));
     }
 
     private static List<NodeAction> all(Call call) throws RestException {

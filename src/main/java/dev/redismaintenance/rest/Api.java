@@ -92,7 +92,8 @@ final class Api {
             // not the request as a whole: who calls is nobody's business
             LOG.error("{} could not be answered", request, e);
             return Response.of(
-                    new RestException(INTERNAL, "internal_error", "the operator met an error of its own; its log has more"),
+                    new RestException(
+                            INTERNAL, "internal_error", "the operator met an error of its own; its log has more"),
                     Map.of());
         }
     }
@@ -100,7 +101,8 @@ final class Api {
     /** Who sends no login before being asked for one is asked (Ansible's uri, browsers). */
     private Map<String, String> headers(Request request, RestException refusal) {
         return switch (refusal.status()) {
-            case RestException.UNAUTHORIZED -> Map.of("WWW-Authenticate", "Basic realm=\"Kubernetes token as password\"");
+            case RestException.UNAUTHORIZED ->
+                Map.of("WWW-Authenticate", "Basic realm=\"Kubernetes token as password\"");
             case RestException.METHOD_NOT_ALLOWED -> Map.of("Allow", String.join(", ", methods(request)));
             default -> Map.of();
         };
@@ -114,7 +116,9 @@ final class Api {
         }
         if (!methods.contains(request.method())) {
             throw new RestException(
-                    RestException.METHOD_NOT_ALLOWED, "method_not_allowed", "this call has " + String.join(", ", methods));
+                    RestException.METHOD_NOT_ALLOWED,
+                    "method_not_allowed",
+                    "this call has " + String.join(", ", methods));
         }
         if (request.accept()
                 .map(a -> a.toLowerCase(Locale.ROOT))
@@ -134,7 +138,8 @@ final class Api {
                     route.method().equals(request.method()) ? route.match(request.path()) : Optional.empty();
             if (parameters.isPresent()) {
                 JsonNode all = route.handler()
-                        .answer(new Call(cluster, new CallerClient(server, caller, cluster), parameters.get(), body(request)));
+                        .answer(new Call(
+                                cluster, new CallerClient(server, caller, cluster), parameters.get(), body(request)));
                 return chosen(all, request.query());
             }
         }

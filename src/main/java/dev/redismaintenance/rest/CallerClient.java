@@ -87,7 +87,9 @@ final class CallerClient {
                 .path("allowed")
                 .asBoolean()) {
             throw new RestException(
-                    RestException.FORBIDDEN, "forbidden", "you may not list the pods of namespace " + cluster.namespace());
+                    RestException.FORBIDDEN,
+                    "forbidden",
+                    "you may not list the pods of namespace " + cluster.namespace());
         }
     }
 

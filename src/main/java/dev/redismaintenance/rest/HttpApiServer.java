@@ -85,7 +85,8 @@ final class HttpApiServer implements ApiServer {
             case RestException.FORBIDDEN -> new RestException(RestException.FORBIDDEN, "forbidden", message);
             case RestException.NOT_FOUND -> RestException.notFound("not_found", message);
             case RestException.CONFLICT ->
-                RestException.conflict("somebody else has changed it in this very moment; look at it and repeat the call");
+                RestException.conflict(
+                        "somebody else has changed it in this very moment; look at it and repeat the call");
             case RestException.BAD_REQUEST, UNPROCESSABLE -> RestException.badRequest(message);
             default -> unavailable(message);
         };

@@ -34,7 +34,8 @@ record Node(
     static Node called(Call call) throws RestException {
         // first of all, since only this shows whether the caller may know anything
         List<NodeMaintenance> all = call.desk().maintenances();
-        RestException unknown = RestException.notFound("node_not_exist", "there is no such node; /v1/nodes has their uids");
+        RestException unknown =
+                RestException.notFound("node_not_exist", "there is no such node; /v1/nodes has their uids");
         String pod = call.cluster().pod(call.parameter("uid")).orElseThrow(() -> unknown);
         Node node = of(call.cluster().uid(pod).orElseThrow(() -> unknown), pod, all);
         if (node.shown().isEmpty() && !call.desk().hasPod(pod)) {

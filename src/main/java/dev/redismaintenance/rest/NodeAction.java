@@ -28,7 +28,14 @@ import java.util.regex.Pattern;
  * @param reason  the same for programs
  */
 record NodeAction(
-        Action action, int node, String id, Instant asked, ActionState state, int percent, String message, String reason) {
+        Action action,
+        int node,
+        String id,
+        Instant asked,
+        ActionState state,
+        int percent,
+        String message,
+        String reason) {
     private static final int ALL = 100;
     /** For those who write the resource themselves; here, the same call tries anew. */
     private static final Pattern ADVICE = Pattern.compile("\\. To try again, change this NodeMaintenance.*");
@@ -67,7 +74,8 @@ record NodeAction(
             return Optional.of(live(m, node, action, note[0], asked));
         }
         ActionState state = note.length > 2 ? outcome(note[2], m) : ActionState.cancelled;
-        return Optional.of(new NodeAction(action, node, note[0], asked, state, state == ActionState.completed ? ALL : 0, "", ""));
+        return Optional.of(
+                new NodeAction(action, node, note[0], asked, state, state == ActionState.completed ? ALL : 0, "", ""));
     }
 
     /** What the resource asks for. */
@@ -148,6 +156,7 @@ record NodeAction(
     Optional<String> errorCode() {
         boolean room = reason.equals(Reason.InsufficientCapacity.name())
                 || message.contains("(" + Reason.InsufficientCapacity + ")");
-        return Optional.of(room ? "insufficient_resources" : "internal_error").filter(code -> state == ActionState.failed);
+        return Optional.of(room ? "insufficient_resources" : "internal_error")
+                .filter(code -> state == ActionState.failed);
     }
 }

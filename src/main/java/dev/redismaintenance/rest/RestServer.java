@@ -163,7 +163,10 @@ public final class RestServer implements AutoCloseable {
                 send(
                         request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE),
                         Response.of(
-                                new RestException(RestException.TOO_LARGE, "too_large", "a request has at most " + BODY + " bytes"),
+                                new RestException(
+                                        RestException.TOO_LARGE,
+                                        "too_large",
+                                        "a request has at most " + BODY + " bytes"),
                                 Map.of()));
             }
         });
@@ -195,7 +198,9 @@ public final class RestServer implements AutoCloseable {
                     request.response(),
                     Response.of(
                             new RestException(
-                                    RestException.UNAVAILABLE, "too_many_requests", "too many requests at a time; try again"),
+                                    RestException.UNAVAILABLE,
+                                    "too_many_requests",
+                                    "too many requests at a time; try again"),
                             Map.of("Retry-After", "1")));
         }
     }

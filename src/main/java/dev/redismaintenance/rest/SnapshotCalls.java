@@ -90,8 +90,8 @@ final class SnapshotCalls {
     JsonNode delete(Call call) throws RestException {
         Node node = Node.called(call);
         Snapshot snapshot = find(call, node, call.parameter("name"))
-                .orElseThrow(() ->
-                        RestException.notFound("snapshot_not_exist", "node " + node.uid() + " has no snapshot of this name"));
+                .orElseThrow(() -> RestException.notFound(
+                        "snapshot_not_exist", "node " + node.uid() + " has no snapshot of this name"));
         if (snapshot.ofMaintenance()) {
             throw new RestException(
                     RestException.FORBIDDEN,

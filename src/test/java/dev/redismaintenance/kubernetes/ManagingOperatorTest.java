@@ -70,6 +70,8 @@ class ManagingOperatorTest {
         assertEquals(
                 Optional.of(new ManagingOperator("CacheCluster cache", Optional.empty())),
                 ManagingOperator.of(pod("example.com/v1", "CacheCluster", "cache"), name -> Optional.empty()));
-        assertEquals(Optional.empty(), ManagingOperator.of(pod("apps/v1", "StatefulSet", "cache"), name -> Optional.empty()));
+        assertEquals(
+                Optional.empty(),
+                ManagingOperator.of(pod("apps/v1", "StatefulSet", "cache"), name -> Optional.empty()));
     }
 }

@@ -63,7 +63,8 @@ public final class PodHintsReader {
         Stream<ContainerStatus> own = status.getContainerStatuses().stream()
                 .filter(c -> servers.stream().anyMatch(s -> s.getName().equals(c.getName())));
         Optional<String> why = Stream.concat(before, own)
-                .flatMap(c -> UnreadyCause.of(c).or(() -> startedAgain(c)).map(words -> words + "; " + more(c)).stream())
+                .flatMap(
+                        c -> UnreadyCause.of(c).or(() -> startedAgain(c)).map(words -> words + "; " + more(c)).stream())
                 .findFirst();
         return why.or(() -> evicted(status))
                 .map(words -> "pod " + pod.getMetadata().getName() + ": " + words);

@@ -62,7 +62,9 @@ public final class NodeFilter {
 
     /** The first that there is. */
     Optional<SchedulingObstacle> obstacle(Node node) {
-        return Stream.of(SchedulingObstacle.values()).filter(o -> !passes(o, node)).findFirst();
+        return Stream.of(SchedulingObstacle.values())
+                .filter(o -> !passes(o, node))
+                .findFirst();
     }
 
     private boolean passes(SchedulingObstacle obstacle, Node node) {

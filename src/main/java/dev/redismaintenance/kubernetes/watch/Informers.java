@@ -49,7 +49,8 @@ public final class Informers {
             new ReducedCache<>(Node::new, node -> Optional.of(NodeReducer.of(node)), this::nodeChanged);
     private final ReducedCache<StatefulSet, Boolean> askingSets = new ReducedCache<>(
             StatefulSet::new,
-            set -> Optional.of(AutomaticOptIn.of(set.getMetadata().getAnnotations())).filter(asks -> asks),
+            set -> Optional.of(AutomaticOptIn.of(set.getMetadata().getAnnotations()))
+                    .filter(asks -> asks),
             change -> {});
     private volatile Supplier<List<InformerState>> maintenances = List::of;
     private volatile BiConsumer<String, String> gatedPods = (namespace, pod) -> {};

@@ -106,7 +106,8 @@ public final class DrainLoop {
     }
 
     /** @return what was done */
-    public Optional<DrainAction> turn(String namespace, Asking asking, List<Machine> machines) throws KubernetesException {
+    public Optional<DrainAction> turn(String namespace, Asking asking, List<Machine> machines)
+            throws KubernetesException {
         if (next(namespace, asking, machines).isEmpty()) {
             return Optional.empty();
         }
@@ -119,7 +120,8 @@ public final class DrainLoop {
         return drain;
     }
 
-    private Optional<DrainAction> next(String namespace, Asking asking, List<Machine> machines) throws KubernetesException {
+    private Optional<DrainAction> next(String namespace, Asking asking, List<Machine> machines)
+            throws KubernetesException {
         waiting.keySet().removeIf(place -> place.namespace().equals(namespace));
         Map<Machine, String> why = new HashMap<>();
         for (Machine m : machines) {

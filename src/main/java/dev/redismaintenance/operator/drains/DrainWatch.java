@@ -30,7 +30,8 @@ public final class DrainWatch {
     /** The asking StatefulSets whose pods have been read, by each namespace in which anybody has ever asked or that was included. */
     private final Map<String, Set<String>> known = new ConcurrentSkipListMap<>();
 
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("drains"));
+    private final ScheduledExecutorService clock =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("drains"));
 
     /** @param waiting is told after each look how long drains have waited */
     public DrainWatch(

@@ -53,7 +53,8 @@ final class EvictionCandidates {
         return choice;
     }
 
-    private void choose(String namespace, String machine, PodsToReschedule.Need need, List<EvictionRecord> asked, Choice choice)
+    private void choose(
+            String namespace, String machine, PodsToReschedule.Need need, List<EvictionRecord> asked, Choice choice)
             throws KubernetesException {
         int left = need.count();
         Map<String, Trouble> troubles = new LinkedHashMap<>();

@@ -146,7 +146,8 @@ final class EvictionPlanner {
     Optional<Decision> sendHome(Part p) {
         Optional<EvictionRecord> asked = asked(p, Purpose.RETURN);
         if (asked.isPresent() && !isStill(p, asked.get())) {
-            return p.seat().filter(PodLocation::ready).isPresent() || asked.get().age().compareTo(PATIENCE) >= 0
+            return p.seat().filter(PodLocation::ready).isPresent()
+                            || asked.get().age().compareTo(PATIENCE) >= 0
                     ? Optional.empty()
                     : Optional.of(Decisions.wait(
                             Reason.EvictingPods,

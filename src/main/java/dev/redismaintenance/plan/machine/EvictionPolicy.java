@@ -15,7 +15,11 @@ import java.util.Set;
  * @param homeward   by pod that runs elsewhere than it was recorded, why it is to return
  */
 public record EvictionPolicy(
-        boolean whenNeeded, boolean always, Set<String> unowned, List<EvictionRecord> asked, Map<String, String> homeward) {
+        boolean whenNeeded,
+        boolean always,
+        Set<String> unowned,
+        List<EvictionRecord> asked,
+        Map<String, String> homeward) {
     public static final EvictionPolicy NEVER = new EvictionPolicy(false, false, Set.of(), List.of(), Map.of());
 
     public EvictionPolicy {

@@ -35,7 +35,8 @@ public final class IncompatibleTarget {
         this.why = why;
     }
 
-    public static Optional<IncompatibleTarget> between(Transfer transfer, Line source, Line target) throws ServerException {
+    public static Optional<IncompatibleTarget> between(Transfer transfer, Line source, Line target)
+            throws ServerException {
         InfoText from = Answers.info(source, "server");
         InfoText to = Answers.info(target, "server");
         boolean reads =

@@ -28,7 +28,8 @@ class ConnectionDiagnosisTest {
     }
 
     private static Trouble of(Kind kind, PodHints hints) throws InvalidConnection {
-        return ConnectionDiagnosis.of(new ServerException(kind, "10.0.0.1:6379 is strange"), choice("{port: 6379}"), hints);
+        return ConnectionDiagnosis.of(
+                new ServerException(kind, "10.0.0.1:6379 is strange"), choice("{port: 6379}"), hints);
     }
 
     private static PodHints failing(String why) {
@@ -66,7 +67,9 @@ class ConnectionDiagnosisTest {
                 Reason.AuthenticationFailed,
                 of(Kind.AuthenticationFailed, failing("it ended")).reason(),
                 "a server that answers runs");
-        assertEquals(new Trouble(Reason.PodFailing, "it ends"), ConnectionDiagnosis.notRunning("cache-1", failing("it ends")));
+        assertEquals(
+                new Trouble(Reason.PodFailing, "it ends"),
+                ConnectionDiagnosis.notRunning("cache-1", failing("it ends")));
         assertEquals(
                 new Trouble(Reason.PodNotRunning, "pod cache-1 is not running: no room"),
                 ConnectionDiagnosis.notRunning(
@@ -80,8 +83,8 @@ class ConnectionDiagnosisTest {
                 Kind.Unreachable,
                 "10.0.0.1:6379 cannot be reached: Connection reset by peer",
                 new SocketException("Connection reset by peer"));
-        String unknown =
-                ConnectionDiagnosis.of(reset, choice("{port: 6379}"), PodHints.NONE).message();
+        String unknown = ConnectionDiagnosis.of(reset, choice("{port: 6379}"), PodHints.NONE)
+                .message();
         assertTrue(
                 unknown.contains(
                         "Connection reset by peer. A service mesh does this with connections from outside: add the operator's pod "

@@ -62,7 +62,8 @@ class DrainPlannerTest {
 
     @Test
     void it_ends_when_the_machine_is_schedulable_again_or_gone() {
-        DrainAction.End end = (DrainAction.End) next(List.of(), List.of(at("a", 0))).orElseThrow();
+        DrainAction.End end =
+                (DrainAction.End) next(List.of(), List.of(at("a", 0))).orElseThrow();
         assertEquals("a", end.maintenance());
     }
 
@@ -124,7 +125,8 @@ class DrainPlannerTest {
         assertEquals(
                 Optional.empty(), DrainPlanner.next(List.of(cordoned("a", 100)), List.of(), Set.of("a"), CORDON_FOR));
         assertEquals(
-                Optional.of(new DrainAction.Forget("a")), DrainPlanner.next(List.of(), List.of(), Set.of("a"), CORDON_FOR));
+                Optional.of(new DrainAction.Forget("a")),
+                DrainPlanner.next(List.of(), List.of(), Set.of("a"), CORDON_FOR));
         assertEquals(
                 Optional.empty(),
                 next(List.of(waited(cordoned("a", 100), 1)), List.of()),

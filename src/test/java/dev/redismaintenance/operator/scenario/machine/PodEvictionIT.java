@@ -206,7 +206,8 @@ class PodEvictionIT {
     void where_a_pod_can_run_is_read_with_its_volumes() throws Exception {
         pod("free");
         assertEquals(
-                new ReschedulingVerdict(ReschedulingVerdict.Kind.POSSIBLE, "pod free can run on worker-1, worker-2, worker-3"),
+                new ReschedulingVerdict(
+                        ReschedulingVerdict.Kind.POSSIBLE, "pod free can run on worker-1, worker-2, worker-3"),
                 kubernetes.elsewhere(ground.namespace, "free"));
         String volume = "disk-" + ground.namespace;
         ground.client.resource("""

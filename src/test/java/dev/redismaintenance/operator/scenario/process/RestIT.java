@@ -42,7 +42,8 @@ class RestIT {
         private final RestServer server;
 
         Served(KubernetesClient operator, String namespace, Path files) {
-            ClusterOverview overview = new ClusterOverview(new Fabric8Kubernetes(operator), new JedisServers(), questions);
+            ClusterOverview overview =
+                    new ClusterOverview(new Fabric8Kubernetes(operator), new JedisServers(), questions);
             server = new RestServer(
                     vertx,
                     operator.getConfiguration(),
