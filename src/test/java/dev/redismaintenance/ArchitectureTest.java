@@ -17,6 +17,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.redismaintenance.kubernetes.Kubernetes.Event;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -64,15 +68,19 @@ class ArchitectureTest {
             entry("operator.resource", "api", "cluster..", "gate", "plan"),
             entry("operator.connect", "api", "cluster..", "kubernetes", "kubernetes.pod", "plan", "server"),
             entry("operator.underway", "cluster..", "gate", "kubernetes", "plan", "server"),
+            entry("operator.memory", "api", "cluster..", "kubernetes", "plan", "server", "operator.resource", "operator.underway"),
             entry("operator.observe", "api", "cluster..", "gate", "kubernetes", "snapshot", "plan", "plan.pod", "plan.machine", "server",
-                    "operator.resource", "operator.connect", "operator.underway", "threads"),
+                    "operator.resource", "operator.connect", "operator.underway", "operator.memory", "threads"),
             entry("operator.report", "api", "cluster..", "gate", "kubernetes", "plan", "plan.pod", "plan.slots", "plan.rehearsal",
-                    "plan.machine", "operator.resource", "operator.observe"),
-            entry("operator.loop", "api", "cluster..", "gate", "kubernetes", "snapshot", "plan", "plan.pod", "plan.member", "plan.rehearsal",
-                    "plan.machine", "server", "operator.resource", "operator.underway", "operator.observe", "operator.report"),
-            entry("operator.drains", "api", "cluster..", "kubernetes", "kubernetes.client", "plan.machine", "operator.resource", "threads"),
-            entry("operator.sdk", "api", "cluster..", "gate", "kubernetes..", "metrics", "snapshot", "plan", "plan.pod", "operator.resource",
-                    "operator.report", "operator.loop", "operator.drains", "threads"),
+                    "plan.machine", "operator.resource", "operator.memory", "operator.observe"),
+            entry("operator.idle", "cluster..", "kubernetes", "plan", "server", "operator.memory", "operator.observe"),
+            entry("operator.loop", "api", "cluster..", "gate", "kubernetes", "snapshot", "plan", "plan.pod", "plan.member",
+                    "plan.rehearsal", "plan.machine", "server", "operator.resource", "operator.underway", "operator.memory",
+                    "operator.observe", "operator.report", "operator.idle"),
+            entry("operator.drains", "api", "cluster..", "kubernetes", "kubernetes.client", "plan.machine", "operator.resource",
+                    "operator.underway", "operator.memory", "threads"),
+            entry("operator.sdk", "api", "cluster..", "gate", "kubernetes..", "metrics", "snapshot", "plan", "plan.pod",
+                    "operator.resource", "operator.memory", "operator.report", "operator.loop", "operator.drains", "threads"),
             entry("rest", "api", "cluster..", "kubernetes", "snapshot", "plan", "operator.resource", "operator.observe", "threads"),
             entry("app", "kubernetes..", "server.client", "operator..", "rest", "threads"));
 
@@ -133,6 +141,38 @@ class ArchitectureTest {
                 .should().dependOnClassesThat().resideInAnyPackage("io.fabric8..", "io.javaoperatorsdk..", "io.quarkus..", "io.quarkiverse..",
                         "jakarta..", "redis.clients..", "java.net..", "java.nio.channels..", "java.io..", "java.util.concurrent..")
                 .allowEmptyShould(true).check(CLASSES);
+    }
+
+    @Test
+    void the_deciders_of_the_loop_make_no_call_and_change_no_memory() {
+        noClasses().that(simpleName("PodDecider").or(simpleName("GiveUpPolicy")).or(simpleName("Supported")))
+                .should().dependOnClassesThat(resideInAnyPackage(room("operator.memory"), room("operator.underway"), room("server"))
+                        .or(simpleName("Kubernetes")).or(simpleName("Observer")).or(simpleName("Reconciliation")))
+                .check(CLASSES);
+    }
+
+    @Test
+    void no_static_field_can_change() throws ReflectiveOperationException {
+        List<String> mutable = new ArrayList<>();
+        for (JavaClass type : CLASSES) {
+            for (Field field : type.reflect().getDeclaredFields()) {
+                if (Modifier.isStatic(field.getModifiers()) && !field.isSynthetic() && canChange(field)) {
+                    mutable.add(type.getSimpleName() + "." + field.getName());
+                }
+            }
+        }
+        assertEquals(List.of(), mutable);
+    }
+
+    private static boolean canChange(Field field) throws IllegalAccessException {
+        field.setAccessible(true);
+        Object value = field.get(null);
+        if (!Modifier.isFinal(field.getModifiers())) {
+            return true;
+        }
+        String type = value.getClass().getName();
+        boolean container = value instanceof Collection || value instanceof Map || value instanceof ThreadLocal || type.contains("Atomic");
+        return container && !type.contains("Immutable") && !type.contains("Unmodifiable");
     }
 
     @Test

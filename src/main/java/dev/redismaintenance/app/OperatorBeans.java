@@ -6,9 +6,9 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.operator.drains.AutomaticDrains;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
-import dev.redismaintenance.operator.drains.DrainWatch;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
@@ -24,6 +24,7 @@ import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
 import dev.redismaintenance.threads.DaemonThreads;
+import dev.redismaintenance.threads.SharedTimer;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.Operator;
@@ -32,7 +33,9 @@ import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkiverse.operatorsdk.runtime.QuarkusConfigurationService;
+import io.quarkus.runtime.StartupEvent;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Instance;
@@ -42,7 +45,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -59,10 +61,9 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    Informers informers(KubernetesClient client,
-            @ConfigProperty(name = "redis-maintenance.automatic", defaultValue = "false") boolean automatic,
+    Informers informers(KubernetesClient client, OperatorConfig config,
             @ConfigProperty(name = "quarkus.operator-sdk.namespaces") Optional<List<String>> namespaces) {
-        return new Informers(client, served(client, namespaces.orElse(List.of())), automatic);
+        return new Informers(client, served(client, namespaces.orElse(List.of())), config.automatic());
     }
 
     @Produces
@@ -87,27 +88,39 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    MaintenanceLoop loop(Kubernetes kubernetes, OperatorMetrics metrics,
-            @ConfigProperty(name = "redis-maintenance.overdue-after", defaultValue = "4h") Duration overdueAfter,
-            @ConfigProperty(name = "redis-maintenance.override-gates", defaultValue = "false") boolean overrides,
-            @ConfigProperty(name = "redis-maintenance.heal-restarted-clusters", defaultValue = "false") boolean heals,
-            @ConfigProperty(name = "redis-maintenance.snapshots-kept", defaultValue = "0") int snapshotsKept,
-            @ConfigProperty(name = "redis-maintenance.lease-duration", defaultValue = "15s") Duration leaseDuration) {
-        return new MaintenanceLoop(kubernetes, new JedisServers(), new CountedSlotWork(new JedisSlotWork(), metrics::moved), questions(), labour(), metrics,
-                Clock.systemUTC(), Pace.DEFAULT.withOverdue(overdueAfter), new OperatorSettings(overrides, heals, snapshotsKept),
-                new NamespaceLease(kubernetes, Optional.ofNullable(System.getenv("HOSTNAME")).orElse("operator"), leaseDuration, System::nanoTime));
+    MaintenanceLoop loop(Kubernetes kubernetes, OperatorMetrics metrics, OperatorConfig config) {
+        String process = Optional.ofNullable(System.getenv("HOSTNAME")).orElse("operator");
+        return new MaintenanceLoop(kubernetes, new JedisServers(), new CountedSlotWork(new JedisSlotWork(), metrics::moved), questions(),
+                labour(), metrics, Clock.systemUTC(), Pace.DEFAULT.withOverdue(config.overdueAfter()),
+                new OperatorSettings(config.overrideGates(), config.healRestartedClusters(), config.snapshotsKept()),
+                NamespaceLease.Candidate.named(process, config.leaseDuration(), System::nanoTime));
     }
 
     @Produces
     @Singleton
-    InformerSource informerSource(KubernetesClient client, Informers informers, Kubernetes kubernetes, OperatorMetrics metrics,
-            @ConfigProperty(name = "redis-maintenance.automatic", defaultValue = "false") boolean automatic,
-            @ConfigProperty(name = "redis-maintenance.automatic-triggers",
-            defaultValue = "Cordon,Removal") Set<DrainSettings.Trigger> triggers,
-            @ConfigProperty(name = "redis-maintenance.automatic-cordon-seconds", defaultValue = "5") int cordonSeconds) {
-        DrainLoop drains = new DrainLoop(kubernetes, new DrainSettings(triggers, Duration.ofSeconds(cordonSeconds)), Clock.systemUTC());
-        return new InformerSource(informers, new InServiceKeeper(Fabric8Kubernetes.alwaysFresh(client, informers)), automatic
-                ? Optional.of(new DrainWatch(kubernetes, new DrainSource(informers), drains, metrics::drainsWait)) : Optional.empty());
+    InformerSource informerSource(KubernetesClient client, Informers informers) {
+        return new InformerSource(informers, new InServiceKeeper(Fabric8Kubernetes.alwaysFresh(client, informers)));
+    }
+
+    @Produces
+    @Singleton
+    SharedTimer timer(MaintenanceLoop loop) {
+        SharedTimer timer = new SharedTimer();
+        timer.every(Duration.ofMinutes(10), "the expiry of unused namespaces", loop.memory()::expire);
+        return timer;
+    }
+
+    void stopTimer(@Disposes SharedTimer timer) {
+        timer.close();
+    }
+
+    void startDrains(@Observes StartupEvent started, OperatorConfig config, Kubernetes kubernetes, Informers informers,
+            MaintenanceLoop loop, OperatorMetrics metrics, SharedTimer timer) {
+        if (config.automatic()) {
+            DrainSettings settings = new DrainSettings(config.automaticTriggers(), Duration.ofSeconds(config.automaticCordonSeconds()));
+            DrainLoop drains = new DrainLoop(kubernetes, loop.memory(), settings, Clock.systemUTC());
+            new AutomaticDrains(new DrainSource(informers), drains, loop.memory(), metrics::drainsWait).start(timer);
+        }
     }
 
     /**
@@ -132,7 +145,7 @@ final class OperatorBeans {
     @Produces
     @Singleton
     Metrics sdkMetrics(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop) {
-        return new SdkMetrics(metrics, new MissingPermissions(new Fabric8Kubernetes(client)), loop::gone);
+        return new SdkMetrics(metrics, new MissingPermissions(new Fabric8Kubernetes(client), loop.memory()), loop::gone);
     }
 
     /** In place of the extension's own, for {@link WithoutMaxInterval}. */

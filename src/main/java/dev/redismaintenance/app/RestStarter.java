@@ -1,5 +1,6 @@
 package dev.redismaintenance.app;
 
+import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.observe.ClusterOverview;
@@ -13,41 +14,25 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.eclipse.microprofile.config.Config;
-import org.eclipse.microprofile.config.ConfigProvider;
 
-/** Serves the REST API where a cluster is named for it. Where none is, no class of it is loaded: it costs nothing. */
+/** Starts the REST API if clusters are named for it. Otherwise none of its classes is loaded. */
 @Singleton
 final class RestStarter {
-    private static final String SETTINGS = "redis-maintenance.rest.";
-    private static final int PORT = 9443;
-
     private Optional<AutoCloseable> server = Optional.empty();
 
-    void begin(@Observes StartupEvent started, Vertx vertx, KubernetesClient client, Informers informers) {
-        Config config = ConfigProvider.getConfig();
-        server = config.getOptionalValue(SETTINGS + "clusters", String.class)
-                .map(clusters -> serve(clusters, config, vertx, client, informers));
+    void start(@Observes StartupEvent started, OperatorConfig config, Vertx vertx, KubernetesClient client, Informers informers) {
+        OperatorConfig.Rest rest = config.rest();
+        if (rest.clusters().isPresent()) {
+            Kubernetes kubernetes = Fabric8Kubernetes.alwaysFresh(client, informers);
+            ClusterOverview overview = new ClusterOverview(kubernetes, new JedisServers(), OperatorBeans.questions());
+            Path certificate = Path.of(rest.certificate().orElse("/etc/redis-maintenance/rest"));
+            int port = Integer.parseInt(rest.port().orElse("9443").strip());
+            RestServer.Settings settings = new RestServer.Settings(rest.clusters().get(), certificate, rest.host().orElse("0.0.0.0"), port);
+            server = Optional.of(new RestServer(vertx, client.getConfiguration(), overview, settings));
+        }
     }
 
-    private static AutoCloseable serve(
-            String clusters, Config config, Vertx vertx, KubernetesClient client, Informers informers) {
-        ClusterOverview overview = new ClusterOverview(
-                Fabric8Kubernetes.alwaysFresh(client, informers), new JedisServers(), OperatorBeans.questions());
-        return new RestServer(
-                vertx,
-                client.getConfiguration(),
-                overview,
-                new RestServer.Settings(
-                        clusters,
-                        Path.of(config.getOptionalValue(SETTINGS + "certificate", String.class)
-                                .orElse("/etc/redis-maintenance/rest")),
-                        config.getOptionalValue(SETTINGS + "host", String.class).orElse("0.0.0.0"),
-                        config.getOptionalValue(SETTINGS + "port", Integer.class)
-                                .orElse(PORT)));
-    }
-
-    void end(@Observes ShutdownEvent ending) throws Exception {
+    void stop(@Observes ShutdownEvent ending) throws Exception {
         if (server.isPresent()) {
             server.get().close();
         }

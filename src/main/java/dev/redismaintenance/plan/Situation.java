@@ -28,11 +28,13 @@ import java.util.TreeSet;
  * @param rights   what may be done
  * @param slots    what is known of slots on their way
  * @param recorded the snapshot to use, where there is one
+ * @param remembered what this process has learnt from earlier observations
  */
-public record Situation(ClusterView view, TargetNode subject, OtherOperations others, Permissions rights, SlotsSeen slots, Optional<Recorded> recorded) {
+public record Situation(ClusterView view, TargetNode subject, OtherOperations others, Permissions rights, SlotsSeen slots,
+        Optional<Recorded> recorded, Remembered remembered) {
     /** For telling why nothing could be looked at. */
     public static final Situation NOTHING_SEEN = new Situation(new ClusterView(Map.of(), List.of(), List.of()), TargetNode.NOBODY, OtherOperations.NONE,
-            Permissions.ALL, SlotsSeen.NOTHING, Optional.empty());
+            Permissions.ALL, SlotsSeen.NOTHING, Optional.empty(), Remembered.NOTHING);
 
     public Optional<PodFacts> pod() {
         return subject.pod();
@@ -82,27 +84,32 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
 
     /** The same with another view of the cluster. */
     public Situation with(ClusterView other) {
-        return new Situation(other, subject, others, rights, slots, recorded);
+        return new Situation(other, subject, others, rights, slots, recorded, remembered);
     }
 
     /** The same with the pod as it is, or would be, seen. */
     public Situation with(TargetNode other) {
-        return new Situation(view, other, others, rights, slots, recorded);
+        return new Situation(view, other, others, rights, slots, recorded, remembered);
     }
 
     /** The same beside others. */
     public Situation with(OtherOperations other) {
-        return new Situation(view, subject, other, rights, slots, recorded);
+        return new Situation(view, subject, other, rights, slots, recorded, remembered);
     }
 
     /** The same with other knowledge of slots. */
     public Situation with(SlotsSeen other) {
-        return new Situation(view, subject, others, rights, other, recorded);
+        return new Situation(view, subject, others, rights, other, recorded, remembered);
     }
 
     /** The same with another snapshot, or none. */
     public Situation with(Optional<Recorded> other) {
-        return new Situation(view, subject, others, rights, slots, other);
+        return new Situation(view, subject, others, rights, slots, other, remembered);
+    }
+
+    /** Returns this situation with other remembered facts. */
+    public Situation with(Remembered other) {
+        return new Situation(view, subject, others, rights, slots, recorded, other);
     }
 
     public Optional<Member> target() {

@@ -18,13 +18,13 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
+import dev.redismaintenance.threads.SharedTimer;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.Operator;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
@@ -38,6 +38,7 @@ public final class RunningOperator implements AutoCloseable {
     private final MaintenanceLoop loop;
     private final List<String> steps = new CopyOnWriteArrayList<>();
     private final List<BiConsumer<NodeMaintenance, Decision>> listeners = new CopyOnWriteArrayList<>();
+    private final SharedTimer timer = new SharedTimer();
     private final ExecutorService questions = OperatorBeans.questions();
     private final ExecutorService labour = OperatorBeans.labour();
 
@@ -63,13 +64,14 @@ public final class RunningOperator implements AutoCloseable {
         Kubernetes port = kubernetes.apply(new Fabric8Kubernetes(client, informers));
         loop = new MaintenanceLoop(port, servers.apply(new JedisServers()),
                 new JedisSlotWork(), questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals, SNAPSHOTS_KEPT),
-                new NamespaceLease(port, "test", lease, System::nanoTime));
+                NamespaceLease.Candidate.named("test", lease, System::nanoTime));
         operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false)
-                .withMetrics(new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()), new MissingPermissions(kubernetes.apply(new Fabric8Kubernetes(client))), loop::gone))
+                .withMetrics(new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()),
+                        new MissingPermissions(kubernetes.apply(new Fabric8Kubernetes(client)), loop.memory()), loop::gone))
                 .withReconciliationTerminationTimeout(Duration.ofSeconds(2)));
         InServiceKeeper keeper = new InServiceKeeper(kubernetes.apply(Fabric8Kubernetes.alwaysFresh(client, informers)));
-        InformerSource source = new InformerSource(informers, keeper, Optional.empty());
-        operator.register(new NodeMaintenanceReconciler(loop, source), c -> c.settingNamespace(namespace));
+        InformerSource source = new InformerSource(informers, keeper);
+        operator.register(new NodeMaintenanceReconciler(loop, source, timer), c -> c.settingNamespace(namespace));
         operator.start();
     }
 
@@ -93,6 +95,7 @@ public final class RunningOperator implements AutoCloseable {
     @Override
     public void close() {
         operator.stop();
+        timer.close();
         // the SDK forgets this one when it stops (5.3.2); its look for ghosts would keep the whole operator and its client in memory for ever
         operator.getConfigurationService().getExecutorServiceManager().scheduledExecutorService().shutdownNow();
         loop.end(OperatorBeans.LAST_WORDS);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.marcnuri.helm.LintResult;
+import dev.redismaintenance.app.OperatorConfig;
 import dev.redismaintenance.docs.GeneratedDocs;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
@@ -21,8 +22,8 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.smallrye.config.WithDefault;
 import java.io.IOException;
-import java.lang.reflect.Parameter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -37,7 +38,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,12 +84,11 @@ class ChartTest {
 
     /** Also with the default that the operator would have by itself. */
     @Test
-    void every_setting_of_the_operator_is_a_value_and_reaches_it_by_a_name_that_it_reads() throws ClassNotFoundException {
+    void every_setting_of_the_operator_is_a_value_and_reaches_it_by_a_name_that_it_reads() {
         Map<String, String> read = new TreeMap<>();
-        Arrays.stream(Class.forName("dev.redismaintenance.app.OperatorBeans").getDeclaredMethods()).flatMap(m -> Stream.of(m.getParameters()))
-                .map((Parameter p) -> p.getAnnotation(ConfigProperty.class)).filter(p -> p != null && p.name()
-                .startsWith("redis-maintenance."))
-                .forEach(p -> read.put(p.name().toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"), p.defaultValue()));
+        Arrays.stream(OperatorConfig.class.getDeclaredMethods()).filter(m -> m.isAnnotationPresent(WithDefault.class))
+                .forEach(m -> read.put("REDIS_MAINTENANCE_" + m.getName().replaceAll("[A-Z]", "_$0").toUpperCase(Locale.ROOT),
+                        m.getAnnotation(WithDefault.class).value()));
         assertTrue(read.size() >= 5, read::toString);
         assertEquals(read, environment("").entrySet().stream().filter(e -> e.getKey().startsWith("REDIS_MAINTENANCE_"))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (a, b) -> a, TreeMap::new)));

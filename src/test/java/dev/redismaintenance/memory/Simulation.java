@@ -22,6 +22,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
+import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
@@ -248,7 +249,7 @@ public final class Simulation {
         SlotsSeen slots = new SlotsSeen(Optional.empty(), counted.getOrDefault(maintenance.pod(), Map.of()),
                 Optional.ofNullable(failed.remove(maintenance.pod())), left);
         return new Situation(view, subject, others, new Permissions(denied, Map.of(), Overrides.NONE, KeyLoss.NONE), slots,
-                snapshot.map(s -> recorded(s, maintenance)));
+                snapshot.map(s -> recorded(s, maintenance)), Remembered.NOTHING);
     }
 
     private List<Transfer> guests(Maintenance maintenance) {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What automatic maintenance goes by, from the informers alone: who asks for it, and the Kubernetes Nodes. */
+/** Reads the input of automatic maintenance from the informers alone: the opt-in annotations and the Kubernetes Nodes. */
 public final class DrainSource {
     private final Informers informers;
 
@@ -19,17 +19,17 @@ public final class DrainSource {
         this.informers = informers;
     }
 
-    /** Returns the pods that ask for it themselves, by namespace. */
+    /** Returns the pods that have the annotation, by namespace. */
     public Map<String, Set<String>> askingPods() {
         return informers.pods().names(pod -> pod.reach().automatic());
     }
 
-    /** Returns the StatefulSets that ask for it, by namespace. */
+    /** Returns the StatefulSets that have the annotation, by namespace. */
     public Map<String, Set<String>> askingSets() {
         return informers.askingSets();
     }
 
-    /** Returns whether it is known who asks in the namespace. A list that is half read would end the maintenances of the other half. */
+    /** Returns whether the lists of the namespace are complete. Half a list would end the maintenances of the other half. */
     public boolean knows(String namespace) {
         return informers.watching(Informers.Kind.PODS, namespace)
                 && informers.watching(Informers.Kind.STATEFUL_SETS, namespace);

@@ -6,7 +6,6 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.EvictPods;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
-import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -15,11 +14,15 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.memory.DrainMemory;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.machine.DrainAction;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -39,245 +42,199 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One turn of automatic maintenance in a namespace: look, decide ({@link DrainPlanner}), and one change. What it makes is an ordinary
- * NodeMaintenance with {@code nodeName}, which does the rest.
- *
- * <p>Remembered are only times, and each process has seen them itself: whichever acts next decides the same. A new one begins anew.
+ * Makes at most one change for the automatic drains of a namespace: it observes, asks {@link DrainPlanner}, and acts under the Lease. It
+ * creates and deletes ordinary NodeMaintenances with {@code nodeName}, which do the rest.
  */
 public final class DrainLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DrainLoop.class);
     private static final Duration NEVER = Duration.ofDays(1);
 
     private final Kubernetes kubernetes;
+    private final OperatorMemory memory;
     private final DrainSettings settings;
     private final Clock clock;
-    private final DrainSignals departures;
-    /** When an automatic maintenance of a Kubernetes Node was seen last. */
-    private final Map<Place, Instant> turns = new HashMap<>();
-    /** Since when all pods of one have been gone from their machine. */
-    private final Map<Place, Instant> away = new HashMap<>();
-
+    private final DrainSignals signals;
     private final Map<Place, Duration> waiting = new HashMap<>();
 
-    /** A Kubernetes Node, as far as a namespace has to do with it. */
+    /** A Kubernetes Node from the view of one namespace. */
     public record Place(String namespace, String machine) {}
 
-    /**
-     * Who asks for automatic maintenance in a namespace.
-     *
-     * @param pods         by name, those that say so themselves
-     * @param statefulSets those that say so for their pods
-     */
+    /** The pods and StatefulSets of a namespace that have opted in to automatic maintenance, by name. */
     public record Asking(Set<String> pods, Set<String> statefulSets) {
         PodQuery query() {
-            return PodQuery.named(pods)
-                    .and(PodQuery.ownedBy(statefulSets.stream()
-                            .map(name -> new Reach.Controller("StatefulSet", name, true))
-                            .toList()));
+            return PodQuery.named(pods).and(PodQuery.ownedBy(statefulSets.stream().map(name -> new Reach.Controller("StatefulSet", name, true)).toList()));
         }
 
         boolean asks(PodFacts pod) {
-            return pods.contains(pod.name())
-                    || pod.reach()
-                            .controller()
-                            .filter(Reach.Controller::statefulSet)
-                            .map(Reach.Controller::name)
-                            .filter(statefulSets::contains)
-                            .isPresent();
+            Optional<Reach.Controller> controller = pod.reach().controller();
+            return pods.contains(pod.name()) || controller.filter(c -> c.statefulSet() && statefulSets.contains(c.name())).isPresent();
         }
     }
 
-    public DrainLoop(Kubernetes kubernetes, DrainSettings settings, Clock clock) {
+    public DrainLoop(Kubernetes kubernetes, OperatorMemory memory, DrainSettings settings, Clock clock) {
         this.kubernetes = kubernetes;
+        this.memory = memory;
         this.settings = settings;
         this.clock = clock;
-        this.departures = new DrainSignals(kubernetes, settings.triggers(), clock);
+        this.signals = new DrainSignals(kubernetes, settings.triggers(), clock);
     }
 
-    /** All Kubernetes Nodes, before the namespaces have their turns. */
+    /** Starts a check with all Kubernetes Nodes, before the namespaces have their turns. */
     public void see(List<Machine> machines) {
-        Set<String> leaving = departures.see(machines);
-        Stream.of(turns, away).forEach(times -> times.keySet().removeIf(place -> !leaving.contains(place.machine())));
+        Set<String> leaving = signals.see(machines);
+        waiting.clear();
+        for (NamespaceMemory namespace : memory.all()) {
+            // a turn is kept until the Node's note that it was declined is removed, so that the namespace is checked until then
+            namespace.drains().lastTurn().keySet().removeIf(m -> !leaving.contains(m) && !declined(machines, namespace.name()).contains(m));
+            namespace.drains().emptySince().keySet().retainAll(leaving);
+        }
     }
 
-    /** How long Kubernetes Nodes have been about to go from which a pod that serves data cannot be evicted yet. */
+    /** Returns how long each drain of this check has waited for a pod that may not be evicted yet. */
     public Map<Place, Duration> waiting() {
         return Map.copyOf(waiting);
     }
 
-    /** @return what was done */
-    public Optional<DrainAction> turn(String namespace, Asking asking, List<Machine> machines)
-            throws KubernetesException {
+    public void turn(String name, Asking asking, List<Machine> machines) throws KubernetesException {
+        NamespaceMemory namespace = memory.of(name);
+        Set<String> followed = namespace.drains().followedSets();
+        if (!followed.containsAll(asking.statefulSets())) {
+            // this read makes the cache follow their pods, also those that do not look like servers
+            kubernetes.pods(name, asking.query());
+        }
+        followed.clear();
+        followed.addAll(asking.statefulSets());
         if (next(namespace, asking, machines).isEmpty()) {
-            return Optional.empty();
+            return;
         }
-        // nothing is done on the word of what was listed before
-        kubernetes.refresh(namespace);
-        Optional<DrainAction> drain = next(namespace, asking, machines);
-        if (drain.isPresent()) {
-            act(namespace, drain.get());
+        Optional<NamespaceLease.Holder> other = namespace.lease().whileHeld(() -> {
+            // another operator pod may have acted since the lists were cached
+            kubernetes.refresh(name);
+            Optional<DrainAction> action = next(namespace, asking, machines);
+            if (action.isPresent() && namespace.lease().holds()) {
+                act(name, action.get());
+            }
+        });
+        if (other.isEmpty()) {
+            namespace.drains().loggedHolders().clear();
+        } else if (!other.get().operator() && namespace.drains().loggedHolders().add(other.get().name())) {
+            LOG.warn("automatic maintenance in namespace {} waits: {}", name, other.get().message());
         }
-        return drain;
     }
 
-    private Optional<DrainAction> next(String namespace, Asking asking, List<Machine> machines)
-            throws KubernetesException {
-        waiting.keySet().removeIf(place -> place.namespace().equals(namespace));
-        Map<Machine, String> why = new HashMap<>();
+    private Optional<DrainAction> next(NamespaceMemory known, Asking asking, List<Machine> machines) throws KubernetesException {
+        String namespace = known.name();
+        Map<Machine, String> reasons = new HashMap<>();
         for (Machine m : machines) {
-            departures.why(m, namespace).ifPresent(reason -> why.put(m, reason));
+            signals.why(m, namespace).ifPresent(reason -> reasons.put(m, reason));
         }
-        List<NodeMaintenance> all = kubernetes.maintenances(namespace).stream()
-                .filter(Intent::hasNodeName)
-                .toList();
+        List<NodeMaintenance> all = kubernetes.maintenances(namespace).stream().filter(Intent::hasNodeName).toList();
         List<NodeMaintenance> automatic = all.stream().filter(Automatic::is).toList();
-        Set<String> declined = machines.stream()
-                .filter(m -> m.declined().contains(namespace))
-                .map(Machine::name)
-                .collect(Collectors.toSet());
-        if (automatic.isEmpty() && why.isEmpty() && declined.isEmpty()) {
+        Set<String> declined = declined(machines, namespace);
+        if (automatic.isEmpty() && reasons.isEmpty() && declined.isEmpty()) {
             return Optional.empty();
         }
         List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
-        List<PodFacts> its = pods.stream().filter(asking::asks).toList();
-        // one that is over, was given up or is a dry run drains nothing
-        Set<String> taken = all.stream()
-                .filter(m -> !Automatic.is(m) && Reported.holds(m))
-                .map(m -> m.getSpec().getNodeName())
-                .collect(Collectors.toSet());
-        automatic.forEach(m -> turns.put(new Place(namespace, m.getSpec().getNodeName()), clock.instant()));
+        List<PodFacts> optedIn = pods.stream().filter(asking::asks).toList();
+        // a maintenance that is over, given up or a dry run drains nothing
+        Set<String> manual = all.stream().filter(m -> !Automatic.is(m) && Reported.holds(m)).map(m -> m.getSpec().getNodeName()).collect(Collectors.toSet());
+        Map<String, Instant> lastTurn = known.drains().lastTurn();
+        automatic.forEach(m -> lastTurn.put(m.getSpec().getNodeName(), clock.instant()));
         List<DrainPlanner.Leaving> leaving = new ArrayList<>();
-        why.forEach((m, reason) -> {
-            Place place = new Place(namespace, m.name());
-            tellWaiting(place, m, its);
-            leaving.add(new DrainPlanner.Leaving(
-                    m.name(),
-                    reason,
-                    m.removal().isPresent(),
-                    departures.since(m),
-                    on(m.name(), its).findAny().isPresent(),
-                    taken.contains(m.name()),
-                    Optional.ofNullable(turns.get(place)).map(this::since).orElse(NEVER)));
+        reasons.forEach((m, reason) -> {
+            if (on(m.name(), optedIn).anyMatch(p -> p.mark().filter(Mark::drainable).isEmpty())) {
+                waiting.put(new Place(namespace, m.name()), signals.since(m));
+            }
+            leaving.add(new DrainPlanner.Leaving(m.name(), reason, m.removal().isPresent(), signals.since(m),
+                    on(m.name(), optedIn).findAny().isPresent(), manual.contains(m.name()),
+                    Optional.ofNullable(lastTurn.get(m.name())).map(this::since).orElse(NEVER)));
         });
-        return DrainPlanner.next(
-                leaving, automatic.stream().map(m -> running(m, pods)).toList(), declined, settings.cordonFor());
+        List<DrainPlanner.Running> running = automatic.stream().map(m -> running(m, pods, known.drains())).toList();
+        return DrainPlanner.next(leaving, running, declined, settings.cordonFor());
     }
 
-    private void tellWaiting(Place place, Machine m, List<PodFacts> asking) {
-        if (on(m.name(), asking).anyMatch(p -> p.mark().filter(Mark::drainable).isEmpty())) {
-            waiting.put(place, departures.since(m));
-        }
+    private static Set<String> declined(List<Machine> machines, String namespace) {
+        return machines.stream().filter(m -> m.declined().contains(namespace)).map(Machine::name).collect(Collectors.toSet());
     }
 
     private static Stream<PodFacts> on(String machine, List<PodFacts> pods) {
-        return pods.stream()
-                .filter(p -> p.kubernetesNode().filter(machine::equals).isPresent());
+        return pods.stream().filter(p -> p.kubernetesNode().equals(Optional.of(machine)));
     }
 
     private Duration since(Instant then) {
         return Duration.between(then, clock.instant());
     }
 
-    private DrainPlanner.Running running(NodeMaintenance m, List<PodFacts> pods) {
+    private DrainPlanner.Running running(NodeMaintenance m, List<PodFacts> pods, DrainMemory known) {
         String machine = m.getSpec().getNodeName();
-        Place place = new Place(m.getMetadata().getNamespace(), machine);
         DrainPlanner.Pods where = where(m, pods);
+        Duration away = Duration.ZERO;
         if (where == DrainPlanner.Pods.HERE) {
-            away.remove(place);
+            known.emptySince().remove(machine);
         } else {
-            away.putIfAbsent(place, clock.instant());
+            away = since(known.emptySince().computeIfAbsent(machine, name -> clock.instant()));
         }
         boolean ending = m.getMetadata().getDeletionTimestamp() != null;
-        return new DrainPlanner.Running(
-                m.getMetadata().getName(),
-                machine,
-                quiet(m),
-                where,
-                Optional.ofNullable(away.get(place)).map(this::since).orElse(Duration.ZERO),
-                ending);
+        return new DrainPlanner.Running(m.getMetadata().getName(), machine, quiet(m), where, away, ending);
     }
 
     private static DrainPlanner.Pods where(NodeMaintenance m, List<PodFacts> pods) {
-        List<NodeStatus> its = Optional.ofNullable(m.getStatus())
-                .map(NodeMaintenanceStatus::getNodes)
-                .orElse(List.of());
-        List<PodFacts> there = its.stream()
-                .flatMap(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods).stream())
-                .toList();
-        if (its.isEmpty() || on(m.getSpec().getNodeName(), there).findAny().isPresent()) {
+        List<NodeStatus> nodes = m.getStatus() == null ? List.of() : m.getStatus().getNodes();
+        List<PodFacts> found = nodes.stream().flatMap(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods).stream()).toList();
+        if (nodes.isEmpty() || on(m.getSpec().getNodeName(), found).findAny().isPresent()) {
             return DrainPlanner.Pods.HERE;
         }
-        if (there.size() < its.size()
-                || there.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
+        if (found.size() < nodes.size() || found.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
             return DrainPlanner.Pods.UNPLACED;
         }
-        return there.stream().allMatch(PodFacts::ready) ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
+        return found.stream().allMatch(PodFacts::ready) ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
     }
 
-    /** Since when it has been in maintenance, or has waited for a person, as its conditions say. */
+    /** Returns for how long the maintenance has been Ready or Stalled. */
     private Duration quiet(NodeMaintenance m) {
-        return ConditionList.find(m, ConditionType.Ready)
-                .filter(c -> c.getStatus() == ConditionStatus.True)
-                .or(() -> ConditionList.find(m, ConditionType.Stalled))
-                .map(Condition::getLastTransitionTime)
-                .map(Instant::parse)
-                .map(this::since)
-                .orElse(Duration.ZERO);
+        return ConditionList.find(m, ConditionType.Ready).filter(c -> c.getStatus() == ConditionStatus.True)
+                .or(() -> ConditionList.find(m, ConditionType.Stalled)).map(Condition::getLastTransitionTime)
+                .map(time -> since(Instant.parse(time))).orElse(Duration.ZERO);
     }
 
-    private void act(String namespace, DrainAction drain) throws KubernetesException {
-        LOG.info("{}: {}", namespace, drain);
-        if (drain instanceof DrainAction.Begin begin) {
+    private void act(String namespace, DrainAction action) throws KubernetesException {
+        LOG.info("{}: {}", namespace, action);
+        if (action instanceof DrainAction.Begin begin) {
             kubernetes.createMaintenance(maintenance(namespace, begin));
-        } else if (drain instanceof DrainAction.End end) {
-            NodeMaintenance m = kubernetes.maintenances(namespace).stream()
-                    .filter(one -> one.getMetadata().getName().equals(end.maintenance()))
-                    .findFirst()
-                    .orElseThrow();
+        } else if (action instanceof DrainAction.End end) {
+            NodeMaintenance m = kubernetes.maintenances(namespace).stream().filter(one -> one.getMetadata().getName().equals(end.maintenance())).findFirst().orElseThrow();
             if (end.stay()) {
                 m.getSpec().setEvictPods(EvictPods.Never);
                 kubernetes.changeMaintenance(m);
             }
             kubernetes.annotateMaintenance(m, Automatic.ENDED, end.why());
             kubernetes.deleteMaintenance(m);
-        } else if (drain instanceof DrainAction.Forget forget) {
+        } else if (action instanceof DrainAction.Forget forget) {
             kubernetes.noteDeclined(forget.machine(), namespace, false);
         } else {
-            throw new IllegalStateException("no way to carry out " + drain);
+            throw new IllegalStateException("no way to carry out " + action);
         }
     }
 
-    /** Its pods are moved only where their shards cannot leave otherwise: the drain itself evicts them. */
+    /** The drain evicts the pods. The maintenance evicts one only if its shard cannot leave otherwise. */
     private NodeMaintenance maintenance(String namespace, DrainAction.Begin begin) throws KubernetesException {
         NodeMaintenance m = new NodeMaintenance();
-        m.setMetadata(new ObjectMetaBuilder()
-                .withNamespace(namespace)
-                .withName(freeName(namespace, begin.machine()))
-                .withLabels(Map.of(Automatic.LABEL, "true"))
-                .build());
-        NodeMaintenanceSpec spec = new NodeMaintenanceSpec();
-        spec.setNodeName(begin.machine());
-        spec.setReason(begin.why());
-        m.setSpec(spec);
+        m.setMetadata(new ObjectMetaBuilder().withNamespace(namespace).withName(freeName(namespace, begin.machine())).withLabels(Map.of(Automatic.LABEL, "true")).build());
+        m.setSpec(new NodeMaintenanceSpec());
+        m.getSpec().setNodeName(begin.machine());
+        m.getSpec().setReason(begin.why());
         return m;
     }
 
     /**
-     * That of the Kubernetes Node, unless a person has kept an old one of this name. The name of an automatic one for this Node counts as
-     * free: another operator pod has just created it, and only under the same name does the API server refuse a second.
+     * Returns the Node's name, unless a person's maintenance has it. The name of an automatic one for this Node counts as free, so that
+     * the API server refuses a second one during an upgrade from a version that creates them without the Lease.
      */
     private String freeName(String namespace, String machine) throws KubernetesException {
         Set<String> names = kubernetes.maintenances(namespace).stream()
-                .filter(m -> !(Automatic.is(m)
-                        && Intent.hasNodeName(m)
-                        && machine.equals(m.getSpec().getNodeName())))
-                .map(m -> m.getMetadata().getName())
-                .collect(Collectors.toSet());
-        return Stream.concat(
-                        Stream.of(machine, machine + "-automatic"),
-                        IntStream.iterate(2, i -> i + 1).mapToObj(i -> machine + "-automatic-" + i))
-                .filter(name -> !names.contains(name))
-                .findFirst()
-                .orElseThrow();
+                .filter(m -> !(Automatic.is(m) && machine.equals(m.getSpec().getNodeName())))
+                .map(m -> m.getMetadata().getName()).collect(Collectors.toSet());
+        Stream<String> numbered = IntStream.iterate(2, i -> i + 1).mapToObj(i -> machine + "-automatic-" + i);
+        return Stream.concat(Stream.of(machine, machine + "-automatic"), numbered).filter(name -> !names.contains(name)).findFirst().orElseThrow();
     }
 }

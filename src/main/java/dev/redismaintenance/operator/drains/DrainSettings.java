@@ -4,17 +4,16 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * When maintenance begins by itself, for clusters that ask for it.
+ * The settings of automatic maintenance.
  *
- * @param triggers  what tells that a Kubernetes Node is about to go
  * @param cordonFor how long a cordon has to last
  */
 public record DrainSettings(Set<Trigger> triggers, Duration cordonFor) {
-    /** What tells that a Kubernetes Node is about to go. */
+    /** A sign that a Kubernetes Node will be drained. */
     public enum Trigger {
-        /** Somebody has cordoned it. */
+        /** The Node is cordoned. */
         Cordon,
-        /** An autoscaler has announced its removal by a taint, or it is being deleted. */
+        /** The Node has the removal taint of an autoscaler, or is being deleted. */
         Removal
     }
 

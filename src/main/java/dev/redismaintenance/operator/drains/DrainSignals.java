@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Which Kubernetes Nodes are about to go, as a namespace sees it, and since when? A new process begins to count anew. */
+/** Tracks which Kubernetes Nodes are cordoned or marked for removal, and since when this process has seen that. */
 final class DrainSignals {
     private final Kubernetes kubernetes;
     private final Set<DrainSettings.Trigger> triggers;
@@ -27,7 +27,7 @@ final class DrainSignals {
         this.clock = clock;
     }
 
-    /** @return the names of those that may be about to go */
+    /** Returns the names of the Nodes that may be drained. */
     Set<String> see(List<Machine> machines) {
         Set<String> leaving = machines.stream()
                 .filter(m -> m.cordoned() || m.removal().isPresent())
@@ -42,41 +42,41 @@ final class DrainSignals {
         return Duration.between(since.getOrDefault(machine.name(), clock.instant()), clock.instant());
     }
 
-    /** In words; empty where it stays. */
+    /** Returns why the namespace has to leave the Node, or empty. */
     Optional<String> why(Machine m, String namespace) throws KubernetesException {
         if (m.removal().isPresent() && triggers.contains(DrainSettings.Trigger.Removal)) {
             return m.removal().map(r -> "Kubernetes Node " + m.name() + " " + r);
         }
-        return triggers.contains(DrainSettings.Trigger.Cordon) && m.cordoned() && byOthers(m, namespace)
+        return triggers.contains(DrainSettings.Trigger.Cordon) && m.cordoned() && cordonedByOthers(m, namespace)
                 ? Optional.of("Kubernetes Node " + m.name() + " was cordoned")
                 : Optional.empty();
     }
 
     /**
-     * A machine that this operator has cordoned for a maintenance that a person wants in another namespace will go as well. Automatic
-     * ones do not count, or those of two namespaces would keep each other going.
+     * A cordon for a person's maintenance in another namespace counts as a drain. A cordon for an automatic one does not, or the
+     * maintenances of two namespaces would keep each other alive.
      */
-    private boolean byOthers(Machine m, String namespace) throws KubernetesException {
+    private boolean cordonedByOthers(Machine m, String namespace) throws KubernetesException {
         if (m.holders().isEmpty()) {
             return true;
         }
         for (String holder : m.holders()) {
             String[] names = holder.split("/", 2);
-            if (names.length == 2 && !names[0].equals(namespace) && wanted(names[0], names[1])) {
+            if (names.length == 2 && !names[0].equals(namespace) && isManual(names[0], names[1])) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean wanted(String namespace, String name) throws KubernetesException {
+    private boolean isManual(String namespace, String name) throws KubernetesException {
         try {
             return kubernetes.maintenances(namespace).stream()
                     .filter(m -> m.getMetadata().getName().equals(name))
                     .anyMatch(m -> !Automatic.is(m));
         } catch (KubernetesException e) {
             e.unlessForbidden();
-            // of a namespace that another installation of this operator serves
+            // another installation of this operator serves that namespace
             return true;
         }
     }

@@ -1,2 +1,2 @@
-/** Maintenance that begins and ends by itself, when a program drains a Kubernetes Node. */
+/** Maintenances that begin and end by themselves when a program drains a Kubernetes Node. */
 package dev.redismaintenance.operator.drains;

@@ -8,28 +8,27 @@ import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
 
 /**
- * Who asked and was told "refused" may have gone home: with {@code giveUpWhenRefused} nothing begins behind their back when what spoke
- * against it has passed. Once something was changed there is no giving up, only the way on and the way back.
+ * Implements {@code giveUpWhenRefused}: a refused maintenance does not begin later, when the person who asked may have left. A maintenance
+ * that has changed something is never given up.
  */
 final class GiveUpPolicy {
     private GiveUpPolicy() {}
 
     /**
-     * What is decided in place of a refusal.
+     * Returns the decision that replaces a refusal or a stalled wait.
      *
-     * @param stuck it has waited for longer than waiting should take, which is told as a refusal is
-     * @param begun something was changed for it
+     * @param begun something was changed for the maintenance
      */
-    static Optional<Decision> instead(NodeMaintenance resource, Decision told, boolean stuck, boolean begun) {
-        boolean refused = stuck || told instanceof Decision.Refuse;
+    static Optional<Decision> instead(NodeMaintenance resource, Decision decision, boolean stalled, boolean begun) {
+        boolean refused = stalled || decision instanceof Decision.Refuse;
         boolean asked = resource.getSpec().isGiveUpWhenRefused() && Intent.wants(resource) && !Intent.dryRun(resource);
         boolean touched = begun || Reported.notedBegun(resource) || Reported.closed(resource);
-        return refused && asked && !touched && told.reason() != Reason.GivenUp
+        return refused && asked && !touched && decision.reason() != Reason.GivenUp
                 ? Optional.of(new Decision.Refuse(
                         Reason.GivenUp,
-                        "given up before anything was changed: " + told.message() + " (" + told.reason()
+                        "given up before anything was changed: " + decision.message() + " (" + decision.reason()
                                 + "). To try again, change this NodeMaintenance, for example its reason",
-                        told.gates()))
+                        decision.gates()))
                 : Optional.empty();
     }
 }

@@ -4,16 +4,16 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.plan.Decision;
 
-/** Is told what the loop does, for metrics. */
+/** Receives what the loop does, for metrics. */
 public interface LoopListener {
     void decided(NodeMaintenance resource, Decision decision);
 
-    /** At every turn, also where nothing has changed. */
+    /** Receives the status of every full reconciliation, changed or not. */
     default void seen(NodeMaintenance resource, NodeMaintenanceStatus status) {}
 
-    /** Nothing is left of the resource, or nothing was ever done for it, or another process tells of it. */
+    /** The maintenance has ended, or another process reports it. */
     default void gone(String namespace, String name) {}
 
-    /** A failover that was asked for has shown, or another one is asked for since it has not. */
+    /** A requested failover has happened, or another one is requested because it has not. */
     default void failover(boolean promoted) {}
 }

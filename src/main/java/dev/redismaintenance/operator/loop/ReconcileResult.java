@@ -3,9 +3,11 @@ package dev.redismaintenance.operator.loop;
 import java.time.Duration;
 
 /**
- * What a turn left behind.
- *
- * @param again    when to come again
- * @param released the resource is being deleted, and nothing of it is left to undo
+ * @param again the delay of the next reconciliation
+ * @param released the maintenance has ended and nothing is left to undo, so a deleted resource may go
  */
-public record ReconcileResult(Duration again, boolean released) {}
+public record ReconcileResult(Duration again, boolean released) {
+    static ReconcileResult after(Duration delay) {
+        return new ReconcileResult(delay, false);
+    }
+}

@@ -1,43 +1,31 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.ConditionType;
-import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.operator.memory.PhaseTracker;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
-import java.time.Duration;
-import java.time.Instant;
 
-/**
- * Does what a maintenance waits for come by itself, or has it not for so long that somebody should look?
- *
- * @param tooLong after this a wait in which nothing gets further counts as stalled
- */
-record StallDetector(Duration tooLong) {
-    boolean standsStill(Phases.Phase phase, Instant now) {
-        return phase.stood(now).compareTo(tooLong) >= 0;
+/** Tells a wait that ends by itself from one that a person should look at. */
+final class StallDetector {
+    private StallDetector() {}
+
+    static boolean standsStill(Reconciliation r, PhaseTracker.Phase phase, Pace pace) {
+        return phase.stood(r.now()).compareTo(pace.waitsTooLong()) >= 0;
     }
 
-    boolean isOver(NodeMaintenance resource, Decision decision, Phases.Phase phase, Instant now) {
-        return standsStill(phase, now) || (stalledBy(decision, resource) && !phase.advances(now));
+    /** The status counts too, because an earlier process may have waited for longer than this one. */
+    static boolean isStalled(Reconciliation r, PhaseTracker.Phase phase, Pace pace) {
+        boolean reported = Reported.answered(r.resource()) && ConditionList.find(r.resource(), ConditionType.Stalled)
+                .filter(c -> c.getReason().equals(phase.reason().name())).isPresent();
+        return standsStill(r, phase, pace) || (reported && !phase.advances(r.now()));
     }
 
-    /** Another maintenance goes on, or the others on the machine have to follow. */
+    /** Returns whether the wait is for another maintenance, or for the other pods of the machine. */
     static boolean waitsForMaintenanceOnly(Decision decision, Situation situation) {
-        boolean foreign = !situation.rollouts().isEmpty()
-                || !situation.takeovers().isEmpty()
-                || situation.slots().failure().isPresent();
-        return decision.reason() == Reason.WaitingForRelease
-                || (decision.reason() == Reason.WaitingForTurn && !foreign);
-    }
-
-    /** Its status says so of this very generation: another process may have waited for longer than this one. */
-    private static boolean stalledBy(Decision decision, NodeMaintenance m) {
-        return Reported.answered(m)
-                && ConditionList.find(m, ConditionType.Stalled)
-                        .filter(c -> c.getReason().equals(decision.reason().name()))
-                        .isPresent();
+        boolean foreign = !situation.rollouts().isEmpty() || !situation.takeovers().isEmpty() || situation.slots().failure().isPresent();
+        return decision.reason() == Reason.WaitingForRelease || (decision.reason() == Reason.WaitingForTurn && !foreign);
     }
 }

@@ -11,9 +11,9 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.observe.Observation;
-import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.underway.Flights;
 import dev.redismaintenance.operator.underway.SlotWorkers;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
@@ -35,24 +35,19 @@ import java.util.stream.Collectors;
 public final class StepRunner {
     private final Kubernetes kubernetes;
     private final Servers servers;
-    private final Flights flights;
-    private final SlotWorkers workers;
-    private final CrashedServers ended = new CrashedServers();
+    private final OperatorMemory memory;
 
-    public StepRunner(Kubernetes kubernetes, Servers servers, Flights flights, SlotWorkers workers) {
+    public StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory memory) {
         this.kubernetes = kubernetes;
         this.servers = servers;
-        this.flights = flights;
-        this.workers = workers;
-    }
-
-    CrashedServers ended() {
-        return ended;
+        this.memory = memory;
     }
 
     public void run(Step step, NodeMaintenance resource, Request request, Observation seen, Instant now) throws KubernetesException,
             ServerException {
         String namespace = resource.getMetadata().getNamespace();
+        NamespaceMemory known = memory.of(namespace);
+        String pod = resource.getSpec().getPodName();
         Optional<Recorded> recorded = seen.situation().recorded();
         // the switch over a sealed type is not in Java 17; one line a step keeps it readable
         if (step instanceof Step.TakeSnapshot s) {
@@ -80,32 +75,33 @@ public final class StepRunner {
             // whoever still knows it could tell the others again when their ban is over
             forEach(s.by(), id -> servers.forget(endpoint(seen, id), s.dead()));
         } else if (step instanceof Step.CountSlots s) {
-            workers.count(Intent.pod(resource), s.slots(), seen.endpoints(), noFork(seen));
+            known.workers().count(pod, s.slots(), seen.endpoints(), noFork(seen));
         } else if (step instanceof Step.MoveSlots s) {
             List<NodeId> primaries = seen.situation().view().all().stream().filter(m -> m.role() == Role.PRIMARY).map(Member::id).toList();
-            workers.move(Intent.pod(resource), s.transfers(),
+            known.workers().move(pod, s.transfers(),
                     new SlotWorkers.Terms(resource.getSpec().getMaxConcurrentMoves(), allowed(s, seen.situation()), noFork(seen)),
                     seen.endpoints(), primaries);
         } else if (step instanceof Step.Adopt s) {
             adopt(s, seen);
         } else if (step instanceof Step.StopSlots s) {
-            workers.stop(Intent.pod(resource));
+            known.workers().stop(pod);
             for (NodeId id : s.jobsOf()) {
                 servers.cancelJobs(endpoint(seen, id));
             }
         } else if (step instanceof Step.DeleteSnapshot s) {
             kubernetes.deleteSnapshot(namespace, s.name());
         } else if (step instanceof Step.SetSetting s) {
-            noting(s.node(), seen, now, server -> servers.set(server, s.name(), s.value()));
+            noting(s.node(), seen, known, now, server -> servers.set(server, s.name(), s.value()));
         } else if (step instanceof Step.SetSettings s) {
-            forEach(s.settings(), set -> noting(set.node(), seen, now, server -> servers.set(server, set.name(), set.value())));
+            forEach(s.settings(), set -> noting(set.node(), seen, known, now,
+                    server -> servers.set(server, set.name(), set.value())));
         } else if (step instanceof Step.Handover s) {
-            flights.begin(namespace, request.name(), s, now);
+            known.failovers().begin(request.name(), s, now);
             servers.failover(endpoint(seen, s.to()));
         } else if (step instanceof Step.Replicate s) {
-            noting(s.node(), seen, now, server -> servers.replicate(server, s.primary()));
+            noting(s.node(), seen, known, now, server -> servers.replicate(server, s.primary()));
         } else if (step instanceof Step.LetGo s) {
-            noting(s.node(), seen, now, servers::letGo);
+            noting(s.node(), seen, known, now, servers::letGo);
         } else if (step instanceof Step.Meet s) {
             meet(s, seen);
         } else {
@@ -126,7 +122,8 @@ public final class StepRunner {
     }
 
     /** With some of these a server writes its {@code nodes.conf}. One that ended at it is known from then on. */
-    private void noting(NodeId node, Observation seen, Instant now, Call<Endpoint> call) throws ServerException {
+    private void noting(NodeId node, Observation seen, NamespaceMemory known, Instant now, Call<Endpoint> call)
+            throws ServerException {
         Endpoint server = endpoint(seen, node);
         try {
             call.to(server);
@@ -134,7 +131,7 @@ public final class StepRunner {
             if (!e.hungUp()) {
                 throw e;
             }
-            ended.note(server, now);
+            known.crashedServers().add(server, now);
             throw new ServerException(e.kind(), e.getMessage()
                     + ". The server has stopped, as it does if it cannot write to its disk, and is not asked again. Free space on the "
                     + "disk of pod " + seen.situation().view().nameOf(node), e);

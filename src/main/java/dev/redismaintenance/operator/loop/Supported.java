@@ -1,7 +1,9 @@
 package dev.redismaintenance.operator.loop;
 
+import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.gate.GateName;
+import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import java.util.Optional;
@@ -12,7 +14,11 @@ final class Supported {
     }
 
     /** Options of entering. They may be set after the node was closed, so they do not stand in the way of leaving. */
-    static Optional<Trouble> option(NodeMaintenanceSpec spec, boolean overrides) {
+    static Optional<Trouble> option(NodeMaintenance resource, boolean overrides) {
+        NodeMaintenanceSpec spec = resource.getSpec();
+        if (!Intent.wants(resource)) {
+            return Optional.empty();
+        }
         if (!spec.getOverrideGates().isEmpty() && !overrides) {
             return Optional.of(new Trouble(Reason.OverridesOff, "overrideGates is set, but this operator does not allow overrides. Remove "
                     + "it, and do what the message of the failed check says. Or ask your administrator to install the policy "

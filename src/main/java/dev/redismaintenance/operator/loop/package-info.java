@@ -1,2 +1,2 @@
-/** One turn: look, decide, report, act. The only package that acts. */
+/** One reconciliation: observe, decide, act, report. Only this package sends commands that change a server. */
 package dev.redismaintenance.operator.loop;

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.resource.Intent;

@@ -26,17 +26,16 @@ import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.ConnectionDiagnosis;
 import dev.redismaintenance.operator.connect.Connections;
 import dev.redismaintenance.operator.connect.InvalidConnection;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.OverrideRequest;
 import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.underway.ForeignFailovers;
-import dev.redismaintenance.operator.underway.LeftSlots;
-import dev.redismaintenance.operator.underway.OthersAtWork;
-import dev.redismaintenance.operator.underway.SlotWorkers;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
+import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
 import dev.redismaintenance.plan.TargetNode;
@@ -85,10 +84,7 @@ public final class Observer {
     private final Kubernetes kubernetes;
     private final Servers servers;
     private final Executor executor;
-    private final SlotWorkers workers;
-    private final ForeignFailovers foreign;
-    private final OthersAtWork others;
-    private final LeftSlots leftSlots = new LeftSlots();
+    private final OperatorMemory operatorMemory;
     private final Connections connections;
     private final RequestedSnapshots requested;
     private final AnnouncedNames names;
@@ -97,14 +93,11 @@ public final class Observer {
      * @param executor      runs the questions to the servers of one cluster side by side
      * @param snapshotsKept how many snapshots that were made ahead of one pod are kept; 0: all
      */
-    public Observer(Kubernetes kubernetes, Servers servers, SlotWorkers workers, ForeignFailovers foreign, OthersAtWork others,
-            Executor executor, int snapshotsKept) {
+    public Observer(Kubernetes kubernetes, Servers servers, OperatorMemory memory, Executor executor, int snapshotsKept) {
         this.kubernetes = kubernetes;
         this.servers = servers;
         this.executor = executor;
-        this.workers = workers;
-        this.foreign = foreign;
-        this.others = others;
+        this.operatorMemory = memory;
         this.connections = new Connections(kubernetes);
         this.requested = new RequestedSnapshots(kubernetes, snapshotsKept);
         this.names = new AnnouncedNames();
@@ -140,16 +133,17 @@ public final class Observer {
         }
 
         Observation take() throws KubernetesException {
+            NamespaceMemory memory = operatorMemory.of(namespace);
             // a move that ends while the servers are asked is half done in what they say
-            Optional<SlotsSeen> moving = Optional.of(workers.seen(namespace + "/" + podName, SlotRanges.NONE, now)).filter(SlotsSeen::moving);
+            Optional<SlotsSeen> moving = Optional.of(memory.workers().seen(podName, SlotRanges.NONE, now)).filter(SlotsSeen::moving);
             snapshots = kubernetes.snapshots(namespace);
             PodSearch search = new PodSearch(kubernetes, namespace, recordedPods());
             Optional<Trouble> blocked = survey(search.pods());
             while (search.widen(survey.leads().and(PodQuery.named(List.of(called()))))) {
                 blocked = survey(search.pods());
             }
-            if (others.since(namespace, pods.values())) {
-                foreign.forget(namespace);
+            if (memory.othersAtWork().since(pods.values())) {
+                memory.foreignFailovers().forget();
             }
             Optional<NodeId> answered = survey.report(called()).map(NodeReport::id);
             SnapshotChoice choice = choice(answered).inPod(podName, called());
@@ -158,18 +152,18 @@ public final class Observer {
             Map<NodeId, Endpoint> endpoints = survey.endpoints(view);
             Map<NodeId, Denied> denied = preflight ? denied(view) : Map.of();
             SlotRanges ours = choice.recorded().map(r -> r.ours(view)).orElse(SlotRanges.NONE);
-            SlotRanges left = leftSlots.look(namespace, view, ours, endpoints, servers::keysInSlot, now);
+            SlotRanges left = memory.leftSlots().look(view, ours, endpoints, servers::keysInSlot, now);
             TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble());
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
             List<Peer> peers = Peers.of(self, all, List.copyOf(pods.values()), snapshots, view).stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();
             OtherOperations beside = new OtherOperations(peers, lentByOthers(), guests,
-                    Rollout.of(view, pods.values(), serviced(), plans(view)), foreign.look(namespace, view, now));
+                    Rollout.of(view, pods.values(), serviced(), plans(view)), memory.foreignFailovers().look(view, now));
             Permissions rights = new Permissions(lacking(denied, Denied::always), lacking(denied, Denied::slots),
                     OverrideRequest.of(overrider(choice)),
                     Intent.keyLoss(self));
-            SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> workers.seen(namespace + "/" + podName, left, now));
-            Situation situation = new Situation(view, subject, beside, rights, slots, choice.recorded());
+            SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> memory.workers().seen(podName, left, now));
+            Situation situation = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
             return new Observation(situation, endpoints, ofOtherPods(), going(), guests(view), requested.look(self, all), survey.copies(),
                     blocked.or(choice::trouble).or(() -> MissedSnapshot.trouble(self, pod, choice)));
         }

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.pod.PodFacts;

@@ -5,17 +5,17 @@ import dev.redismaintenance.plan.rehearsal.Rehearsal;
 import java.util.Optional;
 
 /**
- * What was decided for a resource, with what its status tells beside it.
+ * What was decided for the maintenance of a pod.
  *
- * @param rehearsal of a dry run
- * @param attached  the node stays a replica, since somebody else makes it one each time
+ * @param rehearsal the planned steps of a dry run
+ * @param stopMove a running slot migration is no longer wanted
  */
-public record PodDecision(Decision decision, Optional<Rehearsal> rehearsal, boolean attached) {
+public record PodDecision(Decision decision, Optional<Rehearsal> rehearsal, boolean stopMove) {
     public static PodDecision of(Decision decision) {
         return new PodDecision(decision, Optional.empty(), false);
     }
 
     public PodDecision with(Decision other) {
-        return new PodDecision(other, rehearsal, attached);
+        return new PodDecision(other, rehearsal, stopMove);
     }
 }

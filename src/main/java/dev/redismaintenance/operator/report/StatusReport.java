@@ -80,7 +80,7 @@ public final class StatusReport {
         this.decision = considered.decision();
         this.previous = Optional.ofNullable(resource.getStatus()).orElseGet(NodeMaintenanceStatus::new);
         this.rehearsal = considered.rehearsal();
-        this.attached = considered.attached();
+        this.attached = situation.remembered().reverted().replicaRole();
         this.wanted = wanted;
         this.entering = Intent.wants(resource);
         this.stuck = stuck;

@@ -6,14 +6,12 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.ReportedErrors;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Reason;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,41 +20,35 @@ public final class StatusWriter {
     private static final Logger LOG = LoggerFactory.getLogger(StatusWriter.class);
 
     private final Kubernetes kubernetes;
-    /** Whose status may not be written: what was told of it stays told, or each attempt would tell it again. */
-    private final Set<String> refused = ConcurrentHashMap.newKeySet();
-    /** Whose status was against the schema, with what was told last of it. */
-    private final Map<String, NodeMaintenanceStatus> invalid = new ConcurrentHashMap<>();
 
     public StatusWriter(Kubernetes kubernetes) {
         this.kubernetes = kubernetes;
     }
 
     /** @return whether it stands; one that is against the schema is told by an event, and who leaves goes on without it */
-    public boolean write(NodeMaintenance resource, NodeMaintenanceStatus status) throws KubernetesException {
+    public boolean write(NodeMaintenance resource, NodeMaintenanceStatus status, ReportedErrors errors) throws KubernetesException {
         NodeMaintenanceStatus before = Optional.ofNullable(resource.getStatus()).orElseGet(NodeMaintenanceStatus::new);
         if (status.equals(before)) {
             return true;
         }
-        String uid = resource.getMetadata().getUid();
-        NodeMaintenanceStatus told = invalid.getOrDefault(uid, before);
-        boolean silent = refused.contains(uid);
+        NodeMaintenanceStatus told = errors.invalidStatus().orElse(before);
+        // while the status may not be written, each attempt would publish the same events again
+        boolean silent = errors.statusForbidden();
         if (!silent) {
             tell(resource, told, status);
         }
         try {
             kubernetes.writeStatus(resource, status);
         } catch (KubernetesException e) {
-            if (e.forbidden()) {
-                refused.add(uid);
-            }
+            boolean first = errors.invalidStatus().isEmpty();
+            errors.statusRefused(status, e);
             if (!e.invalid()) {
                 throw e;
             }
-            tellInvalid(resource, e, invalid.put(uid, status) == null);
+            tellInvalid(resource, e, first);
             return false;
         }
-        refused.remove(uid);
-        invalid.remove(uid);
+        errors.statusWritten();
         if (silent) {
             tell(resource, told, status);
         }
@@ -83,12 +75,6 @@ public final class StatusWriter {
         kubernetes.refresh(resource.getMetadata().getNamespace());
         return kubernetes.maintenances(resource.getMetadata().getNamespace()).stream()
                 .noneMatch(m -> m.getMetadata().getUid().equals(resource.getMetadata().getUid()) && Objects.equals(m.getStatus(), resource.getStatus()));
-    }
-
-    /** The resource of this uid is no more. */
-    public void forget(String uid) {
-        refused.remove(uid);
-        invalid.remove(uid);
     }
 
     private void tell(NodeMaintenance resource, NodeMaintenanceStatus before, NodeMaintenanceStatus status) throws KubernetesException {

@@ -4,8 +4,6 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.kubernetes.watch.InformerState;
 import dev.redismaintenance.kubernetes.watch.Informers;
-import dev.redismaintenance.operator.drains.DrainWatch;
-import dev.redismaintenance.operator.resource.Automatic;
 import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.health.InformerHealthIndicator;
@@ -18,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Starts and stops the {@link Informers} with the operator, together with what they drive: the readiness gates and automatic maintenance.
+ * Starts and stops the {@link Informers} with the operator, together with the readiness gates that they drive.
  * It passes on what the SDK's informer reports of NodeMaintenances, so that they need no second one. It triggers no reconciliation.
  */
 public final class InformerSource extends AbstractEventSource<Void, NodeMaintenance>
@@ -30,15 +28,12 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
 
     private final Informers informers;
     private final InServiceQueue gates;
-    private final Optional<DrainWatch> drains;
     private volatile Optional<InformerWrappingEventSourceHealthIndicator<?>> maintenances = Optional.empty();
 
-    /** @param drains empty if automatic maintenance is off */
-    public InformerSource(Informers informers, InServiceKeeper keeper, Optional<DrainWatch> drains) {
+    public InformerSource(Informers informers, InServiceKeeper keeper) {
         super(Void.class, "informers");
         this.informers = informers;
         this.gates = new InServiceQueue(keeper::keep);
-        this.drains = drains;
     }
 
     /** Returns this source, which from now on knows the state of the controller's own informers. */
@@ -56,12 +51,10 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
             Thread.currentThread().interrupt();
         }
         gates.repeat(informers::gatedPods, ALL_GATES_AGAIN);
-        drains.ifPresent(DrainWatch::start);
     }
 
     @Override
     public void stop() {
-        drains.ifPresent(DrainWatch::stop);
         informers.stop();
         gates.stop();
         super.stop();
@@ -106,10 +99,6 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
     private void changed(NodeMaintenance resource) {
         String namespace = resource.getMetadata().getNamespace();
         informers.maintenanceChanged(namespace);
-        if (Automatic.is(resource)) {
-            // the resource may be older than this process, and has to end even if the last annotation is gone
-            drains.ifPresent(watch -> watch.include(namespace));
-        }
         Optional.ofNullable(resource.getSpec())
                 .map(NodeMaintenanceSpec::getPodName)
                 .filter(pod -> informers.isGated(namespace, pod))

@@ -4,13 +4,12 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.ForbiddenText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.report.EventReason;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +22,11 @@ public final class MissingPermissions {
     private static final Logger LOG = LoggerFactory.getLogger(MissingPermissions.class);
 
     private final Kubernetes kubernetes;
-    /** By the resource's namespace and name. */
-    private final Map<String, Set<String>> told = new ConcurrentHashMap<>();
+    private final OperatorMemory memory;
 
-    public MissingPermissions(Kubernetes kubernetes) {
+    public MissingPermissions(Kubernetes kubernetes, OperatorMemory memory) {
         this.kubernetes = kubernetes;
+        this.memory = memory;
     }
 
     /** A reconciliation of the resource has failed, and will be tried again. */
@@ -37,24 +36,22 @@ public final class MissingPermissions {
         if (missing.isPresent()) {
             String who = resource.getMetadata().getNamespace() + "/" + resource.getMetadata().getName();
             LOG.warn("{}: {}", who, missing.get());
-            if (resource instanceof NodeMaintenance maintenance && !told.getOrDefault(who, Set.of()).contains(resource.getMetadata().getUid() + missing.get())) {
+            if (resource instanceof NodeMaintenance maintenance) {
                 tell(maintenance, who, missing.get());
             }
         }
     }
 
     private void tell(NodeMaintenance maintenance, String who, String missing) {
+        Set<String> told = memory.of(maintenance.getMetadata().getNamespace()).of(maintenance).errors().missingPermissions();
         try {
-            kubernetes.event(maintenance, EventReason.MissingPermission.event(missing, "" + maintenance.getMetadata().getGeneration()));
-            told.computeIfAbsent(who, w -> ConcurrentHashMap.newKeySet()).add(maintenance.getMetadata().getUid() + missing);
+            if (!told.contains(missing)) {
+                kubernetes.event(maintenance, EventReason.MissingPermission.event(missing, "" + maintenance.getMetadata().getGeneration()));
+                told.add(missing);
+            }
         } catch (KubernetesException e) {
             LOG.warn("{}: nor can an event say so: {}", who, e.getMessage());
         }
-    }
-
-    /** The resource is no more, however it went. */
-    void gone(String namespace, String name) {
-        told.remove(namespace + "/" + name);
     }
 
     /** What one of the causes says that may not be done. */

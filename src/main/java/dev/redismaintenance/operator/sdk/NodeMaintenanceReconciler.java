@@ -5,6 +5,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.ReconcileResult;
+import dev.redismaintenance.threads.SharedTimer;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -41,15 +42,25 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
 
     private final MaintenanceLoop loop;
     private final InformerSource informers;
+    private final SharedTimer timer;
 
-    public NodeMaintenanceReconciler(MaintenanceLoop loop, InformerSource informers) {
+    public NodeMaintenanceReconciler(MaintenanceLoop loop, InformerSource informers, SharedTimer timer) {
         this.loop = loop;
         this.informers = informers;
+        this.timer = timer;
     }
 
+    /**
+     * Idle resources are checked together, because a call of the SDK copies a resource as JSON and costs more than the check.
+     *
+     * <p>The sweep makes up for a lost call. It replaces the SDK's maximal interval, whose timer races with the deletion of a resource
+     * ({@code TimerEventSource}, 5.3.2): it logs "Task already scheduled or cancelled", and cancels the timer of a new resource of the same
+     * name for ever.
+     */
     @Override
     public List<EventSource<?, NodeMaintenance>> prepareEventSources(EventSourceContext<NodeMaintenance> context) {
-        return List.of(new Sweep<>(context), new RecheckTrigger(loop::disturbed), informers.of(context));
+        return List.of(new RecheckTrigger(timer, Duration.ofSeconds(1), "ready-check", () -> loop.disturbed().stream()),
+                new RecheckTrigger(timer, Duration.ofMinutes(10), "sweep", context.getPrimaryCache()::keys), informers.of(context));
     }
 
     @Override
@@ -88,7 +99,8 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     }
 
     private ReconcileResult turn(NodeMaintenance resource) throws KubernetesException {
-        loop.heard(resource);
+        loop.memory().of(resource.getMetadata().getNamespace()).find(resource.getMetadata().getName())
+                .ifPresent(known -> known.idle().wakeIfChanged(resource));
         return loop.turn(resource.getMetadata().getNamespace(), resource.getMetadata().getName());
     }
 }

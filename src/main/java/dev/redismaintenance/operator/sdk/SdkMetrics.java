@@ -82,7 +82,6 @@ public final class SdkMetrics implements Metrics {
     private void gone(ResourceID id) {
         String namespace = id.getNamespace().orElse("");
         metrics.gone(namespace, id.getName());
-        missing.gone(namespace, id.getName());
         forgets.accept(namespace, id.getName());
     }
 }

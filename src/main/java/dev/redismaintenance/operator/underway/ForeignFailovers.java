@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -36,8 +35,8 @@ public final class ForeignFailovers {
     static final Duration FRESH = Duration.ofSeconds(60);
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
 
-    private final Map<String, List<Cluster>> byNamespace = new ConcurrentHashMap<>();
-    private final Map<String, Map<NodeId, Instant>> ours = new ConcurrentHashMap<>();
+    private final Map<NodeId, Instant> ours = new HashMap<>();
+    private List<Cluster> clusters = List.of();
 
     /** @param change empty for an election of which nothing else is known */
     private record Noted(Optional<Ownership.Change> change, Instant at) {
@@ -47,24 +46,24 @@ public final class ForeignFailovers {
     }
 
     /** To be told before the failover is asked for. */
-    void asked(String namespace, Step.Handover handover, Instant now) {
-        mine(namespace).put(handover.to(), now);
+    void asked(Step.Handover handover, Instant now) {
+        ours.put(handover.to(), now);
     }
 
     /** A predecessor may have asked for a failover of this node's shard, to it or away from it. */
-    void inherited(String namespace, NodeId node, Instant now) {
-        mine(namespace).putIfAbsent(node, now);
+    void inherited(NodeId node, Instant now) {
+        ours.putIfAbsent(node, now);
     }
 
     /** Another process acts there, or has: what happened meanwhile is not for us to judge. */
-    public void forget(String namespace) {
-        byNamespace.remove(namespace);
+    public void forget() {
+        clusters = List.of();
     }
 
-    public List<Takeover> look(String namespace, ClusterView view, Instant now) {
+    public List<Takeover> look(ClusterView view, Instant now) {
         Ownership seen = Ownership.of(view);
-        mine(namespace).values().removeIf(at -> at.plus(FRESH).isBefore(now));
-        List<Cluster> others = new ArrayList<>(byNamespace.getOrDefault(namespace, List.of()));
+        ours.values().removeIf(at -> at.plus(FRESH).isBefore(now));
+        List<Cluster> others = new ArrayList<>(clusters);
         others.removeIf(c -> c.at().plus(FRESH).isBefore(now));
         Optional<Cluster> known = others.stream().filter(c -> c.seen().sharesNodesWith(seen)).findFirst();
         known.ifPresent(others::remove);
@@ -72,27 +71,27 @@ public final class ForeignFailovers {
         List<Noted> noted = new ArrayList<>(known.map(Cluster::noted).orElse(List.of()));
         noted.removeIf(n -> !n.at().plus(quiet).isAfter(now));
         if (view.agreed() && !view.all().isEmpty()) {
-            known.ifPresent(k -> noted.addAll(news(namespace, k.seen(), seen, now)));
+            known.ifPresent(k -> noted.addAll(news(k.seen(), seen, now)));
             others.add(new Cluster(seen, now, noted));
         } else {
             // while they differ nothing is learnt, and the next look at which they agree is compared with the last one at which they did
             known.ifPresent(k -> others.add(new Cluster(k.seen(), k.at(), noted)));
         }
-        byNamespace.put(namespace, List.copyOf(others));
+        clusters = List.copyOf(others);
         Stream<Takeover> past = noted.stream().map(n -> takeover(n, Duration.between(now, n.at().plus(quiet))));
-        return Stream.concat(mine(namespace).isEmpty() ? underWay(view) : Stream.empty(), past).toList();
+        return Stream.concat(ours.isEmpty() ? underWay(view) : Stream.empty(), past).toList();
     }
 
-    private List<Noted> news(String namespace, Ownership before, Ownership seen, Instant now) {
+    private List<Noted> news(Ownership before, Ownership seen, Instant now) {
         List<Noted> news = new ArrayList<>();
         for (Ownership.Change change : seen.since(before)) {
             // each that we asked for lands once
-            boolean asked = mine(namespace).remove(change.to()) != null || mine(namespace).remove(change.from()) != null;
+            boolean asked = ours.remove(change.to()) != null || ours.remove(change.from()) != null;
             if (!asked) {
                 news.add(new Noted(Optional.of(change), now));
             }
         }
-        if (seen.electionSince(before) && mine(namespace).isEmpty()) {
+        if (seen.electionSince(before) && ours.isEmpty()) {
             news.add(new Noted(Optional.empty(), now));
         }
         return news;
@@ -110,9 +109,5 @@ public final class ForeignFailovers {
         Duration twice = view.all().stream().map(Member::report).flatMap(Optional::stream).map(NodeReport::nodeTimeout).flatMap(Optional::stream)
                 .max(Comparator.naturalOrder()).orElse(DEFAULT_TIMEOUT).multipliedBy(2);
         return twice.compareTo(LONGEST) > 0 ? LONGEST : twice;
-    }
-
-    private Map<NodeId, Instant> mine(String namespace) {
-        return ours.computeIfAbsent(namespace, ns -> new HashMap<>());
     }
 }

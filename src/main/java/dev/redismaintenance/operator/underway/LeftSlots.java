@@ -27,7 +27,7 @@ public final class LeftSlots {
     private static final long UNKNOWN = -1;
     private final Map<End, Sighting> sightings = new HashMap<>();
 
-    private record End(String namespace, OpenSlot open, NodeId node) {
+    private record End(OpenSlot open, NodeId node) {
     }
 
     private record Sighting(long keys, Instant since) {
@@ -41,7 +41,7 @@ public final class LeftSlots {
         long keys(Endpoint server, int slot) throws ServerException;
     }
 
-    public synchronized SlotRanges look(String namespace, ClusterView view, SlotRanges ours, Map<NodeId, Endpoint> endpoints,
+    public synchronized SlotRanges look(ClusterView view, SlotRanges ours, Map<NodeId, Endpoint> endpoints,
             Counter counter, Instant now) {
         TreeSet<Integer> left = new TreeSet<>();
         Map<End, Sighting> fresh = new HashMap<>();
@@ -51,7 +51,7 @@ public final class LeftSlots {
             }
             List<Sighting> ends = new ArrayList<>();
             for (NodeId node : List.of(open.source(), open.target())) {
-                End end = new End(namespace, open, node);
+                End end = new End(open, node);
                 long keys = count(endpoints, node, open.slot(), counter);
                 Sighting sighting = Optional.ofNullable(sightings.get(end)).filter(s -> s.keys() == keys).orElse(new Sighting(keys, now));
                 fresh.put(end, sighting);
@@ -63,7 +63,7 @@ public final class LeftSlots {
             }
         }
         // those of other clusters in the namespace stay
-        sightings.keySet().removeIf(end -> end.namespace().equals(namespace) && view.member(end.open().node()).isPresent());
+        sightings.keySet().removeIf(end -> view.member(end.open().node()).isPresent());
         sightings.putAll(fresh);
         return SlotRanges.of(left);
     }

@@ -4,10 +4,8 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -30,20 +28,42 @@ import java.util.function.LongSupplier;
  * <p>In a namespace that is being deleted no Lease can be made: then this process acts without. Nobody else can take it either, and of two
  * that act at once there, the worst that comes is that both let go of the same.
  *
- * <p>To be called by one turn of the namespace at a time, but {@link #holds}, which any thread may ask.
+ * <p>Reconciliations and automatic drains call this from different threads. {@link #holds} and {@link #keep} never wait for the API server.
  */
 public final class NamespaceLease {
     public static final String NAME = "redis-maintenance";
     private static final String OURS = "redis-maintenance-operator_";
 
     private final Kubernetes kubernetes;
+    private final String namespace;
     private final String identity;
     private final Duration duration;
     private final LongSupplier nanos;
-    private final Map<String, Long> renewed = new ConcurrentHashMap<>();
-    private final Map<String, Set<String>> users = new ConcurrentHashMap<>();
-    private final Map<String, Sighting> sightings = new ConcurrentHashMap<>();
+    private final Set<String> users = ConcurrentHashMap.newKeySet();
+    private volatile Optional<Long> renewed = Optional.empty();
+    private Optional<Sighting> sighting = Optional.empty();
     private volatile boolean ended;
+
+    /**
+     * The process that competes for Leases.
+     *
+     * @param nanos a clock that nobody sets
+     */
+    public record Candidate(String identity, Duration duration, LongSupplier nanos) {
+        /** @param process name of this process, where it has one that tells something, such as its pod's */
+        public static Candidate named(String process, Duration duration, LongSupplier nanos) {
+            if (duration.compareTo(Duration.ofSeconds(1)) < 0) {
+                throw new IllegalArgumentException("redis-maintenance.lease-duration is " + duration
+                        + ": at least 1s is needed, 15s is usual");
+            }
+            return new Candidate(OURS + process + "_" + UUID.randomUUID().toString().substring(0, 8), duration, nanos);
+        }
+    }
+
+    /** A short change in the Kubernetes API. */
+    public interface Change {
+        void run() throws KubernetesException;
+    }
 
     /** Since when this version of somebody else's Lease has been known here. */
     private record Sighting(String version, long since) {
@@ -63,70 +83,79 @@ public final class NamespaceLease {
         }
     }
 
-    /**
-     * @param process name of this process, where it has one that tells something, such as its pod's
-     * @param nanos   a clock that nobody sets
-     */
-    public NamespaceLease(Kubernetes kubernetes, String process, Duration duration, LongSupplier nanos) {
-        if (duration.compareTo(Duration.ofSeconds(1)) < 0) {
-            throw new IllegalArgumentException("redis-maintenance.lease-duration is " + duration + ": at least 1s is needed, 15s is usual");
-        }
+    public NamespaceLease(Kubernetes kubernetes, String namespace, Candidate candidate) {
         this.kubernetes = kubernetes;
-        this.identity = OURS + process + "_" + UUID.randomUUID().toString().substring(0, 8);
-        this.duration = duration;
-        this.nanos = nanos;
+        this.namespace = namespace;
+        this.identity = candidate.identity();
+        this.duration = candidate.duration();
+        this.nanos = candidate.nanos();
     }
 
     /** Before a change: takes or keeps the Lease for this maintenance. Gives who else has it; then nothing may be changed. */
-    public Optional<Holder> take(String namespace, String maintenance) throws KubernetesException {
-        if (ended) {
-            return Optional.of(new Holder(identity, true, "", duration, duration));
-        }
-        Optional<Holder> other = fresh(namespace) ? Optional.empty() : ask(namespace, true);
+    public synchronized Optional<Holder> take(String maintenance) throws KubernetesException {
+        Optional<Holder> other = acquire();
         if (other.isEmpty()) {
-            users.computeIfAbsent(namespace, ns -> new TreeSet<>()).add(maintenance);
+            users.add(maintenance);
         }
         return other;
     }
 
+    /** Makes a change under the Lease, and releases it unless a maintenance needs it. Returns the holder that prevents the change. */
+    public synchronized Optional<Holder> whileHeld(Change change) throws KubernetesException {
+        Optional<Holder> other = acquire();
+        if (other.isEmpty()) {
+            try {
+                change.run();
+            } finally {
+                releaseIfUnused();
+            }
+        }
+        return other;
+    }
+
+    private Optional<Holder> acquire() throws KubernetesException {
+        if (ended) {
+            return Optional.of(new Holder(identity, true, "", duration, duration));
+        }
+        return fresh() ? Optional.empty() : ask(true);
+    }
+
     /** Keeps it while it is held and needed. */
-    public void renew(String namespace) throws KubernetesException {
-        if (!ended && renewed.containsKey(namespace) && !users.getOrDefault(namespace, Set.of()).isEmpty() && !fresh(namespace)) {
-            ask(namespace, true);
+    public synchronized void renew() throws KubernetesException {
+        if (renewed.isPresent() && !users.isEmpty()) {
+            acquire();
         }
     }
 
     /** There are only these maintenances; who is gone without having left needs it no more. */
-    public void keep(String namespace, Set<String> maintenances) {
-        users.computeIfPresent(namespace, (ns, all) -> {
-            all.retainAll(maintenances);
-            return all;
-        });
+    public void keep(Set<String> maintenances) {
+        users.retainAll(maintenances);
     }
 
     /** Nothing is under way for this maintenance; after the last one the Lease is given up. */
-    public void leave(String namespace, String maintenance) throws KubernetesException {
-        Set<String> left = users.getOrDefault(namespace, Set.of());
-        if (!left.isEmpty()) {
-            left.remove(maintenance);
-        }
-        if (left.isEmpty()) {
-            release(namespace);
+    public synchronized void leave(String maintenance) throws KubernetesException {
+        users.remove(maintenance);
+        releaseIfUnused();
+    }
+
+    private void releaseIfUnused() throws KubernetesException {
+        if (users.isEmpty()) {
+            release();
         }
     }
 
     /** From any thread: whether what was begun may go on. */
-    public boolean holds(String namespace) {
-        return age(namespace).filter(age -> age.compareTo(duration.multipliedBy(2).dividedBy(3)) < 0).isPresent();
+    public boolean holds() {
+        return age().filter(age -> age.compareTo(duration.multipliedBy(2).dividedBy(3)) < 0).isPresent();
     }
 
     /** Another process of this operator is at work. Who may not even ask cannot act either, and at least says so. */
-    public Optional<Holder> otherOperator(String namespace) throws KubernetesException {
-        if (holds(namespace)) {
+    public synchronized Optional<Holder> otherOperator() throws KubernetesException {
+        if (holds()) {
             return Optional.empty();
         }
         try {
-            return ask(namespace, false).filter(Holder::operator);
+            return ask(false).filter(Holder::operator);
         } catch (KubernetesException e) {
             if (e.forbidden()) {
                 return Optional.empty();
@@ -140,8 +169,8 @@ public final class NamespaceLease {
         ended = true;
     }
 
-    public void release(String namespace) throws KubernetesException {
-        if (!renewed.containsKey(namespace)) {
+    public synchronized void release() throws KubernetesException {
+        if (renewed.isEmpty()) {
             return;
         }
         try {
@@ -154,30 +183,30 @@ public final class NamespaceLease {
             e.unlessForbidden();
             // the permission was taken away: it runs out by itself
         }
-        forget(namespace);
+        forget();
     }
 
-    private Optional<Holder> ask(String namespace, boolean take) throws KubernetesException {
+    private Optional<Holder> ask(boolean take) throws KubernetesException {
         long now = nanos.getAsLong();
         Optional<LeaseState> seen = kubernetes.lease(namespace, NAME);
-        Optional<Holder> other = seen.flatMap(l -> other(namespace, l, now));
+        Optional<Holder> other = seen.flatMap(l -> other(l, now));
         if (other.isPresent()) {
-            forget(namespace);
+            forget();
         }
         if (other.isPresent() || !take) {
             return other;
         }
         String since = seen.filter(l -> l.holder().equals(identity)).map(LeaseState::since).orElse("");
-        if (!write(namespace, new LeaseState(identity, duration, since, seen.map(LeaseState::version).orElse("")))) {
-            forget(namespace);
+        if (!write(new LeaseState(identity, duration, since, seen.map(LeaseState::version).orElse("")))) {
+            forget();
             // who it was shows at the next look
             return Optional.of(new Holder("someone who was faster", true, "", duration, Duration.ZERO));
         }
-        renewed.put(namespace, now);
+        renewed = Optional.of(now);
         return Optional.empty();
     }
 
-    private boolean write(String namespace, LeaseState state) throws KubernetesException {
+    private boolean write(LeaseState state) throws KubernetesException {
         try {
             return kubernetes.writeLease(namespace, NAME, state);
         } catch (KubernetesException e) {
@@ -188,27 +217,27 @@ public final class NamespaceLease {
         }
     }
 
-    private Optional<Holder> other(String namespace, LeaseState lease, long now) {
+    private Optional<Holder> other(LeaseState lease, long now) {
         if (lease.holder().isEmpty() || lease.holder().equals(identity)) {
-            sightings.remove(namespace);
+            sighting = Optional.empty();
             return Optional.empty();
         }
-        Sighting sighting = sightings.compute(namespace, (ns, s) -> s != null && s.version().equals(lease.version()) ? s : new Sighting(lease.version(), now));
-        Duration left = lease.duration().minusNanos(now - sighting.since());
+        sighting = sighting.filter(s -> s.version().equals(lease.version())).or(() -> Optional.of(new Sighting(lease.version(), now)));
+        Duration left = lease.duration().minusNanos(now - sighting.get().since());
         return left.isNegative() || left.isZero() ? Optional.empty()
                 : Optional.of(new Holder(lease.holder(), lease.holder().startsWith(OURS), lease.since(), lease.duration(), left));
     }
 
-    private boolean fresh(String namespace) {
-        return age(namespace).filter(age -> age.compareTo(duration.dividedBy(3)) < 0).isPresent();
+    private boolean fresh() {
+        return age().filter(age -> age.compareTo(duration.dividedBy(3)) < 0).isPresent();
     }
 
-    private Optional<Duration> age(String namespace) {
-        return Optional.ofNullable(renewed.get(namespace)).map(at -> Duration.ofNanos(nanos.getAsLong() - at));
+    private Optional<Duration> age() {
+        return renewed.map(at -> Duration.ofNanos(nanos.getAsLong() - at));
     }
 
-    private void forget(String namespace) {
-        renewed.remove(namespace);
-        users.remove(namespace);
+    private void forget() {
+        renewed = Optional.empty();
+        users.clear();
     }
 }

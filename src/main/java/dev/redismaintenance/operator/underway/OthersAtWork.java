@@ -5,8 +5,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -15,12 +14,12 @@ import java.util.stream.Collectors;
  * by one turn of the namespace at a time.
  */
 public final class OthersAtWork {
-    private final Predicate<String> acting;
-    /** By namespace and a pod's uid. */
-    private final Map<String, Map<String, Mark>> marks = new ConcurrentHashMap<>();
+    private final BooleanSupplier acting;
+    /** The marks at the last look, by a pod's uid. */
+    private Optional<Map<String, Mark>> marks = Optional.empty();
 
-    /** @param acting whether this process is at work in a namespace; then the marks are its own */
-    public OthersAtWork(Predicate<String> acting) {
+    /** @param acting whether this process is at work in the namespace; then the marks are its own */
+    public OthersAtWork(BooleanSupplier acting) {
         this.acting = acting;
     }
 
@@ -29,11 +28,10 @@ public final class OthersAtWork {
         return pod.mark().map(mark -> mark.drainable(false));
     }
 
-    public boolean since(String namespace, Collection<PodFacts> pods) {
-        Optional<Map<String, Mark>> before = Optional.ofNullable(marks.put(namespace, pods.stream().filter(p -> p.mark().isPresent())
-                .collect(Collectors.toMap(PodFacts::uid, p -> acted(p).get()))));
-        return !acting.test(namespace) && before.filter(known -> pods.stream().anyMatch(p -> !Optional.ofNullable(known.get(p.uid()))
-                .equals(acted(p))))
-                .isPresent();
+    public boolean since(Collection<PodFacts> pods) {
+        Optional<Map<String, Mark>> before = marks;
+        marks = Optional.of(pods.stream().filter(p -> p.mark().isPresent()).collect(Collectors.toMap(PodFacts::uid, p -> acted(p).get())));
+        return !acting.getAsBoolean()
+                && pods.stream().anyMatch(p -> before.isPresent() && !Optional.ofNullable(before.get().get(p.uid())).equals(acted(p)));
     }
 }

@@ -25,12 +25,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The workers that count and move slots, one piece of work a pod at a time.
+ * The workers that count and move slots in a namespace, one piece of work a pod at a time.
  *
  * <ol>
  * <li>Work runs in threads of its own; a turn of the loop only starts it, looks at it and tells it to stop.</li>
@@ -59,7 +58,7 @@ public final class SlotWorkers {
     private final SlotWork work;
     private final Executor executor;
     private final Clock clock;
-    private final Predicate<String> mayAct;
+    private final BooleanSupplier mayAct;
     private final Map<String, Desk> desks = new ConcurrentHashMap<>();
     private boolean ended;
 
@@ -131,8 +130,8 @@ public final class SlotWorkers {
         }
     }
 
-    /** @param mayAct whether this process may still act in a namespace */
-    public SlotWorkers(SlotWork work, Executor executor, Clock clock, Predicate<String> mayAct) {
+    /** @param mayAct whether this process may still act in the namespace */
+    public SlotWorkers(SlotWork work, Executor executor, Clock clock, BooleanSupplier mayAct) {
         this.mayAct = mayAct;
         this.work = work;
         this.executor = executor;
@@ -167,7 +166,7 @@ public final class SlotWorkers {
         Queue<Transfer> queue = new ConcurrentLinkedQueue<>(transfers);
         int threads = Math.min(terms.atOnce(), transfers.size());
         long bytes = transfers.stream().mapToLong(t -> Optional.ofNullable(desk.counted.get(t.from())).map(i -> i.bytes(t.slots())).orElse(0L)).sum();
-        Task task = new Task(transfers, bytes, clock.instant(), threads, () -> mayAct.test(pod.substring(0, pod.indexOf('/'))));
+        Task task = new Task(transfers, bytes, clock.instant(), threads, mayAct);
         Errand errand = new Errand(desk, task, terms, endpoints, primaries);
         begin(desk, task, () -> {
             for (Transfer t = queue.poll(); t != null && !task.stopped(); t = queue.poll()) {
@@ -319,7 +318,8 @@ public final class SlotWorkers {
         return busy();
     }
 
-    private List<String> busy() {
+    /** Returns the pods for which work is running. */
+    public List<String> busy() {
         return desks.entrySet().stream().filter(e -> e.getValue().task.isPresent()).map(Map.Entry::getKey).sorted().toList();
     }
 
@@ -358,9 +358,9 @@ public final class SlotWorkers {
         return all;
     }
 
-    /** Of pods of this namespace that nobody names any more nothing is left to be done: who did had its finalizer taken away. */
-    public void keep(String namespace, Set<String> pods) {
-        desks.keySet().stream().filter(pod -> pod.startsWith(namespace + "/") && !pods.contains(pod)).forEach(pod -> {
+    /** Of pods that nobody names any more nothing is left to be done: who did had its finalizer taken away. */
+    public void keep(Set<String> pods) {
+        desks.keySet().stream().filter(pod -> !pods.contains(pod)).forEach(pod -> {
             stop(pod);
             forget(pod);
         });

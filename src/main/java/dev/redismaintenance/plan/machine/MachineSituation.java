@@ -29,6 +29,12 @@ public record MachineSituation(String kubernetesNode, String self, Optional<Cord
                                Map<String, Trouble> troubles, Optional<MachineRehearsal> ahead, boolean closed, boolean undone,
                                boolean wasLeaving, boolean uncordoned, List<String> marked, boolean standsStill, EvictionPolicy evicting,
                                boolean automatic) {
+    /** Returns the situation of a Kubernetes Node of which only the NodeMaintenances of its pods are known. */
+    public static MachineSituation unknown(String kubernetesNode, List<Part> parts, boolean automatic) {
+        return new MachineSituation(kubernetesNode, "", Optional.empty(), parts, List.of(), Map.of(), Optional.empty(), false, false, false,
+                false, List.of(), false, EvictionPolicy.NEVER, automatic);
+    }
+
     public MachineSituation {
         parts = List.copyOf(parts);
         ignored = List.copyOf(ignored);

@@ -156,7 +156,8 @@ public final class EnterPlanner {
             return Optional.of(Decisions.act(new Step.WriteMark(new Mark(request.name(), request.reason(), since, s.recorded().orElseThrow().snapshot(), false)),
                     Reason.Closing, "labelling pod " + request.podName() + " as in maintenance"));
         }
-        return s.target().filter(Member::reachable)
+        boolean reverted = s.remembered().reverted().settings().contains(Setting.ALLOW_REPLICA_MIGRATION);
+        return s.target().filter(t -> t.reachable() && !reverted)
                 .flatMap(t -> differing(t, Setting.ALLOW_REPLICA_MIGRATION, Setting.given(Setting.ALLOW_REPLICA_MIGRATION)));
     }
 

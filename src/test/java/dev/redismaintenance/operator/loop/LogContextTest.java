@@ -62,8 +62,9 @@ class LogContextTest {
         NodeMaintenance resource = world.kubernetes.get("patch").orElseThrow();
         ExecutorService labour = Executors.newSingleThreadExecutor();
         MaintenanceLoop loop = new MaintenanceLoop(world.kubernetes, world.cluster, BROKEN, Runnable::run, labour, (r, d) -> { }, Clock.systemUTC(), Pace.DEFAULT,
-                new OperatorSettings(false, false, 0), new NamespaceLease(world.kubernetes, "process", Duration.ofSeconds(15), System::nanoTime));
-        SdkMetrics sdk = new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()), new MissingPermissions(world.kubernetes), (namespace, name) -> { });
+                new OperatorSettings(false, false, 0), NamespaceLease.Candidate.named("process", Duration.ofSeconds(15), System::nanoTime));
+        SdkMetrics sdk = new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()), new MissingPermissions(world.kubernetes, loop.memory()),
+                (namespace, name) -> { });
         try (LogTape log = new LogTape()) {
             sdk.reconciliationStarted(resource, Map.of());
             loop.turn(InMemoryKubernetes.NAMESPACE, "patch");

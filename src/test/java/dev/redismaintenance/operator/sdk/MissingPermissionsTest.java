@@ -33,7 +33,7 @@ class MissingPermissionsTest {
 
     @Test
     void what_the_SDK_may_not_do_is_told_with_verb_and_resource() {
-        new MissingPermissions(world.kubernetes).failed(resource, refused(403));
+        new MissingPermissions(world.kubernetes, world.operator().memory()).failed(resource, refused(403));
         Event told = world.kubernetes.events().get(0);
         assertTrue(told.warning());
         assertEquals("MissingPermission", told.reason());
@@ -42,13 +42,14 @@ class MissingPermissionsTest {
 
     @Test
     void what_the_loop_may_not_do_is_told_in_its_own_words() {
-        new MissingPermissions(world.kubernetes).failed(resource, new IllegalStateException(new KubernetesException("the operator may not list nodemaintenances", true, null)));
+        new MissingPermissions(world.kubernetes, world.operator().memory())
+                .failed(resource, new IllegalStateException(new KubernetesException("the operator may not list nodemaintenances", true, null)));
         assertEquals("the operator may not list nodemaintenances", world.kubernetes.events().get(0).message());
     }
 
     @Test
     void it_is_told_once_for_a_resource_however_often_it_is_tried() {
-        MissingPermissions missing = new MissingPermissions(world.kubernetes);
+        MissingPermissions missing = new MissingPermissions(world.kubernetes, world.operator().memory());
         missing.failed(resource, refused(403));
         int writes = world.kubernetes.writes();
         missing.failed(resource, refused(403));
@@ -57,7 +58,7 @@ class MissingPermissionsTest {
 
     @Test
     void nobody_is_told_of_other_failures_and_no_event_is_made_of_other_resources() {
-        MissingPermissions missing = new MissingPermissions(world.kubernetes);
+        MissingPermissions missing = new MissingPermissions(world.kubernetes, world.operator().memory());
         missing.failed(resource, refused(500));
         missing.failed(resource, new IllegalStateException(new KubernetesException("could not list pods", false, null)));
         missing.failed(new PodBuilder().withNewMetadata().withName("cache-1").endMetadata().build(), refused(403));
@@ -67,7 +68,8 @@ class MissingPermissionsTest {
     @Test
     void where_no_event_may_be_made_the_log_has_it() {
         try (LogTape log = new LogTape()) {
-            new MissingPermissions(FaultyKubernetes.of(world.kubernetes, name -> FaultyKubernetes.Fault.FORBIDDEN)).failed(resource, refused(403));
+            new MissingPermissions(FaultyKubernetes.of(world.kubernetes, name -> FaultyKubernetes.Fault.FORBIDDEN),
+                    world.operator().memory()).failed(resource, refused(403));
             assertEquals(2, log.lines().size(), () -> "" + log.lines());
             assertTrue(log.lines().get(0).startsWith("cache/patch: the operator may not patch nodemaintenances; grant it in its Role"), log.lines().get(0));
             assertTrue(log.lines().get(1).contains("may not event"), log.lines().get(1));

@@ -88,6 +88,11 @@ class OperatorMetricsTest {
                 .mapToDouble(m -> m.measure().iterator().next().getValue()).sum();
     }
 
+    private static MissingPermissions missingPermissions() {
+        World world = new World(Topology.of(3, 0, 0));
+        return new MissingPermissions(world.kubernetes, world.operator().memory());
+    }
+
     @Test
     void a_phase_that_is_over_and_a_maintenance_that_is_gone_are_shown_no_more() {
         metrics.seen(resource("patch"), status(Reason.HandingOver));
@@ -144,7 +149,7 @@ class OperatorMetricsTest {
 
     @Test
     void a_maintenance_is_gone_with_its_resource_and_not_with_a_pod_of_the_same_name() {
-        SdkMetrics sdk = new SdkMetrics(metrics, new MissingPermissions(new World(Topology.of(3, 0, 0)).kubernetes), (namespace, name) -> { });
+        SdkMetrics sdk = new SdkMetrics(metrics, missingPermissions(), (namespace, name) -> { });
         metrics.seen(resource("cache-2"), status(Reason.InMaintenance));
         sdk.cleanupDone(new ResourceID("cache-2", "cache"), Map.of(Constants.CONTROLLER_NAME, "another"));
         assertEquals(5, shown().size());
@@ -154,7 +159,7 @@ class OperatorMetricsTest {
 
     @Test
     void one_that_was_removed_in_the_middle_of_a_turn_is_shown_no_more_after_it() {
-        SdkMetrics sdk = new SdkMetrics(metrics, new MissingPermissions(new World(Topology.of(3, 0, 0)).kubernetes), (namespace, name) -> { });
+        SdkMetrics sdk = new SdkMetrics(metrics, missingPermissions(), (namespace, name) -> { });
         sdk.reconciliationStarted(resource("patch"), OURS);
         sdk.cleanupDone(new ResourceID("patch", "cache"), OURS);
         metrics.seen(resource("patch"), status(Reason.InMaintenance));
@@ -168,7 +173,7 @@ class OperatorMetricsTest {
 
     @Test
     void calls_that_end_well_and_that_fail_are_counted_whatever_they_were_about() {
-        SdkMetrics sdk = new SdkMetrics(metrics, new MissingPermissions(new World(Topology.of(3, 0, 0)).kubernetes), (namespace, name) -> { });
+        SdkMetrics sdk = new SdkMetrics(metrics, missingPermissions(), (namespace, name) -> { });
         sdk.reconciliationStarted(new Pod(), Map.of());
         sdk.reconciliationFinished(new Pod(), null, Map.of());
         sdk.reconciliationSucceeded(new Pod(), Map.of());

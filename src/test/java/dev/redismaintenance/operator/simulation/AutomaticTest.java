@@ -38,16 +38,16 @@ class AutomaticTest {
             .onMachine("worker-1", "cache-1", "cache-5")
             .onMachine("worker-2", "cache-2", "cache-3"));
     private final MaintenanceLoop operator = world.operator();
-    private final DrainLoop drains = loop();
+    private final DrainLoop drains = loop(operator);
     private final Set<String> removed = new HashSet<>();
     /** Cordoned by this operator for a maintenance that a person wants in another namespace. */
     private final Set<String> heldForShop = new HashSet<>();
 
     private Set<String> asking = ALL;
 
-    private DrainLoop loop() {
+    private DrainLoop loop(MaintenanceLoop process) {
         return new DrainLoop(
-                world.kubernetes,
+                world.kubernetes, process.memory(),
                 new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5)),
                 world.clock());
     }
@@ -320,7 +320,7 @@ class AutomaticTest {
     @Test
     void another_process_of_the_operator_knows_whose_turn_it_is() {
         MACHINES.forEach(world.pods::cordon);
-        DrainLoop other = loop();
+        DrainLoop other = loop(world.operator());
         List<String> begun = new ArrayList<>();
         for (int i = 0; i < 300 && begun.size() < 4; i++) {
             second(begun.size() % 2 == 0 ? drains : other, begun.size() % 2 == 0 ? other : drains);

@@ -1,24 +1,30 @@
 package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.ground.EmbeddedApiServer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.LeaseState;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.drains.AutomaticDrains;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
-import dev.redismaintenance.operator.drains.DrainWatch;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
 import dev.redismaintenance.operator.sdk.InformerSource;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.underway.NamespaceLease;
+import dev.redismaintenance.threads.SharedTimer;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -35,27 +41,35 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of a drain that more than one operator process sees, at once or in turn? Against fabric8's mock of the API. */
+/** Drains that more than one operator process sees, at once or in turn. The tests use fabric8's mock of the API server. */
 class DrainOperatorsTest {
     private static final String NAMESPACE = "drained";
     private static final String NODE = "worker-0";
-    private static final List<Machine> CORDONED =
-            List.of(new Machine(NODE, true, Set.of(), Optional.empty(), Set.of()));
+    private static final String OTHER_NODE = "worker-1";
 
     private final EmbeddedApiServer api = EmbeddedApiServer.start();
     private final KubernetesClient client = api.client();
+    private final SharedTimer timer = new SharedTimer();
 
     @BeforeEach
-    void createPod() {
+    void createPods() {
         Ground.install(client);
+        createPod("cache-0", NODE);
+        createPod("cache-1", OTHER_NODE);
+    }
+
+    private void createPod(String name, String node) {
         client.resource(new PodBuilder()
                         .withNewMetadata()
                         .withNamespace(NAMESPACE)
-                        .withName("cache-0")
+                        .withName(name)
                         .endMetadata()
                         .withNewSpec()
-                        .withNodeName(NODE)
+                        .withNodeName(node)
                         .addNewContainer()
                         .withName("server")
                         .withImage("valkey:9.1")
@@ -67,6 +81,7 @@ class DrainOperatorsTest {
 
     @AfterEach
     void stop() {
+        timer.close();
         client.close();
         api.close();
     }
@@ -74,7 +89,7 @@ class DrainOperatorsTest {
     @Test
     void a_new_operator_ends_an_automatic_maintenance_in_a_namespace_without_any_annotation()
             throws KubernetesException {
-        seeCordon(new Fabric8Kubernetes(client));
+        seeCordon(new Fabric8Kubernetes(client), NODE);
         assertEquals(List.of(NODE), maintenances());
         client.resource(new NodeBuilder()
                         .withNewMetadata()
@@ -101,45 +116,84 @@ class DrainOperatorsTest {
         }
     }
 
-    @Test
-    void two_operators_that_decide_at_the_same_moment_create_one_maintenance() throws KubernetesException {
-        Kubernetes kubernetes = new Fabric8Kubernetes(client);
-        AtomicBoolean lastRead = new AtomicBoolean();
-        // the other operator acts between this one's last list of NodeMaintenances and its decision
-        InvocationHandler overtaken = (proxy, method, args) -> {
-            lastRead.compareAndSet(false, method.getName().equals("refresh"));
-            if (lastRead.get() && method.getName().equals("pods")) {
-                seeCordon(kubernetes);
-                assertEquals(List.of(NODE), maintenances());
-            }
-            return method.invoke(kubernetes, args);
-        };
-        seeCordon((Kubernetes)
-                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Kubernetes.class}, overtaken));
+    @ParameterizedTest
+    @ValueSource(strings = {NODE, OTHER_NODE})
+    void two_operators_that_decide_at_the_same_moment_create_one_maintenance(String seenByTheOther) throws KubernetesException {
+        seeCordon(overtakenBy(() -> seeCordon(new Fabric8Kubernetes(client), seenByTheOther)), NODE);
         assertEquals(List.of(NODE), maintenances());
     }
 
-    /** One turn of an operator that sees the cordon, and the annotation on the pod. */
-    private static void seeCordon(Kubernetes kubernetes) throws KubernetesException {
-        DrainLoop loop = drainLoop(kubernetes);
-        loop.see(CORDONED);
-        loop.turn(NAMESPACE, new DrainLoop.Asking(Set.of("cache-0"), Set.of()), CORDONED);
+    @Test
+    void no_maintenance_begins_while_another_program_holds_the_lease() throws KubernetesException {
+        Kubernetes kubernetes = new Fabric8Kubernetes(client);
+        holdLease(kubernetes);
+        seeCordon(kubernetes, NODE);
+        assertEquals(List.of(), maintenances());
+        client.leases().inNamespace(NAMESPACE).withName(NamespaceLease.NAME).delete();
+        seeCordon(kubernetes, NODE);
+        assertEquals(List.of(NODE), maintenances());
+        assertEquals("", kubernetes.lease(NAMESPACE, NamespaceLease.NAME).orElseThrow().holder(), "the Lease is released");
     }
 
-    private static DrainLoop drainLoop(Kubernetes kubernetes) {
-        return new DrainLoop(
-                kubernetes, new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO), Clock.systemUTC());
+    @Test
+    void no_maintenance_ends_while_another_program_holds_the_lease() throws KubernetesException {
+        Kubernetes kubernetes = new Fabric8Kubernetes(client);
+        seeCordon(kubernetes, NODE);
+        holdLease(kubernetes);
+        see(kubernetes, List.of());
+        assertEquals(List.of(NODE), maintenances());
+        client.leases().inNamespace(NAMESPACE).withName(NamespaceLease.NAME).delete();
+        see(kubernetes, List.of());
+        assertEquals(List.of(), maintenances());
     }
 
-    /** Informers and drains are wired as in production. The simulated cluster has nothing to restore, and lets each resource go. */
+    private static void holdLease(Kubernetes kubernetes) throws KubernetesException {
+        String version = kubernetes.lease(NAMESPACE, NamespaceLease.NAME).map(LeaseState::version).orElse("");
+        assertTrue(kubernetes.writeLease(NAMESPACE, NamespaceLease.NAME, new LeaseState("backup", Duration.ofHours(1), "", version)));
+    }
+
+    /** Returns a client on which the other operator runs between the last list of NodeMaintenances and the decision. */
+    private Kubernetes overtakenBy(Executable otherOperator) {
+        Kubernetes kubernetes = new Fabric8Kubernetes(client);
+        AtomicBoolean lastRead = new AtomicBoolean();
+        InvocationHandler overtaken = (proxy, method, args) -> {
+            lastRead.compareAndSet(false, method.getName().equals("refresh"));
+            if (lastRead.get() && method.getName().equals("pods")) {
+                otherOperator.execute();
+            }
+            return method.invoke(kubernetes, args);
+        };
+        return (Kubernetes) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Kubernetes.class}, overtaken);
+    }
+
+    private static void seeCordon(Kubernetes kubernetes, String node) throws KubernetesException {
+        see(kubernetes, List.of(new Machine(node, true, Set.of(), Optional.empty(), Set.of())));
+    }
+
+    /** Runs one check of a new operator process that sees these Nodes, and the annotation on both pods. */
+    private static void see(Kubernetes kubernetes, List<Machine> machines) throws KubernetesException {
+        DrainLoop loop = drainLoop(kubernetes, process(kubernetes));
+        loop.see(machines);
+        loop.turn(NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-1"), Set.of()), machines);
+    }
+
+    private static DrainLoop drainLoop(Kubernetes kubernetes, MaintenanceLoop process) {
+        DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO);
+        return new DrainLoop(kubernetes, process.memory(), settings, Clock.systemUTC());
+    }
+
+    private static MaintenanceLoop process(Kubernetes kubernetes) {
+        return new World(Topology.of(3, 1, 0)).operator(new CallCounter(0), kubernetes);
+    }
+
+    /** Informers and drains are wired as in production. */
     private Operator operator() {
         Informers informers = new Informers(client, List.of(), true);
         Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
-        DrainWatch watch = new DrainWatch(kubernetes, new DrainSource(informers), drainLoop(kubernetes), waiting -> {});
+        MaintenanceLoop loop = process(kubernetes);
+        new AutomaticDrains(new DrainSource(informers), drainLoop(kubernetes, loop), loop.memory(), waiting -> {}).start(timer);
         Operator operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false));
-        operator.register(new NodeMaintenanceReconciler(
-                new World(Topology.of(3, 1, 0)).operator(),
-                new InformerSource(informers, new InServiceKeeper(kubernetes), Optional.of(watch))));
+        operator.register(new NodeMaintenanceReconciler(loop, new InformerSource(informers, new InServiceKeeper(kubernetes)), timer));
         return operator;
     }
 

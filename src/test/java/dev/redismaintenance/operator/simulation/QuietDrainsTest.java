@@ -9,9 +9,12 @@ import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.drains.AutomaticDrains;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
-import dev.redismaintenance.operator.drains.DrainWatch;
+import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.support.WriteCounter;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -24,7 +27,7 @@ import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What does automatic maintenance ask of the API server while no cluster wants it? Against fabric8's mock of the API. */
+/** The requests of automatic maintenance while no cluster has opted in. The test uses fabric8's mock of the API server. */
 class QuietDrainsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -53,18 +56,13 @@ class QuietDrainsTest {
             Informers informers = new Informers(client, List.of(), true);
             Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
             DrainSource source = new DrainSource(informers);
-            DrainWatch watch = new DrainWatch(
-                    kubernetes,
-                    source,
-                    new DrainLoop(
-                            kubernetes,
-                            new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO),
-                            Clock.systemUTC()),
-                    waiting -> {});
+            OperatorMemory memory = new World(Topology.of(3, 0, 0)).operator().memory();
+            DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO);
+            AutomaticDrains drains = new AutomaticDrains(source, new DrainLoop(kubernetes, memory, settings, Clock.systemUTC()), memory, waiting -> {});
             informers.start(List::of, (namespace, pod) -> {}, PATIENCE);
             try {
                 int reads = requests.reads();
-                watch.look();
+                drains.check();
                 assertEquals(reads, requests.reads());
                 assertEquals(List.of(), requests.writes());
                 person.resource(cache)
@@ -76,7 +74,7 @@ class QuietDrainsTest {
                 Awaitility.await("the annotation")
                         .atMost(PATIENCE)
                         .until(() -> !source.askingSets().isEmpty());
-                watch.look();
+                drains.check();
                 assertTrue(
                         requests.questions().contains("/api/v1/namespaces/cache/pods"), requests.questions()::toString);
             } finally {

@@ -20,6 +20,7 @@ import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.LogTape;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.threads.SharedTimer;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -27,7 +28,6 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The reconciler under the SDK against fabric8's mock of the API: finalizer, status, mark and snapshot, with servers in memory. */
@@ -74,8 +74,8 @@ class ReconcilerTest {
             maintenances.awaitGone("patch");
             // as the loop sees it there is none at all
             NodeMaintenanceReconciler reconciler = new NodeMaintenanceReconciler(new World(Topology.of(3, 1, 0)).operator(),
-                    new InformerSource(new Informers(client, List.of(), false), new InServiceKeeper(new Fabric8Kubernetes(client)),
-                            Optional.empty()));
+                    new InformerSource(new Informers(client, List.of(), false), new InServiceKeeper(new Fabric8Kubernetes(client))),
+                    new SharedTimer());
             reconciler.cleanup(old, context(client));
             maintenances.on("patch", "cache-1");
             client.resource(maintenances.get("patch").orElseThrow()).edit(m -> {

@@ -10,8 +10,8 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.loop.EndingNamespaces;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.memory.NamespaceDeletion;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
@@ -47,7 +47,7 @@ class RemovedByForceTest {
                 name -> name.equals("writeStatus") ? FaultyKubernetes.Fault.FORBIDDEN : FaultyKubernetes.Fault.NONE));
         assertNotEquals(0, told(loop));
         assertEquals(0, told(loop), "what was told stays told");
-        sdk(new MissingPermissions(world.kubernetes), loop).cleanupDone(new ResourceID("patch", InMemoryKubernetes.NAMESPACE),
+        sdk(new MissingPermissions(world.kubernetes, loop.memory()), loop).cleanupDone(new ResourceID("patch", InMemoryKubernetes.NAMESPACE),
                 Map.of(Constants.CONTROLLER_NAME, NodeMaintenanceReconciler.NAME));
         assertNotEquals(0, told(loop), "nothing is remembered");
     }
@@ -71,14 +71,15 @@ class RemovedByForceTest {
 
     @Test
     void what_the_SDK_may_not_do_for_it_is_forgotten() {
-        MissingPermissions missing = new MissingPermissions(world.kubernetes);
+        MaintenanceLoop loop = world.operator();
+        MissingPermissions missing = new MissingPermissions(world.kubernetes, loop.memory());
         Exception refused = new KubernetesClientException("nodemaintenances.redis-maintenance.dev \"patch\" is forbidden: User \"operator\" cannot patch resource"
                 + " \"nodemaintenances\" in API group \"redis-maintenance.dev\" in the namespace \"cache\"", 403, null);
         missing.failed(resource, refused);
         int writes = world.kubernetes.writes();
         missing.failed(resource, refused);
         assertEquals(writes, world.kubernetes.writes(), "what was told stays told");
-        sdk(missing, world.operator()).cleanupDone(new ResourceID("patch", InMemoryKubernetes.NAMESPACE),
+        sdk(missing, loop).cleanupDone(new ResourceID("patch", InMemoryKubernetes.NAMESPACE),
                 Map.of(Constants.CONTROLLER_NAME, NodeMaintenanceReconciler.NAME));
         missing.failed(resource, refused);
         assertEquals(writes + 1, world.kubernetes.writes());
@@ -86,15 +87,18 @@ class RemovedByForceTest {
 
     @Test
     void that_its_namespace_ends_is_forgotten() throws KubernetesException {
-        EndingNamespaces endings = new EndingNamespaces(world.kubernetes);
+        MaintenanceLoop loop = world.operator();
+        NamespaceDeletion endings = loop.memory().of(InMemoryKubernetes.NAMESPACE).of(resource).namespaceDeletion();
         world.kubernetes.endNamespace();
         NodeMaintenance deleted = world.kubernetes.get("patch").orElseThrow();
-        endings.learn(deleted, false, NOW);
-        assertTrue(endings.learn(deleted, false, NOW.plus(EndingNamespaces.EVERY)));
-        endings.forget(deleted.getMetadata().getUid());
+        endings.learn(world.kubernetes, deleted, NOW);
+        assertTrue(endings.learn(world.kubernetes, deleted, NOW.plus(NamespaceDeletion.EVERY)));
+        loop.gone(InMemoryKubernetes.NAMESPACE, "patch");
+        endings = loop.memory().of(InMemoryKubernetes.NAMESPACE).of(resource).namespaceDeletion();
         endings.letGo(deleted);
         assertFalse(deleted.getSpec().isSkipShardsRestore());
-        assertFalse(endings.learn(deleted, false, NOW.plus(EndingNamespaces.EVERY.multipliedBy(3))), "it is asked for the first time");
+        assertFalse(endings.learn(world.kubernetes, deleted, NOW.plus(NamespaceDeletion.EVERY.multipliedBy(3))),
+                "it is asked for the first time");
     }
 
     private static SdkMetrics sdk(MissingPermissions missing, MaintenanceLoop loop) {

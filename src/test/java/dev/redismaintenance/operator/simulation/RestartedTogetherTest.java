@@ -6,20 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.memory.CallCounter;
-import dev.redismaintenance.memory.MemorySlotWork;
+import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.StepRunner;
-import dev.redismaintenance.operator.observe.Copies;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.MachineScene;
 import dev.redismaintenance.operator.simulation.world.World;
-import dev.redismaintenance.operator.underway.Flights;
-import dev.redismaintenance.operator.underway.ForeignFailovers;
-import dev.redismaintenance.operator.underway.SlotWorkers;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
@@ -28,7 +24,6 @@ import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -117,14 +112,14 @@ class RestartedTogetherTest {
         NodeId meant = world.cluster.id("cache-5");
         world.cluster.loseDisk("cache-5");
         String ip = world.cluster.ip("cache-5");
-        StepRunner runner = new StepRunner(world.kubernetes, world.cluster, new Flights(new ForeignFailovers(), promoted -> { }), new SlotWorkers(
-                new MemorySlotWork(world.cluster, new CallCounter(0), world.cluster::tick), Runnable::run, Clock.systemUTC(), namespace -> true));
+        StepRunner runner = new StepRunner(world.kubernetes, world.cluster, world.operator().memory());
         Situation situation = Situation.NOTHING_SEEN;
         Observation seen = new Observation(situation, Map.of(meant, new Endpoint(ip, 6379, ConnectionSettings.PLAIN),
                 world.cluster.id("cache-0"), new Endpoint(world.cluster.ip("cache-0"), 6379, ConnectionSettings.PLAIN)), List.of(), List.of(), List.of(), Optional.empty(), Copies.NONE,
                 Optional.empty());
         NodeMaintenance resource = new NodeMaintenance();
         resource.setMetadata(new ObjectMetaBuilder().withName("patch").withNamespace(InMemoryKubernetes.NAMESPACE).withUid("u").build());
+        resource.setSpec(new NodeMaintenanceSpec());
         Request request = new Request("patch", "u", "cache-1", "", "2026-01-01T00:00:00Z", false, Optional.empty(), true, false);
         ServerException refused = assertThrows(ServerException.class, () -> runner.run(new Step.Meet(world.cluster.id("cache-0"), meant, ip, 6379, 16379), resource, request,
                 seen, Instant.parse("2026-01-01T00:00:00Z")));

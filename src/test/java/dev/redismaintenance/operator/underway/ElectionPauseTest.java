@@ -16,11 +16,10 @@ import org.junit.jupiter.api.Test;
 /** The node timeout is 5 s, cache-4 is the replica of cache-1. */
 class ElectionPauseTest {
     private static final Instant NOW = Instant.parse("2026-11-28T06:00:00Z");
-    private static final String NAMESPACE = "team";
     private static final int CANDIDATE = 4 * 5 + 1;
     private static final int VOTERS = 2 * 5 + 1;
 
-    private final ElectionPause pause = new ElectionPause();
+    private final PendingFailovers failovers = new PendingFailovers(new ForeignFailovers(), promoted -> { });
 
     private static Simulation cluster(Flavour flavour) {
         return new Simulation(Topology.of(3, 1, 0), new InMemoryCluster(Topology.of(3, 1, 0), flavour, Timing.PROMPT));
@@ -31,7 +30,7 @@ class ElectionPauseTest {
     }
 
     private boolean lasts(Simulation cluster, String from, String to, int seconds) {
-        return pause.lasts(handover(cluster, from, to), cluster.view(), NOW.plusSeconds(seconds));
+        return failovers.elections().lasts(handover(cluster, from, to), cluster.view(), NOW.plusSeconds(seconds));
     }
 
     /**
@@ -40,9 +39,9 @@ class ElectionPauseTest {
      * @param secondsBefore when all was as it had been
      */
     private void failsOver(Simulation cluster, String pod, int secondsBefore) {
-        pause.seen(NAMESPACE, cluster.view(), NOW.minusSeconds(secondsBefore));
+        failovers.observe(cluster.view(), NOW.minusSeconds(secondsBefore));
         failsOver(cluster, pod);
-        pause.seen(NAMESPACE, cluster.view(), NOW);
+        failovers.observe(cluster.view(), NOW);
     }
 
     private static void failsOver(Simulation cluster, String pod) {
@@ -55,7 +54,7 @@ class ElectionPauseTest {
     @Test
     void who_has_stood_by_this_process_stands_again_after_four_timeouts() {
         Simulation cluster = cluster(Flavour.REDIS_7);
-        pause.held(handover(cluster, "cache-1", "cache-4"), NOW);
+        failovers.begin("patch", handover(cluster, "cache-1", "cache-4"), NOW);
         assertTrue(lasts(cluster, "cache-2", "cache-4", CANDIDATE - 1));
         assertFalse(lasts(cluster, "cache-2", "cache-4", CANDIDATE));
     }
@@ -64,7 +63,7 @@ class ElectionPauseTest {
     void a_redis_with_a_short_timeout_pauses_for_four_seconds_all_the_same() {
         Simulation cluster = cluster(Flavour.REDIS_7);
         cluster.cluster().configure("cache-4", Setting.NODE_TIMEOUT, "500");
-        pause.held(handover(cluster, "cache-1", "cache-4"), NOW);
+        failovers.begin("patch", handover(cluster, "cache-1", "cache-4"), NOW);
         assertTrue(lasts(cluster, "cache-2", "cache-4", 4));
         assertFalse(lasts(cluster, "cache-2", "cache-4", 5));
     }
@@ -72,7 +71,7 @@ class ElectionPauseTest {
     @Test
     void a_primary_has_successors_elected_after_two_timeouts() {
         Simulation cluster = cluster(Flavour.REDIS_8);
-        pause.held(handover(cluster, "cache-1", "cache-4"), NOW);
+        failovers.begin("patch", handover(cluster, "cache-1", "cache-4"), NOW);
         assertTrue(lasts(cluster, "cache-1", "cache-5", VOTERS - 1));
         assertFalse(lasts(cluster, "cache-1", "cache-5", VOTERS));
     }
@@ -91,7 +90,7 @@ class ElectionPauseTest {
     void each_is_noted_once() {
         Simulation cluster = cluster(Flavour.REDIS_7);
         failsOver(cluster, "cache-4", 3);
-        pause.seen(NAMESPACE, cluster.view(), NOW.plusSeconds(10));
+        failovers.observe(cluster.view(), NOW.plusSeconds(10));
         assertFalse(lasts(cluster, "cache-1", "cache-4", CANDIDATE));
     }
 
@@ -99,17 +98,6 @@ class ElectionPauseTest {
     void one_that_may_be_long_past_is_not_taken_for_recent() {
         Simulation cluster = cluster(Flavour.REDIS_7);
         failsOver(cluster, "cache-4", 61);
-        assertFalse(lasts(cluster, "cache-1", "cache-4", 0));
-    }
-
-    @Test
-    void a_copy_of_the_cluster_in_another_namespace_is_another_one() {
-        Simulation cluster = cluster(Flavour.REDIS_7);
-        Simulation copy = cluster(Flavour.REDIS_7);
-        failsOver(copy, "cache-4");
-        pause.seen(NAMESPACE, cluster.view(), NOW);
-        pause.seen("another", copy.view(), NOW);
-        pause.seen(NAMESPACE, cluster.view(), NOW);
         assertFalse(lasts(cluster, "cache-1", "cache-4", 0));
     }
 

@@ -111,7 +111,7 @@ class ForeignFailoversTest {
     @Test
     void what_we_asked_for_is_ours_once() {
         look(view, 0);
-        foreign.asked("ns", new Step.Handover(view.ofPod("cache-0").orElseThrow().id(), view.ofPod("cache-3").orElseThrow().id()), START.plusSeconds(1));
+        foreign.asked(new Step.Handover(view.ofPod("cache-0").orElseThrow().id(), view.ofPod("cache-3").orElseThrow().id()), START.plusSeconds(1));
         assertEquals(List.of(), look(failedOver("cache-0", "cache-3"), 2));
         assertEquals(1, look(view, 3).size(), "somebody has failed it back");
     }
@@ -119,14 +119,14 @@ class ForeignFailoversTest {
     @Test
     void what_a_predecessor_asked_for_is_ours() {
         look(view, 0);
-        foreign.inherited("ns", view.ofPod("cache-0").orElseThrow().id(), START);
+        foreign.inherited(view.ofPod("cache-0").orElseThrow().id(), START);
         assertEquals(List.of(), look(failedOver("cache-0", "cache-3"), 2));
     }
 
     @Test
     void after_another_operator_was_at_work_it_is_compared_with_nothing() {
         look(view, 0);
-        foreign.forget("ns");
+        foreign.forget();
         assertEquals(List.of(), look(failedOver("cache-0", "cache-3"), 2));
     }
 
@@ -135,7 +135,7 @@ class ForeignFailoversTest {
         ClusterView failing = view.withReport(view.ofPod("cache-2").orElseThrow().id(), r -> new dev.redismaintenance.cluster.node.NodeReport(r.flavour(), r.version(), r.runId(),
                 r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), failingOver(r.replication()), r.memory(), r.settings(), r.rows(), r.way(), r.jobs()));
         assertEquals(List.of(Takeover.underWay(view.ofPod("cache-2").orElseThrow().slots(), "cache-2")), look(failing, 0));
-        foreign.asked("ns", new Step.Handover(view.ofPod("cache-2").orElseThrow().id(), view.ofPod("cache-5").orElseThrow().id()), START.plusSeconds(1));
+        foreign.asked(new Step.Handover(view.ofPod("cache-2").orElseThrow().id(), view.ofPod("cache-5").orElseThrow().id()), START.plusSeconds(1));
         assertEquals(List.of(), look(failing, 2));
     }
 
@@ -148,7 +148,7 @@ class ForeignFailoversTest {
     }
 
     private List<Takeover> look(ClusterView seen, long seconds) {
-        return foreign.look("ns", seen, START.plusSeconds(seconds));
+        return foreign.look(seen, START.plusSeconds(seconds));
     }
 
     private MaintenanceLoop entered() {

@@ -33,7 +33,7 @@ class LeftSlotsTest {
     private SlotRanges look(ClusterView view, int second) {
         Map<NodeId, Endpoint> endpoints = new HashMap<>();
         view.all().forEach(m -> endpoints.put(m.id(), new Endpoint(m.name(), 6379, ConnectionSettings.PLAIN)));
-        return slots.look("ns", view, SlotRanges.NONE, endpoints, (server, slot) -> {
+        return slots.look(view, SlotRanges.NONE, endpoints, (server, slot) -> {
             if (!keys.containsKey(server.host())) {
                 throw new ServerException(ServerException.Kind.Unreachable, "gone");
             }

@@ -34,60 +34,61 @@ class NamespaceLeaseTest {
 
     /** A process whose clock is that much ahead. */
     private NamespaceLease lease(long ahead) {
-        return new NamespaceLease(kubernetes, "pod", DURATION, () -> Duration.ofSeconds(seconds + ahead).toNanos());
+        return new NamespaceLease(kubernetes, NS,
+                NamespaceLease.Candidate.named("pod", DURATION, () -> Duration.ofSeconds(seconds + ahead).toNanos()));
     }
 
     private boolean takes(NamespaceLease lease) throws Exception {
-        return lease.take(NS, "patch").isEmpty();
+        return lease.take("patch").isEmpty();
     }
 
     @Test
     void of_two_one_acts_until_it_is_through() throws Exception {
         assertTrue(takes(one));
         assertFalse(takes(other));
-        assertTrue(one.holds(NS));
-        assertFalse(other.holds(NS));
-        one.leave(NS, "patch");
-        assertFalse(one.holds(NS));
+        assertTrue(one.holds());
+        assertFalse(other.holds());
+        one.leave("patch");
+        assertFalse(one.holds());
         assertTrue(takes(other));
         assertFalse(takes(one));
     }
 
     @Test
     void it_is_given_up_after_the_last_of_several_maintenances() throws Exception {
-        assertTrue(one.take(NS, "a").isEmpty());
-        assertTrue(one.take(NS, "b").isEmpty());
-        one.leave(NS, "a");
+        assertTrue(one.take("a").isEmpty());
+        assertTrue(one.take("b").isEmpty());
+        one.leave("a");
         assertFalse(takes(other));
-        one.leave(NS, "b");
+        one.leave("b");
         assertTrue(takes(other));
     }
 
     @Test
     void who_was_removed_by_force_does_not_keep_it() throws Exception {
-        assertTrue(one.take(NS, "a").isEmpty());
-        one.keep(NS, Set.of("b"));
-        one.leave(NS, "b");
+        assertTrue(one.take("a").isEmpty());
+        one.keep(Set.of("b"));
+        one.leave("b");
         assertTrue(takes(other));
     }
 
     @Test
     void nothing_is_written_but_to_take_it_to_renew_it_in_time_and_to_give_it_up() throws Exception {
-        one.leave(NS, "patch");
-        one.renew(NS);
+        one.leave("patch");
+        one.renew();
         assertEquals(0, kubernetes.writes());
         for (int i = 0; i < 10; i++) {
             assertTrue(takes(one));
         }
         assertEquals(1, kubernetes.writes());
         seconds = 5;
-        one.renew(NS);
+        one.renew();
         assertEquals(2, kubernetes.writes());
-        one.leave(NS, "patch");
+        one.leave("patch");
         assertEquals(3, kubernetes.writes());
         seconds = 20;
-        one.renew(NS);
-        one.leave(NS, "patch");
+        one.renew();
+        one.leave("patch");
         assertEquals(3, kubernetes.writes());
     }
 
@@ -100,14 +101,14 @@ class NamespaceLeaseTest {
         assertFalse(takes(other));
         seconds = 115;
         assertTrue(takes(other));
-        assertTrue(other.holds(NS));
+        assertTrue(other.holds());
     }
 
     @Test
     void a_holder_that_renews_is_never_succeeded() throws Exception {
         assertTrue(takes(one));
         for (seconds = 1; seconds < 200; seconds++) {
-            one.renew(NS);
+            one.renew();
             assertFalse(takes(other), "at " + seconds);
         }
     }
@@ -117,9 +118,9 @@ class NamespaceLeaseTest {
         assertTrue(takes(one));
         assertFalse(takes(other));
         seconds = 9;
-        assertTrue(one.holds(NS));
+        assertTrue(one.holds());
         seconds = 10;
-        assertFalse(one.holds(NS));
+        assertFalse(one.holds());
         assertFalse(takes(other));
     }
 
@@ -129,11 +130,11 @@ class NamespaceLeaseTest {
         assertFalse(takes(other));
         seconds = 15;
         assertTrue(takes(other));
-        one.renew(NS);
-        assertFalse(one.holds(NS));
+        one.renew();
+        assertFalse(one.holds());
         assertFalse(takes(one));
-        one.leave(NS, "patch");
-        assertTrue(other.holds(NS), "what is not one's own is not released");
+        one.leave("patch");
+        assertTrue(other.holds(), "what is not one's own is not released");
         assertFalse(takes(one));
     }
 
@@ -146,26 +147,27 @@ class NamespaceLeaseTest {
             }
             return method.invoke(kubernetes, args);
         });
-        NamespaceLease late = new NamespaceLease(slow, "late", DURATION, () -> Duration.ofSeconds(seconds).toNanos());
+        NamespaceLease late = new NamespaceLease(slow, NS,
+                NamespaceLease.Candidate.named("late", DURATION, () -> Duration.ofSeconds(seconds).toNanos()));
         assertTrue(takes(one));
         assertFalse(takes(other));
         assertFalse(takes(late));
         seconds = 15;
         assertFalse(takes(late));
-        assertFalse(late.holds(NS));
-        assertTrue(other.holds(NS));
+        assertFalse(late.holds());
+        assertTrue(other.holds());
     }
 
     @Test
     void somebody_elses_is_told_by_name_and_one_of_this_operator_as_such() throws Exception {
         kubernetes.writeLease(NS, NamespaceLease.NAME, new LeaseState("alice", Duration.ofHours(1), "2026-01-01T00:00:00Z", ""));
-        NamespaceLease.Holder alice = one.take(NS, "patch").orElseThrow();
+        NamespaceLease.Holder alice = one.take("patch").orElseThrow();
         assertFalse(alice.operator());
         assertTrue(alice.message().contains("alice") && alice.message().contains("3600 s") && alice.message().contains("delete the Lease"), alice.message());
-        assertEquals(Optional.empty(), one.otherOperator(NS));
+        assertEquals(Optional.empty(), one.otherOperator());
         seconds = 3600;
         assertTrue(takes(one));
-        assertTrue(other.otherOperator(NS).orElseThrow().operator());
+        assertTrue(other.otherOperator().orElseThrow().operator());
     }
 
     @Test
@@ -177,7 +179,8 @@ class NamespaceLeaseTest {
 
     @Test
     void a_duration_too_short_to_live_with_is_refused() {
-        assertThrows(IllegalArgumentException.class, () -> new NamespaceLease(kubernetes, "pod", Duration.ofMillis(500), System::nanoTime));
+        assertThrows(IllegalArgumentException.class, () -> new NamespaceLease(kubernetes, NS,
+                NamespaceLease.Candidate.named("pod", Duration.ofMillis(500), System::nanoTime)));
     }
 
     @Test
@@ -188,7 +191,8 @@ class NamespaceLeaseTest {
             NamespaceLease[] all = new NamespaceLease[3];
             for (int i = 0; i < all.length; i++) {
                 long ahead = i * 5_000_000_000L;
-                all[i] = new NamespaceLease(server, "pod", DURATION, () -> now[0] + ahead);
+                all[i] = new NamespaceLease(server, NS,
+                NamespaceLease.Candidate.named("pod", DURATION, () -> now[0] + ahead));
             }
             Random random = new Random(seed);
             int tenures = 0;
@@ -196,13 +200,13 @@ class NamespaceLeaseTest {
                 now[0] += random.nextInt(3_000) * 1_000_000L;
                 NamespaceLease lease = all[random.nextInt(all.length)];
                 switch (random.nextInt(6)) {
-                    case 0 -> lease.leave(NS, "patch");
-                    case 1 -> lease.renew(NS);
-                    default -> tenures += lease.take(NS, "patch").isEmpty() ? 1 : 0;
+                    case 0 -> lease.leave("patch");
+                    case 1 -> lease.renew();
+                    default -> tenures += lease.take("patch").isEmpty() ? 1 : 0;
                 }
                 int holders = 0;
                 for (NamespaceLease each : all) {
-                    holders += each.holds(NS) ? 1 : 0;
+                    holders += each.holds() ? 1 : 0;
                 }
                 assertTrue(holders <= 1, "seed " + seed + " step " + step);
             }

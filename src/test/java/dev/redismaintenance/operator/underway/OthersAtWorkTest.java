@@ -18,10 +18,10 @@ class OthersAtWorkTest {
 
     private final Pods pods = new Simulation(Topology.of(3, 0, 0)).pods();
     private boolean acting;
-    private final OthersAtWork others = new OthersAtWork(namespace -> acting);
+    private final OthersAtWork others = new OthersAtWork(() -> acting);
 
     private boolean since() {
-        return others.since("team", pods.all());
+        return others.since(pods.all());
     }
 
     private List<PodFacts> with(Optional<Mark> mark) {
@@ -32,7 +32,7 @@ class OthersAtWorkTest {
 
     @Test
     void at_the_first_look_nothing_is_known() {
-        assertFalse(others.since("team", with(Optional.of(CLOSED))));
+        assertFalse(others.since(with(Optional.of(CLOSED))));
     }
 
     @Test
@@ -44,34 +44,28 @@ class OthersAtWorkTest {
     @Test
     void a_pod_that_was_closed_shows_it_once() {
         since();
-        assertTrue(others.since("team", with(Optional.of(CLOSED))));
-        assertFalse(others.since("team", with(Optional.of(CLOSED))));
+        assertTrue(others.since(with(Optional.of(CLOSED))));
+        assertFalse(others.since(with(Optional.of(CLOSED))));
     }
 
     @Test
     void so_does_one_that_was_opened() {
-        others.since("team", with(Optional.of(CLOSED)));
+        others.since(with(Optional.of(CLOSED)));
         assertTrue(since());
-    }
-
-    @Test
-    void of_another_namespace_it_says_nothing() {
-        others.since("another", with(Optional.of(CLOSED)));
-        assertFalse(since());
     }
 
     @Test
     void the_marks_of_this_process_are_its_own_also_when_it_is_through() {
         since();
         acting = true;
-        assertFalse(others.since("team", with(Optional.of(CLOSED))));
+        assertFalse(others.since(with(Optional.of(CLOSED))));
         acting = false;
-        assertFalse(others.since("team", with(Optional.of(CLOSED))));
+        assertFalse(others.since(with(Optional.of(CLOSED))));
     }
 
     @Test
     void a_pod_that_was_made_anew_has_lost_its_mark_by_nobodys_work() {
-        others.since("team", with(Optional.of(CLOSED)));
-        assertFalse(others.since("team", pods.all().stream().filter(pod -> !pod.name().equals("cache-1")).toList()));
+        others.since(with(Optional.of(CLOSED)));
+        assertFalse(others.since(pods.all().stream().filter(pod -> !pod.name().equals("cache-1")).toList()));
     }
 }

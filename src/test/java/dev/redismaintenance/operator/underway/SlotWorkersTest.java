@@ -66,11 +66,11 @@ class SlotWorkersTest {
                 throw new ServerException(ServerException.Kind.Unreachable, how);
             }
         }
-    }, threads::add, Clock.systemUTC(), namespace -> true);
+    }, threads::add, Clock.systemUTC(), () -> true);
 
     @Test
     void as_many_transfers_run_side_by_side_as_is_asked_for() {
-        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(2, KeyLoss.NONE, Set.of()), endpoints(), List.of());
+        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(2, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         assertEquals(2, threads.size());
         work();
         assertEquals(List.of(1, 2, 3), begun);
@@ -78,7 +78,7 @@ class SlotWorkersTest {
 
     @Test
     void there_are_no_more_threads_than_transfers() {
-        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(Integer.MAX_VALUE, KeyLoss.NONE, Set.of()), endpoints(), List.of());
+        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(Integer.MAX_VALUE, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         assertEquals(3, threads.size());
     }
 
@@ -86,17 +86,17 @@ class SlotWorkersTest {
     void a_transfer_that_has_ended_makes_room_for_the_next_whatever_it_said_and_each_is_told_once() {
         move(1);
         assertEquals(List.of(1, 2, 3), begun);
-        assertEquals(TRANSFERS, workers.takeFinished("ns/pod").stream().map(SlotWorkers.Finished::transfer).toList());
-        assertTrue(workers.seen("ns/pod", SlotRanges.NONE, Clock.systemUTC().instant()).working().isEmpty());
+        assertEquals(TRANSFERS, workers.takeFinished("pod").stream().map(SlotWorkers.Finished::transfer).toList());
+        assertTrue(workers.seen("pod", SlotRanges.NONE, Clock.systemUTC().instant()).working().isEmpty());
     }
 
     @Test
     void what_has_arrived_when_a_move_is_broken_off_is_told_too() {
         breaksOff = true;
-        workers.move("ns/pod", TRANSFERS.subList(0, 1), new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
+        workers.move("pod", TRANSFERS.subList(0, 1), new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         work();
         assertEquals("gone", seen(0).failure().orElseThrow().message());
-        assertEquals(TRANSFERS.subList(0, 1), workers.takeFinished("ns/pod").stream().map(SlotWorkers.Finished::transfer).toList());
+        assertEquals(TRANSFERS.subList(0, 1), workers.takeFinished("pod").stream().map(SlotWorkers.Finished::transfer).toList());
     }
 
     /** As one whose disk is full, each time it has to write its nodes.conf. */
@@ -114,7 +114,7 @@ class SlotWorkersTest {
 
     @Test
     void a_move_is_not_told_a_count_of_other_slots() {
-        workers.count("ns/pod", Map.of(FROM, SlotRanges.of(1, 2)), endpoints(), Set.of());
+        workers.count("pod", Map.of(FROM, SlotRanges.of(1, 2)), endpoints(), Set.of());
         work();
         move(1);
         assertEquals(TRANSFERS.subList(0, 2), known);
@@ -177,26 +177,26 @@ class SlotWorkersTest {
 
     private void count(IntStream servers) {
         Map<NodeId, SlotRanges> slots = servers.boxed().collect(Collectors.toMap(SlotWorkersTest::id, i -> SlotRanges.of(i, i)));
-        workers.count("ns/pod", slots, slots.keySet().stream().collect(Collectors.toMap(id -> id, id -> new Endpoint("127.0.0.1", 6379, ConnectionSettings.PLAIN))),
+        workers.count("pod", slots, slots.keySet().stream().collect(Collectors.toMap(id -> id, id -> new Endpoint("127.0.0.1", 6379, ConnectionSettings.PLAIN))),
                 Set.of());
     }
 
     private SlotsSeen seen(int millisFromNow) {
-        return workers.seen("ns/pod", SlotRanges.NONE, Clock.systemUTC().instant().plusMillis(millisFromNow));
+        return workers.seen("pod", SlotRanges.NONE, Clock.systemUTC().instant().plusMillis(millisFromNow));
     }
 
     @Test
     void what_nobody_names_any_more_is_stopped_and_forgotten() {
-        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
-        workers.move("other/pod", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
-        workers.keep("ns", Set.of("ns/another"));
+        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
+        workers.move("another", TRANSFERS, new SlotWorkers.Terms(1, KeyLoss.NONE, Set.of()), endpoints(), List.of());
+        workers.keep(Set.of("another"));
         work();
-        assertEquals(List.of(1, 2, 3), begun, "those of the other namespace");
-        assertTrue(workers.takeFinished("ns/pod").isEmpty());
+        assertEquals(List.of(1, 2, 3), begun, "those of the other pod");
+        assertTrue(workers.takeFinished("pod").isEmpty());
     }
 
     private void move(int atOnce) {
-        workers.move("ns/pod", TRANSFERS, new SlotWorkers.Terms(atOnce, KeyLoss.NONE, Set.of()), endpoints(), List.of());
+        workers.move("pod", TRANSFERS, new SlotWorkers.Terms(atOnce, KeyLoss.NONE, Set.of()), endpoints(), List.of());
         work();
     }
 

@@ -25,6 +25,7 @@ import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 /** A drain for which nobody creates a NodeMaintenance: real servers, a real API server, and two operator pods as the chart runs them. */
-@Core
 class AutomaticDrainIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String NODE = "worker-2";
@@ -48,6 +48,7 @@ class AutomaticDrainIT {
             drainBudgets: [{ name: cache, namespace: %s, matchLabels: { app: cache } }]
             """;
 
+    @Core
     @Test
     void a_cordoned_node_is_drained_and_restored_under_traffic_although_the_holder_of_the_lease_is_killed()
             throws IOException {
@@ -96,6 +97,32 @@ class AutomaticDrainIT {
             assertEquals(before, cluster.placement());
             assertEquals(List.of(NODE), created);
             assertEquals(Set.of(), drainable(ground));
+            assertEquals(List.of(), maintenances.snapshots());
+        }
+    }
+
+    @Test
+    void twenty_cordons_with_two_operator_pods_create_twenty_maintenances() throws IOException {
+        try (Ground ground = new Ground();
+                RedisCluster cluster = annotatedCluster(ground);
+                ChartRelease release = new ChartRelease(ground, "automatic: { enabled: true, cordonSeconds: 0 }");
+                SharedIndexInformer<NodeMaintenance> informer = ground.client
+                        .resources(NodeMaintenance.class)
+                        .inNamespace(ground.namespace)
+                        .inform()) {
+            release.install();
+            assertEquals(2, release.runningPods());
+            List<String> created = createdForNodes(informer);
+            Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
+            Placement before = cluster.placement();
+            for (int start = 1; start <= 20; start++) {
+                cordon(ground, true);
+                Awaitility.await("start " + start).atMost(PATIENCE).until(() -> !drainable(ground).isEmpty());
+                cordon(ground, false);
+                maintenances.awaitGone(NODE);
+                assertEquals(Collections.nCopies(start, NODE), created);
+            }
+            assertEquals(before, cluster.placement());
             assertEquals(List.of(), maintenances.snapshots());
         }
     }

@@ -155,7 +155,8 @@ public final class World {
     public MaintenanceLoop operator(CallCounter counter, Kubernetes port, Executor questions, Executor labour) {
         MaintenanceLoop loop = new MaintenanceLoop(port, new Knife(cluster, counter),
                 new MemorySlotWork(cluster, counter, this::tick), questions, labour, watcher, clock(), Pace.DEFAULT,
-                new OperatorSettings(overrides, heals, snapshotsKept), new NamespaceLease(port, "process", LEASE, () -> Duration.between(Instant.EPOCH, now).toNanos()));
+                new OperatorSettings(overrides, heals, snapshotsKept),
+                NamespaceLease.Candidate.named("process", LEASE, () -> Duration.between(Instant.EPOCH, now).toNanos()));
         keepers.put(loop, new InServiceKeeper(port));
         return loop;
     }
@@ -211,6 +212,11 @@ public final class World {
         tick();
         pods.scheduler().tick();
         now = now.plus(Duration.ofSeconds(1));
+    }
+
+    /** Moves the operators' clock forward without running the cluster. */
+    public void skip(Duration time) {
+        now = now.plus(time);
     }
 
     private void tick() {

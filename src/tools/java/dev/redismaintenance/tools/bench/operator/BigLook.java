@@ -9,11 +9,12 @@ import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.MemorySlotWork;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
-import dev.redismaintenance.operator.underway.ForeignFailovers;
-import dev.redismaintenance.operator.underway.OthersAtWork;
+import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.operator.underway.SlotWorkers;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
@@ -22,6 +23,7 @@ import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -75,15 +77,10 @@ final class BigLook {
                 new MemorySlotWork(cluster, new CallCounter(0), () -> {}),
                 Runnable::run,
                 Clock.systemUTC(),
-                namespace -> true);
-        observer = new Observer(
-                listed(kubernetes, pods),
-                servers(),
-                workers,
-                new ForeignFailovers(),
-                new OthersAtWork(namespace -> true),
-                Runnable::run,
-                0);
+                () -> true);
+        NamespaceLease lease = new NamespaceLease(kubernetes, InMemoryKubernetes.NAMESPACE, NamespaceLease.Candidate.named("bench", Duration.ofSeconds(15), System::nanoTime));
+        OperatorMemory memory = new OperatorMemory(name -> NamespaceMemory.empty(name, lease, workers, promoted -> {}), Clock.systemUTC());
+        observer = new Observer(listed(kubernetes, pods), servers(), memory, Runnable::run, 0);
     }
 
     Observation take() {

@@ -1,4 +1,4 @@
-package dev.redismaintenance.operator.loop;
+package dev.redismaintenance.operator.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.simulation.world.World;
@@ -16,7 +17,7 @@ import dev.redismaintenance.plan.Reason;
 import org.junit.jupiter.api.Test;
 
 /** Does it end when another program takes back what maintenance does? That program runs every two seconds, as operators of clusters do. */
-class UndoneTest {
+class RevertedChangesTest {
     @Test
     void slots_that_come_back_twice_are_left_to_a_person_also_by_the_next_process() {
         World world = new World(Topology.of(3, 0, 0));

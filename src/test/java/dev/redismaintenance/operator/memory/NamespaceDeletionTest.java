@@ -1,4 +1,4 @@
-package dev.redismaintenance.operator.loop;
+package dev.redismaintenance.operator.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
@@ -16,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Does the deletion of a namespace end, whatever stands in it, and does an ordinary deletion not cost anything for that? */
-class EndingNamespacesTest {
+class NamespaceDeletionTest {
     private final World world = new World(Topology.of(3, 1, 0));
     private final MaintenanceLoop operator = world.operator();
 
@@ -90,17 +91,17 @@ class EndingNamespacesTest {
     @Test
     void only_of_what_is_being_deleted_and_does_not_end_the_namespace_is_asked() throws KubernetesException {
         enter();
-        EndingNamespaces endings = new EndingNamespaces(world.kubernetes);
+        NamespaceDeletion endings = new NamespaceDeletion();
         Instant now = Instant.parse("2026-01-01T00:00:00Z");
         world.kubernetes.endNamespace();
         var resource = world.kubernetes.get("patch").orElseThrow();
-        assertFalse(endings.learn(resource, false, now), "an ordinary deletion has ended by the next time");
-        assertTrue(endings.learn(resource, false, now.plus(EndingNamespaces.EVERY)));
+        assertFalse(endings.learn(world.kubernetes, resource, now), "an ordinary deletion has ended by the next time");
+        assertTrue(endings.learn(world.kubernetes, resource, now.plus(NamespaceDeletion.EVERY)));
         endings.letGo(resource);
         assertTrue(resource.getSpec().isSkipShardsRestore() && Intent.endsWithNamespace(resource));
         resource.getMetadata().setDeletionTimestamp(null);
-        EndingNamespaces others = new EndingNamespaces(world.kubernetes);
-        assertFalse(others.learn(resource, false, now) || others.learn(resource, false, now.plusSeconds(60)));
+        NamespaceDeletion others = new NamespaceDeletion();
+        assertFalse(others.learn(world.kubernetes, resource, now) || others.learn(world.kubernetes, resource, now.plusSeconds(60)));
     }
 
     private void enter() {

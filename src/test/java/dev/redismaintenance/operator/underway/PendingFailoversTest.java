@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Is everything held back while a failover has not shown its outcome? */
-class FlightsTest {
+class PendingFailoversTest {
     /** A failover takes four seconds. */
     private static final Timing SLOW_FAILOVER = new Timing(0, 4, 1, 20, 30);
 

@@ -1,40 +1,30 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.report.EventReason;
-import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.underway.SlotWorkers;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tells of slots that have arrived: one event, and one line of the log, for all ranges since the last turn. */
-final class MovesTold {
-    private static final Logger LOG = LoggerFactory.getLogger(MovesTold.class);
+final class MoveEvents {
+    private static final Logger LOG = LoggerFactory.getLogger(MoveEvents.class);
 
-    private final Kubernetes kubernetes;
-    private final SlotWorkers workers;
-    private final Undone undone;
-
-    MovesTold(Kubernetes kubernetes, SlotWorkers workers, Undone undone) {
-        this.undone = undone;
-        this.kubernetes = kubernetes;
-        this.workers = workers;
+    private MoveEvents() {
     }
 
-    void tell(NodeMaintenance resource, Instant now) throws KubernetesException {
-        List<SlotWorkers.Finished> finished = workers.takeFinished(Intent.pod(resource));
-        finished.forEach(f -> undone.left(resource, f.transfer()));
+    static void publish(Kubernetes kubernetes, Reconciliation r) throws KubernetesException {
+        List<SlotWorkers.Finished> finished = r.namespace().workers().takeFinished(r.resource().getSpec().getPodName());
+        finished.forEach(f -> r.memory().reverted().moved(f.transfer()));
         if (!finished.isEmpty()) {
-            String message = finished.stream().map(MovesTold::text).collect(Collectors.joining("; "));
+            String message = finished.stream().map(MoveEvents::text).collect(Collectors.joining("; "));
             LOG.info("{}", message);
-            kubernetes.event(resource, EventReason.SlotsMoved.event(message, TimeText.of(now)));
+            kubernetes.event(r.resource(), EventReason.SlotsMoved.event(message, TimeText.of(r.now())));
         }
     }
 

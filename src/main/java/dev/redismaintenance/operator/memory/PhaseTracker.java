@@ -1,21 +1,17 @@
-package dev.redismaintenance.operator.loop;
+package dev.redismaintenance.operator.memory;
 
-import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.operator.observe.Copies;
+import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Since when does each resource stand where it stands, and why did its last step fail? For pacing and telling only: nothing is decided
- * from it, and a new process begins anew.
+ * Remembers since when a resource has been in its phase, and why its last step failed. Only pacing and the status depend on it.
  */
-final class Phases {
-    private final Map<String, Phase> phases = new ConcurrentHashMap<>();
+public final class PhaseTracker {
+    private Optional<Phase> current = Optional.empty();
 
     /**
      * @param since    when this reason was first met by this process
@@ -23,18 +19,18 @@ final class Phases {
      * @param copies   the furthest that they have come
      * @param failure  of the last attempt at the step, when it failed
      */
-    record Phase(Reason reason, Instant since, Instant advanced, Copies copies, Optional<Failure> failure) {
-        Duration waited(Instant now) {
+    public record Phase(Reason reason, Instant since, Instant advanced, Copies copies, Optional<Failure> failure) {
+        public Duration waited(Instant now) {
             return Duration.between(since, now);
         }
 
         /** For how long nothing has got further. */
-        Duration stood(Instant now) {
+        public Duration stood(Instant now) {
             return Duration.between(advanced, now);
         }
 
         /** At this very look something has got further. */
-        boolean advances(Instant now) {
+        public boolean advances(Instant now) {
             return advanced.equals(now) && advanced.isAfter(since);
         }
 
@@ -43,7 +39,7 @@ final class Phases {
         }
 
         /** The step is tried again all the same; a missing permission is told as such until it is granted. */
-        Decision told(Decision decision) {
+        public Decision told(Decision decision) {
             if (failure.isEmpty() || !(decision instanceof Decision.Act act)) {
                 return decision;
             }
@@ -57,26 +53,27 @@ final class Phases {
      * @param message what the server said, or the API server
      * @param refused why a person has to act, where the API server does not let this operator do it
      */
-    record Failure(String message, Optional<Reason> refused) {
+    public record Failure(String message, Optional<Reason> refused) {
     }
 
     /** The phase that this decision belongs to: the present one, or one that it begins. */
-    Phase at(NodeMaintenance resource, Decision decision, Copies copies, Instant now) {
-        return phases.compute(resource.getMetadata().getUid(),
-                (uid, p) -> p != null && p.reason() == decision.reason() ? p.seen(copies, now) : new Phase(decision.reason(), now, now, copies, Optional.empty()));
+    public Phase at(Decision decision, Copies copies, Instant now) {
+        current = current.filter(p -> p.reason() == decision.reason()).map(p -> p.seen(copies, now))
+                .or(() -> Optional.of(new Phase(decision.reason(), now, now, copies, Optional.empty())));
+        return current.get();
     }
 
     /** Why the step failed is told until the decision changes. */
-    void failed(NodeMaintenance resource, Phase phase, Failure failure) {
-        phases.put(resource.getMetadata().getUid(), new Phase(phase.reason(), phase.since(), phase.advanced(), phase.copies(), Optional.of(failure)));
+    public void failed(Failure failure) {
+        current = current.map(p -> new Phase(p.reason(), p.since(), p.advanced(), p.copies(), Optional.of(failure)));
     }
 
-    /** This process has met it before. */
-    boolean knows(NodeMaintenance resource) {
-        return phases.containsKey(resource.getMetadata().getUid());
+    /** Returns whether this process has decided nothing for the resource yet. */
+    public boolean isNew() {
+        return current.isEmpty();
     }
 
-    void forget(String uid) {
-        phases.remove(uid);
+    void reset() {
+        current = Optional.empty();
     }
 }

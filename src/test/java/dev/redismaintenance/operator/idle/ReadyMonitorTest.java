@@ -1,4 +1,4 @@
-package dev.redismaintenance.operator.loop;
+package dev.redismaintenance.operator.idle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;

@@ -1,4 +1,4 @@
-package dev.redismaintenance.operator.observe;
+package dev.redismaintenance.cluster.node;
 
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -1,0 +1,50 @@
+package dev.redismaintenance.app;
+
+import dev.redismaintenance.operator.drains.DrainSettings;
+import io.smallrye.config.ConfigMapping;
+import io.smallrye.config.WithDefault;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/** The operator's settings. An environment variable such as {@code REDIS_MAINTENANCE_OVERDUE_AFTER} sets each. */
+@ConfigMapping(prefix = "redis-maintenance")
+public interface OperatorConfig {
+    @WithDefault("4h")
+    Duration overdueAfter();
+
+    @WithDefault("false")
+    boolean overrideGates();
+
+    @WithDefault("false")
+    boolean healRestartedClusters();
+
+    @WithDefault("0")
+    int snapshotsKept();
+
+    @WithDefault("15s")
+    Duration leaseDuration();
+
+    @WithDefault("false")
+    boolean automatic();
+
+    @WithDefault("Cordon,Removal")
+    Set<DrainSettings.Trigger> automaticTriggers();
+
+    @WithDefault("5")
+    int automaticCordonSeconds();
+
+    Rest rest();
+
+    /** The REST API runs only if clusters are named. An empty value means the default. */
+    interface Rest {
+        Optional<String> clusters();
+
+        Optional<String> certificate();
+
+        Optional<String> host();
+
+        /** This is text, because a Service named {@code redis-maintenance-rest} makes the kubelet set its variable to a URL. */
+        Optional<String> port();
+    }
+}

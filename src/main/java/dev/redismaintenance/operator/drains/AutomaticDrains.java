@@ -1,0 +1,56 @@
+package dev.redismaintenance.operator.drains;
+
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.memory.ResourceMemory;
+import dev.redismaintenance.threads.SharedTimer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks which namespaces automatic drains concern, and runs the {@link DrainLoop} for each. Every operator pod does this. */
+public record AutomaticDrains(DrainSource source, DrainLoop loop, OperatorMemory memory, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
+    private static final Logger LOG = LoggerFactory.getLogger(AutomaticDrains.class);
+
+    public void start(SharedTimer timer) {
+        timer.every(Duration.ofSeconds(1), "the check for drains", this::check);
+    }
+
+    public void check() {
+        Set<String> concerned = new TreeSet<>(source.askingPods().keySet());
+        concerned.addAll(source.askingSets().keySet());
+        memory.all().stream().filter(AutomaticDrains::isUnfinished).forEach(known -> concerned.add(known.name()));
+        // this precedes the reads below, so that a list which completes in between is not mistaken for a complete one
+        List<String> namespaces = concerned.stream().filter(source::knows).toList();
+        Map<String, Set<String>> pods = source.askingPods();
+        Map<String, Set<String>> sets = source.askingSets();
+        Optional<List<Machine>> machines = concerned.isEmpty() ? Optional.of(List.of()) : source.machines();
+        if (machines.isEmpty()) {
+            return;
+        }
+        loop.see(machines.get());
+        for (String namespace : namespaces) {
+            DrainLoop.Asking asking = new DrainLoop.Asking(pods.getOrDefault(namespace, Set.of()), sets.getOrDefault(namespace, Set.of()));
+            try {
+                loop.turn(namespace, asking, machines.get());
+            } catch (KubernetesException e) {
+                LOG.warn("automatic maintenance in namespace {} is tried again: {}", namespace, e.getMessage());
+            }
+        }
+        waiting.accept(loop.waiting());
+    }
+
+    /** An automatic maintenance has to end even if the last annotation is gone, and even if an earlier process has created it. */
+    private static boolean isUnfinished(NamespaceMemory namespace) {
+        return !namespace.drains().isEmpty() || namespace.resources().values().stream().anyMatch(ResourceMemory::automatic);
+    }
+}

@@ -1,0 +1,54 @@
+package dev.redismaintenance.operator.idle;
+
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.Servers;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Asks servers how they see the cluster. Each is asked at most twice a second, however many maintenances need its answer. */
+final class TopologyProbes {
+    private static final Duration KEPT = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final String SILENT = "does not answer in time";
+
+    private final Servers servers;
+    private final Executor executor;
+    private final Map<Endpoint, Probe> probes = new ConcurrentHashMap<>();
+
+    /** @param asked a value of {@link System#nanoTime} */
+    private record Probe(long asked, CompletableFuture<String> answer) {}
+
+    TopologyProbes(Servers servers, Executor executor) {
+        this.servers = servers;
+        this.executor = executor;
+    }
+
+    /** Returns each server's answer, or the kind of its error. */
+    Map<Endpoint, String> of(Collection<Endpoint> endpoints) {
+        long now = System.nanoTime();
+        probes.values().removeIf(p -> p.answer().isDone() && now - p.asked() >= KEPT.toNanos());
+        Map<Endpoint, CompletableFuture<String>> asked = new HashMap<>();
+        for (Endpoint endpoint : endpoints) {
+            Probe probe = probes.computeIfAbsent(endpoint, e -> new Probe(now, CompletableFuture.supplyAsync(() -> ask(e), executor)));
+            asked.put(endpoint, probe.answer().copy().completeOnTimeout(SILENT, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        }
+        Map<Endpoint, String> answers = new HashMap<>();
+        asked.forEach((endpoint, answer) -> answers.put(endpoint, answer.join()));
+        return answers;
+    }
+
+    private String ask(Endpoint endpoint) {
+        try {
+            return servers.glance(endpoint);
+        } catch (ServerException e) {
+            return e.kind().name();
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.report.StatusWriter;
+import dev.redismaintenance.operator.underway.NamespaceLease;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lets a reconciliation act only under the {@link NamespaceLease}, and report only while no other operator process does. */
+record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseGuard.class);
+    private static final Duration LAST_RECONCILIATION = Duration.ofSeconds(5);
+
+    /**
+     * @param decision the original one, or a wait if another program holds the Lease
+     * @param deferred present if this process must neither act nor report now
+     */
+    record Admission(Decision decision, Optional<ReconcileResult> deferred) {}
+
+    /** Takes the Lease if the decision changes something. */
+    Admission admit(Reconciliation r, Decision decision) throws KubernetesException {
+        if (decision.changes() && r.memory().idle().wake() && kubernetes.refresh(r.namespace().name())) {
+            // the decision rests on cached lists
+            return new Admission(decision, Optional.of(ReconcileResult.after(pace.afterStep())));
+        }
+        Optional<NamespaceLease.Holder> other = decision.changes() ? r.lease().take(r.name()) : Optional.empty();
+        if (other.isEmpty()) {
+            return new Admission(decision, Optional.empty());
+        }
+        r.memory().forcedOpening().reset();
+        Decision wait = new Decision.Wait(Reason.WaitingForLease, other.get().message(), decision.gates());
+        return new Admission(wait, other.filter(NamespaceLease.Holder::operator).map(holder -> standBy(r, holder)));
+    }
+
+    /** Returns a result if another process reports instead of this one: it holds the Lease, or it has observed later. */
+    Optional<ReconcileResult> deferReport(Reconciliation r) throws KubernetesException {
+        Optional<NamespaceLease.Holder> other = r.lease().otherOperator();
+        if (other.isPresent()) {
+            return Optional.of(standBy(r, other.get()));
+        }
+        boolean overtaken = !r.lease().holds() && new StatusWriter(kubernetes).overtaken(r.resource());
+        return overtaken ? Optional.of(ReconcileResult.after(pace.afterStep())) : Optional.empty();
+    }
+
+    /** Leaves the resource to another process. If this one takes over later, it starts as a new process would. */
+    private ReconcileResult standBy(Reconciliation r, NamespaceLease.Holder holder) {
+        LOG.debug("{} is at work in this namespace", holder.name());
+        r.memory().resetDeadlines();
+        r.namespace().foreignFailovers().forget();
+        listener.gone(r.namespace().name(), r.name());
+        boolean late = holder.left().compareTo(pace.refused()) > 0;
+        return ReconcileResult.after(late ? pace.refused() : holder.left().plus(pace.waiting()));
+    }
+
+    /** Stops all work on slots, and releases each Lease whose work has ended in time. The other Leases expire. */
+    void releaseAll(OperatorMemory memory, Duration patience) {
+        memory.stopTakingLeases();
+        long deadline = System.nanoTime() + patience.toNanos();
+        memory.all().forEach(namespace -> namespace.workers().end(Duration.ZERO));
+        for (NamespaceMemory namespace : memory.all()) {
+            List<String> busy = namespace.workers().end(Duration.ofNanos(deadline - System.nanoTime()));
+            if (busy.isEmpty()) {
+                release(namespace);
+            } else {
+                LOG.warn("slots are still moving for {} in namespace {}; the next process goes on with what is left half-way", busy, namespace.name());
+            }
+        }
+    }
+
+    private static void release(NamespaceMemory namespace) {
+        try {
+            if (namespace.lock().tryLock(LAST_RECONCILIATION.toMillis(), TimeUnit.MILLISECONDS)) {
+                try {
+                    namespace.lease().release();
+                } finally {
+                    namespace.lock().unlock();
+                }
+            }
+        } catch (KubernetesException e) {
+            LOG.warn("the Lease {} of namespace {} could not be released and runs out by itself: {}", NamespaceLease.NAME, namespace.name(), e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

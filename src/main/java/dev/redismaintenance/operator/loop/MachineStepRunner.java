@@ -1,0 +1,134 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.observe.Ahead;
+import dev.redismaintenance.operator.observe.MachineObservation;
+import dev.redismaintenance.operator.observe.Observer;
+import dev.redismaintenance.operator.report.EventReason;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.EvictionNotes;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.machine.MachineRehearsal;
+import dev.redismaintenance.plan.machine.MachineSituation;
+import dev.redismaintenance.server.ServerException;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out one step of the maintenance of a Kubernetes Node. */
+record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner podSteps) {
+    private static final Logger LOG = LoggerFactory.getLogger(MachineStepRunner.class);
+
+    /** Returns the decision to report: the step, or what happened instead. Returns empty if the end has to go on without uncordoning. */
+    Optional<Decision> run(Reconciliation r, Decision.Act act, MachineObservation seen) throws KubernetesException {
+        try {
+            Decision outcome = act(r, act, seen);
+            return Optional.of(outcome instanceof Decision.Refuse ? endInPlace(r, act, seen, outcome.message()) : outcome);
+        } catch (KubernetesException e) {
+            // a step that the API server refuses must not keep pods from serving again
+            boolean refusedAtEnd = !Intent.wants(r.resource()) && (e.forbidden() || e.invalid());
+            if (refusedAtEnd && act.step() instanceof Step.UncordonNode) {
+                warnOfRemainingCordon(r.resource(), e);
+                return Optional.empty();
+            }
+            if (refusedAtEnd && act.step() instanceof Step.EvictPod evict) {
+                LOG.warn("pod {} stays where it is: {}", evict.pod(), e.getMessage());
+                return Optional.of(endInPlace(r, act, seen, e.getMessage()));
+            }
+            if (!e.invalid()) {
+                throw e;
+            }
+            String message = act.message() + ". The last attempt failed: " + e.getMessage();
+            return Optional.of(new Decision.Refuse(act.reason(), message, act.gates()));
+        }
+    }
+
+    /** Ends the maintenance of a pod whose eviction is refused. */
+    private Decision endInPlace(Reconciliation r, Decision.Act eviction, MachineObservation seen, String why) throws KubernetesException {
+        String pod = ((Step.EvictPod) eviction.step()).pod();
+        String message = "pod " + pod + " returns to service where it is: " + why;
+        return act(r, new Decision.Act(new Step.EndPod(pod), Reason.LeavingNodes, message, eviction.gates()), seen);
+    }
+
+    private Decision act(Reconciliation r, Decision.Act act, MachineObservation seen) throws KubernetesException {
+        LOG.info("{}: {} ({})", act.reason(), act.message(), act.step());
+        NodeMaintenance resource = r.resource();
+        Step step = act.step();
+        if (step instanceof Step.CordonNode) {
+            changeCordon(seen.situation(), Cordon::with);
+        } else if (step instanceof Step.UncordonNode) {
+            changeCordon(seen.situation(), Cordon::without);
+        } else if (step instanceof Step.DisownCordon) {
+            changeCordon(seen.situation(), Cordon::disownedBy);
+        } else if (step instanceof Step.BeginPod begin) {
+            kubernetes.createMaintenance(Children.make(resource, begin.pod(), begin.moves(), seen.all()));
+        } else if (step instanceof Step.TellPod tell) {
+            kubernetes.changeMaintenance(Children.told(Children.ofPod(tell.pod(), seen.children()), resource));
+        } else if (step instanceof Step.EndPod end) {
+            kubernetes.deleteMaintenance(Children.ofPod(end.pod(), seen.children()));
+        } else if (step instanceof Step.GiveUp g) {
+            String notes = EvictionNotes.with(resource, g.pod(), g.uid(), EvictionRecord.Purpose.GIVEN_UP, r.now());
+            kubernetes.annotateMaintenance(resource, EvictionNotes.ANNOTATION, notes);
+        } else if (step instanceof Step.EvictPod evict) {
+            return new PodEvictor(kubernetes, observer).evict(r, evict).orElse(act);
+        } else {
+            countSlots(r, step, seen);
+        }
+        return act;
+    }
+
+    private void changeCordon(MachineSituation s, BiFunction<Cordon, String, Cordon> change) throws KubernetesException {
+        Cordon cordon = s.cordon().orElseThrow();
+        kubernetes.changeCordon(s.kubernetesNode(), cordon, change.apply(cordon, s.self()));
+    }
+
+    /** Counts for the rehearsal of a pod. The pod's own maintenance reuses the result. */
+    private void countSlots(Reconciliation r, Step step, MachineObservation seen) throws KubernetesException {
+        Ahead.Look look = seen.ahead().get(seen.situation().ahead().flatMap(MachineRehearsal::stop).orElseThrow().pod());
+        NodeMaintenance child = look.maintenance();
+        r.memory().pods().add(child.getSpec().getPodName());
+        try {
+            podSteps.run(step, child, Reported.request(child, r.now()), look.observation(), r.now());
+        } catch (ServerException e) {
+            throw new IllegalStateException("counting runs in the background and asks no server here: " + step, e);
+        }
+    }
+
+    /** Publishes an event, because the resource may be gone when a person asks why the Kubernetes Node is cordoned. */
+    void warnOfRemainingCordon(NodeMaintenance resource, KubernetesException why) throws KubernetesException {
+        String machine = resource.getSpec().getNodeName();
+        // the fix comes first, because the API server's message is long and events are truncated
+        String message = "Kubernetes Node " + machine + " is not uncordoned. If no one else needs the cordon, run kubectl uncordon " + machine
+                + " and kubectl annotate node " + machine + " " + Kubernetes.CORDONED_FOR + "-; " + why.getMessage();
+        LOG.warn("{}", message);
+        try {
+            kubernetes.event(resource, EventReason.MissingPermission.event(message, ""));
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            LOG.warn("nor can an event say so: {}", e.getMessage());
+        }
+    }
+
+    /** Records on the Node that a person has deleted its automatic maintenance, so that the same cordon starts no other one. */
+    void noteDeclined(NodeMaintenance resource) throws KubernetesException {
+        try {
+            if (Automatic.declined(resource)) {
+                kubernetes.noteDeclined(resource.getSpec().getNodeName(), resource.getMetadata().getNamespace(), true);
+            }
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            // automatic drains have been switched off since, so no other maintenance starts
+            LOG.info("that the automatic maintenance was deleted is not noted: {}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package dev.redismaintenance.operator.memory;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The root of all that a process remembers. Any thread may use it. */
+public final class OperatorMemory {
+    /** Crashed servers and recent elections also concern the next maintenance, so a namespace outlives its last resource by this time. */
+    private static final Duration KEPT = CrashedServers.REMEMBERED;
+
+    private final Function<String, NamespaceMemory> factory;
+    private final Clock clock;
+    private final Map<String, Entry> namespaces = new HashMap<>();
+    private boolean stopping;
+
+    private record Entry(NamespaceMemory memory, Instant lastUse) {}
+
+    public OperatorMemory(Function<String, NamespaceMemory> factory, Clock clock) {
+        this.factory = factory;
+        this.clock = clock;
+    }
+
+    /** Returns the memory of a namespace, and creates it if necessary. */
+    public synchronized NamespaceMemory of(String namespace) {
+        Entry known = namespaces.get(namespace);
+        NamespaceMemory memory = known == null ? factory.apply(namespace) : known.memory();
+        namespaces.put(namespace, new Entry(memory, clock.instant()));
+        if (stopping) {
+            memory.lease().end();
+        }
+        return memory;
+    }
+
+    public synchronized List<NamespaceMemory> all() {
+        return namespaces.values().stream().map(Entry::memory).toList();
+    }
+
+    /** Forgets the namespaces in which nothing has happened for a long time. */
+    public synchronized void expire() {
+        Instant limit = clock.instant().minus(KEPT);
+        namespaces.values().removeIf(e -> e.lastUse().isBefore(limit) && e.memory().isUnused());
+    }
+
+    /** Keeps the process from taking or renewing any Lease from now on. */
+    public synchronized void stopTakingLeases() {
+        stopping = true;
+        all().forEach(memory -> memory.lease().end());
+    }
+}

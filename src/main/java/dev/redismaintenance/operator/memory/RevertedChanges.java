@@ -1,0 +1,133 @@
+package dev.redismaintenance.operator.memory;
+
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Remembered.Reverted;
+import dev.redismaintenance.plan.Situation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Counts how often another program reverts what one maintenance has done. The operator of a cluster may apply its settings and labels every
+ * few seconds, give an emptied primary slots again, or attach a detached replica. In a single observation, the first and the hundredth time
+ * look the same, and each round can copy a shard. So a change that was reverted once is made again, and the second time it is not.
+ *
+ * <p>A change of the resource restarts all counts. A restarted server or pod restarts those of the setting and the label.
+ */
+public final class RevertedChanges {
+    private static final Duration WITHIN = Duration.ofMinutes(10);
+    private static final int ROUNDS = 2;
+    private static final String SETTING = Setting.ALLOW_REPLICA_MIGRATION;
+
+    private Optional<Roles> roles = Optional.empty();
+    private Optional<Marks> marks = Optional.empty();
+
+    /** Counts how often one change was found reverted. */
+    private static final class Counter {
+        private final List<Instant> times = new ArrayList<>();
+        private boolean wasInPlace;
+
+        void observe(boolean inPlace, boolean reverted, Instant now) {
+            if (wasInPlace && reverted) {
+                count(now);
+            }
+            wasInPlace = inPlace;
+        }
+
+        void count(Instant now) {
+            times.removeIf(at -> !at.plus(WITHIN).isAfter(now));
+            times.add(now);
+        }
+
+        boolean tooOften() {
+            return times.size() >= ROUNDS;
+        }
+    }
+
+    /** The counts for the slots and the replica role of one node, in one generation of the resource. */
+    private static final class Roles {
+        private final List<Object> key;
+        private final Optional<NodeId> node;
+        private final Counter refilled = new Counter();
+        private final Counter attached = new Counter();
+        private SlotRanges owned;
+        private SlotRanges movedAway = SlotRanges.NONE;
+
+        Roles(List<Object> key, NodeMaintenance resource, Situation s, Instant now) {
+            this.key = key;
+            this.node = s.node();
+            this.owned = s.target().map(Member::slots).orElse(SlotRanges.NONE);
+            // the status carries the refusal over a restart
+            if (Reported.answered(resource) && ConditionList.find(resource, ConditionType.Stalled)
+                    .filter(c -> c.getReason().equals(Reason.UndoneByOthers.name())).isPresent()) {
+                refilled.times.addAll(Collections.nCopies(ROUNDS, now));
+            }
+        }
+
+        void observe(Member target, Instant now) {
+            SlotRanges given = target.slots().minus(owned).plus(target.slots().common(movedAway));
+            owned = target.slots();
+            movedAway = movedAway.minus(given);
+            if (!given.isEmpty()) {
+                refilled.count(now);
+            }
+            boolean replica = target.role() == Role.REPLICA;
+            attached.observe(!replica && !target.isolated(), replica, now);
+        }
+    }
+
+    /** The counts for one run of the server in one pod, in one generation of the resource. */
+    private record Marks(List<Object> key, Counter setting, Counter label) {}
+
+    public Reverted observe(NodeMaintenance resource, Situation s, Instant now) {
+        if (!Intent.wants(resource) || Intent.dryRun(resource) || !s.begun()) {
+            roles = Optional.empty();
+            marks = Optional.empty();
+            return Reverted.NOTHING;
+        }
+        Long generation = resource.getMetadata().getGeneration();
+        // a node that has lost its disk has a new id, and this operator attaches it
+        List<Object> key = List.of(generation, s.node());
+        Roles known = roles.filter(r -> r.key.equals(key)).orElseGet(() -> new Roles(key, resource, s, now));
+        roles = Optional.of(known);
+        Optional<Member> target = s.target().filter(Member::reachable);
+        target.ifPresent(member -> known.observe(member, now));
+        marks = target.flatMap(Member::report).flatMap(report -> s.pod().map(pod -> observe(generation, report, pod, now)));
+        return new Reverted(
+                marks.filter(m -> m.setting().tooOften()).isPresent() ? Set.of(SETTING) : Set.of(),
+                marks.filter(m -> m.label().tooOften() && !m.label().wasInPlace).isPresent(),
+                known.refilled.tooOften() && target.filter(Member::voter).isPresent(),
+                known.attached.tooOften());
+    }
+
+    private Marks observe(Long generation, NodeReport report, PodFacts pod, Instant now) {
+        List<Object> key = List.of(generation, report.runId(), pod.uid());
+        Marks known = marks.filter(m -> m.key().equals(key)).orElseGet(() -> new Marks(key, new Counter(), new Counter()));
+        boolean set = report.setting(SETTING).equals(Optional.of(Setting.given(SETTING)));
+        known.setting().observe(set, !set, now);
+        known.label().observe(pod.closed(), !pod.closed(), now);
+        return known;
+    }
+
+    /** Records slots that this process has moved, because they may come back before the next observation. */
+    public void moved(Transfer transfer) {
+        roles.filter(r -> r.node.equals(Optional.of(transfer.from()))).ifPresent(r -> r.movedAway = r.movedAway.plus(transfer.slots()));
+    }
+}

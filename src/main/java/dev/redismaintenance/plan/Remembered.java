@@ -1,0 +1,33 @@
+package dev.redismaintenance.plan;
+
+import dev.redismaintenance.cluster.NodeId;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The facts for a decision that no single observation shows. A new process starts with {@link #NOTHING}.
+ *
+ * @param outOfPatience an end with {@code skipShardsRestore} has made no progress for so long that it goes on without the servers
+ * @param failover a failover in the namespace whose result is not visible yet
+ */
+public record Remembered(Reverted reverted, boolean outOfPatience, Optional<Failover> failover, ElectionPause elections) {
+    public static final Remembered NOTHING = new Remembered(Reverted.NOTHING, false, Optional.empty(), ElectionPause.NONE);
+
+    /**
+     * The changes that another program has reverted twice. The operator does not make them a third time.
+     *
+     * @param slots the emptied node got slots again
+     * @param replicaRole the node was made a replica again
+     */
+    public record Reverted(Set<String> settings, boolean label, boolean slots, boolean replicaRole) {
+        public static final Reverted NOTHING = new Reverted(Set.of(), false, false, false);
+    }
+
+    /**
+     * @param handover empty if an earlier process may have requested it
+     * @param watched the node that shows the result
+     * @param serves whether that node owns slots afterwards
+     */
+    public record Failover(String maintenance, Optional<Step.Handover> handover, NodeId watched, boolean serves, Instant asked, int tries) {}
+}

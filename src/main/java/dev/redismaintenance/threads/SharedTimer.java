@@ -1,0 +1,36 @@
+package dev.redismaintenance.threads;
+
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the periodic checks of the operator. */
+public final class SharedTimer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SharedTimer.class);
+    /** Automatic drains may wait for the API server. The second thread keeps the check of Ready on time. */
+    private static final int THREADS = 2;
+
+    private final ScheduledExecutorService executor = Executors.newScheduledThreadPool(THREADS, DaemonThreads.named("timer"));
+
+    /** Repeats a task until it is cancelled, also after it has failed. */
+    public Future<?> every(Duration pause, String name, Runnable task) {
+        return executor.scheduleWithFixedDelay(() -> run(name, task), pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static void run(String name, Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.warn("{} failed and is tried again", name, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+    }
+}

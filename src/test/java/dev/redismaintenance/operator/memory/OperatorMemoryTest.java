@@ -1,0 +1,144 @@
+package dev.redismaintenance.operator.memory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
+import dev.redismaintenance.operator.simulation.world.MachineScene;
+import dev.redismaintenance.operator.simulation.world.World;
+import dev.redismaintenance.plan.ElectionPause;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.tier.Tier;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** What an operator process keeps in memory, found by following its references. */
+class OperatorMemoryTest {
+    private static final String NAMESPACE = InMemoryKubernetes.NAMESPACE;
+    private static final String NODE = "n1";
+
+    private final World world = new World(Topology.of(3, 1, 0).onMachine(NODE, "cache-0", "cache-4"));
+    private final MaintenanceLoop operator = world.operator();
+
+    @Test
+    void a_thousand_maintenances_leave_nothing_in_memory() {
+        Map<String, Integer> unused = retained();
+        int count = Tier.current() == Tier.ALL ? 1000 : 50;
+        for (int i = 0; i < count; i++) {
+            runAndEnd("patch-" + i, i);
+            NamespaceMemory namespace = operator.memory().of(NAMESPACE);
+            assertEquals(Map.of(), namespace.resources());
+            assertFalse(namespace.lease().holds());
+        }
+        // recent elections and owners of slots outlive a maintenance, with at most one entry for each node
+        retained().forEach((field, entries) -> assertTrue(entries <= world.topology.pods().size(), field + " has " + entries));
+        passHours(2);
+        assertEquals(unused, retained());
+    }
+
+    /** Ends a maintenance in each of the ways in turn. */
+    private void runAndEnd(String name, int number) {
+        switch (number % 5) {
+            case 0 -> world.kubernetes.apply(name, "cache-1", spec -> {});
+            case 1 -> world.kubernetes.apply(name, "cache-5", spec -> {});
+            case 2 -> MachineScene.applyNode(world, name, NODE, spec -> {});
+            case 3 -> world.kubernetes.apply(name, "missing-" + number, spec -> {});
+            default -> world.kubernetes.apply(name, "cache-2", spec -> spec.setDryRun(true));
+        }
+        Reason reached = List.of(Reason.InMaintenance, Reason.InMaintenance, Reason.InMaintenance, Reason.PodNotFound, Reason.Planned).get(number % 5);
+        world.until(operator, name + " " + reached, () -> world.ready(name).endsWith(reached.name()));
+        assertTrue(operator.memory().of(NAMESPACE).find(name).isPresent());
+        Set<String> deleted = new HashSet<>(world.kubernetes.names());
+        if (reached == Reason.Planned) {
+            // a person removes the finalizer
+            world.kubernetes.released(name);
+        } else {
+            world.kubernetes.delete(name);
+        }
+        world.until(operator, "the end of " + name, () -> world.kubernetes.names().isEmpty());
+        // the SDK reports each deletion
+        deleted.forEach(gone -> operator.gone(NAMESPACE, gone));
+    }
+
+    @Test
+    void a_namespace_is_kept_as_long_as_it_has_a_resource() {
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        passHours(2);
+        assertTrue(operator.memory().of(NAMESPACE).find("patch").isPresent());
+    }
+
+    @Test
+    void an_election_is_remembered_after_its_maintenance_and_only_in_its_namespace() {
+        runAndEnd("patch", 0);
+        operator.memory().expire();
+        assertNotEquals(ElectionPause.NONE, operator.memory().of(NAMESPACE).failovers().elections());
+        assertEquals(ElectionPause.NONE, operator.memory().of("copy").failovers().elections());
+    }
+
+    @Test
+    void a_namespace_that_is_first_used_while_the_process_ends_takes_no_lease() throws KubernetesException {
+        operator.end(Duration.ZERO);
+        assertTrue(operator.memory().of(NAMESPACE).lease().take("patch").isPresent());
+    }
+
+    private void passHours(int hours) {
+        world.skip(Duration.ofHours(hours));
+        operator.memory().expire();
+    }
+
+    /** Returns the number of entries in each field that the loop can reach and that holds a map or a collection. */
+    private Map<String, Integer> retained() {
+        Map<String, Integer> entries = new TreeMap<>();
+        follow("loop", operator, Collections.newSetFromMap(new IdentityHashMap<>()), entries);
+        return entries;
+    }
+
+    private static void follow(String field, Object value, Set<Object> visited, Map<String, Integer> entries) {
+        if (value == null || !visited.add(value)) {
+            return;
+        }
+        if (value instanceof Map<?, ?> map) {
+            follow(field, new ArrayList<>(map.values()), visited, entries);
+        } else if (value instanceof Collection<?> collection) {
+            entries.merge(field, collection.size(), Math::max);
+            collection.forEach(element -> follow(field + "[]", element, visited, entries));
+        } else if (value instanceof Optional<?> optional) {
+            follow(field, optional.orElse(null), visited, entries);
+        } else if (isProduct(value.getClass())) {
+            for (Field part : value.getClass().getDeclaredFields()) {
+                follow(value.getClass().getSimpleName() + "." + part.getName(), read(part, value), visited, entries);
+            }
+        }
+    }
+
+    private static boolean isProduct(Class<?> type) {
+        return !type.isEnum() && type.getProtectionDomain() == MaintenanceLoop.class.getProtectionDomain();
+    }
+
+    private static Object read(Field field, Object owner) {
+        try {
+            field.setAccessible(true);
+            return Modifier.isStatic(field.getModifiers()) ? null : field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
