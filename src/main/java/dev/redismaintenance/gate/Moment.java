@@ -17,71 +17,51 @@ import java.util.Set;
  */
 public enum Moment {
     /** Before a maintenance begins, and before each of its steps that changes the cluster. */
-    STEP(
-            "before each step that changes the cluster",
-            ClusterHealthy,
+    STEP(ClusterHealthy,
             QuorumSafe,
             RedundancyKept,
             CapacityAvailable,
             CommandsPermitted,
             NoOtherOperation),
     /** Slots leave a node and have no place yet: that its own copy goes with them is no reason against it. */
-    SLOTS_GO(
-            "while it is planned where slots go",
-            ClusterHealthy,
+    SLOTS_GO(ClusterHealthy,
             QuorumSafe,
             CapacityAvailable,
             CommandsPermitted,
             NoOtherOperation),
     /** Nobody can take the shard over. That is the better answer than that the shard would have no copy. */
-    WITHOUT_HEIR(
-            "where nobody can take the shard over",
-            ClusterHealthy,
+    WITHOUT_HEIR(ClusterHealthy,
             QuorumSafe,
             CapacityAvailable,
             CommandsPermitted,
             NoOtherOperation),
     /** Slots of this maintenance are half-way, and are not left lying for another one's sake. */
-    GO_ON_HALF_WAY(
-            "while slots of this maintenance are half-way",
-            ClusterHealthy,
+    GO_ON_HALF_WAY(ClusterHealthy,
             QuorumSafe,
             RedundancyKept,
             CapacityAvailable,
             CommandsPermitted),
     /** Slots that somebody has left half-way are finished, which puts the cluster in order. */
-    FINISH_HALF_WAY(
-            "before slots are finished that somebody has left half-way",
-            QuorumSafe,
+    FINISH_HALF_WAY(QuorumSafe,
             CapacityAvailable,
             CommandsPermitted,
             NoOtherOperation),
     /** The node is opened again. Quorum and copies are asked about before each step that follows. */
-    OPENING("before the node is opened again", ClusterHealthy, CapacityAvailable, CommandsPermitted, NoOtherOperation),
+    OPENING(ClusterHealthy, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /** The node is in maintenance: whose turn it is matters only to who wants to change something. */
-    IN_MAINTENANCE(
-            "while the node is in maintenance",
-            ClusterHealthy,
+    IN_MAINTENANCE(ClusterHealthy,
             QuorumSafe,
             RedundancyKept,
             CapacityAvailable,
             CommandsPermitted),
     /** A snapshot is made ahead, and nothing is changed. */
-    RECORD_AHEAD("before a snapshot is made ahead", ClusterHealthy, NoOtherOperation);
-
-    private final String words;
+    RECORD_AHEAD(ClusterHealthy, NoOtherOperation);
 
     @SuppressWarnings("ImmutableEnumChecker") // nobody else gets hold of it
     private final Set<GateName> gates;
 
-    Moment(String words, GateName first, GateName... others) {
-        this.words = words;
+    Moment( GateName first, GateName... others) {
         this.gates = EnumSet.of(first, others);
-    }
-
-    /** In a person's words. */
-    public String words() {
-        return words;
     }
 
     public boolean hears(GateName gate) {

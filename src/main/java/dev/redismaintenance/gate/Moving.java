@@ -20,16 +20,9 @@ import java.util.Optional;
  */
 public record Moving(Map<NodeId, Long> incoming, long unplaced, SlotRanges ours, SlotRanges left, KeyLoss allowed,
                      Map<NodeId, Long> sending, Optional<NodeId> home) {
-    public static final Moving NOTHING = new Moving(Map.of(), 0, SlotRanges.NONE, SlotRanges.NONE);
-
     public Moving {
         incoming = Map.copyOf(incoming);
         sending = Map.copyOf(sending);
-    }
-
-    /** No key may be lost. */
-    public Moving(Map<NodeId, Long> incoming, long unplaced, SlotRanges ours, SlotRanges left) {
-        this(incoming, unplaced, ours, left, KeyLoss.NONE, Map.of(), Optional.empty());
     }
 
     Room.Data to(NodeId taker) {

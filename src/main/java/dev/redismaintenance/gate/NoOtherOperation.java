@@ -21,21 +21,22 @@ import java.util.stream.Stream;
 final class NoOtherOperation implements Gate {
     @Override
     public Verdict ask(Question question) {
+        OtherOperations others = question.others();
         List<String> foreign = foreignMoves(question);
         if (!foreign.isEmpty()) {
             return Verdict.waiting(NoOtherOperation, "someone else is moving slots: " + ClusterHealthy.some(foreign)
                     + ". The maintenance waits until they have arrived");
         }
-        if (!question.takeovers().isEmpty()) {
-            return Verdict.waiting(NoOtherOperation, question.takeovers().stream().map(t -> text(t)).distinct().collect(Collectors.joining("; ")));
+        if (!others.takeovers().isEmpty()) {
+            return Verdict.waiting(NoOtherOperation, others.takeovers().stream().map(t -> text(t)).distinct().collect(Collectors.joining("; ")));
         }
-        String busy = question.peers().stream().filter(peer -> goesFirst(peer, question.begun()))
+        String busy = others.peers().stream().filter(peer -> goesFirst(peer, question.begun()))
                 .map(p -> "NodeMaintenance " + p.name() + " (pod " + p.podName() + ")").collect(Collectors.joining(", "));
         if (!busy.isEmpty()) {
             return Verdict.waiting(NoOtherOperation, "waiting for " + busy + ", which changes this cluster first");
         }
-        if (!question.rollouts().isEmpty()) {
-            String updates = question.rollouts().stream().map(r -> text(r)).collect(Collectors.joining("; "))
+        if (!others.rollouts().isEmpty()) {
+            String updates = others.rollouts().stream().map(r -> text(r)).collect(Collectors.joining("; "))
                     + ". Wait until the update is complete, or pause it (strategy OnDelete, or a partition) and let the pods become ready";
             return question.begun() ? Verdict.waiting(NoOtherOperation, updates) : Verdict.refused(NoOtherOperation, updates);
         }

@@ -27,11 +27,6 @@ public record OtherOperations(
         takeovers = List.copyOf(takeovers);
     }
 
-    /** The same with other maintenances. */
-    public OtherOperations with(List<Peer> others) {
-        return new OtherOperations(others, lent, guests, rollouts, takeovers);
-    }
-
     /** The same with other failovers. */
     public OtherOperations after(List<Takeover> failovers) {
         return new OtherOperations(peers, lent, guests, rollouts, failovers);

@@ -2,7 +2,6 @@ package dev.redismaintenance.gate;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.view.ClusterView;
-import dev.redismaintenance.cluster.view.Rollout;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,17 +23,5 @@ public record Question(ClusterView now, ClusterView after, UnavailableNodes away
     public Question {
         touched = Set.copyOf(touched);
         denied = Map.copyOf(denied);
-    }
-
-    public List<Peer> peers() {
-        return others.peers();
-    }
-
-    public List<Rollout> rollouts() {
-        return others.rollouts();
-    }
-
-    public List<Takeover> takeovers() {
-        return others.takeovers();
     }
 }

@@ -70,11 +70,6 @@ public final class Room {
     private Room() {
     }
 
-    /** No key may be lost. */
-    public static long of(ClusterView view, Member primary) {
-        return of(view, primary, KeyLoss.NONE);
-    }
-
     public static long of(ClusterView view, Member primary, KeyLoss allowed) {
         return of(view, primary, allowed, Data.OF_OTHERS);
     }

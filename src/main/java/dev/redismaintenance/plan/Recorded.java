@@ -42,18 +42,6 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
         predecessors = List.copyOf(predecessors);
     }
 
-    public Recorded(String snapshot, Placement placement, List<Loan> loans, boolean thisActivation, Optional<String> superseded, List<Transfer> transfers) {
-        this(snapshot, placement, loans, thisActivation, superseded, transfers, List.of(), false, By.ITSELF);
-    }
-
-    public Recorded(String snapshot, Placement placement, List<Loan> loans, boolean thisActivation, Optional<String> superseded) {
-        this(snapshot, placement, loans, thisActivation, superseded, List.of());
-    }
-
-    public Recorded(String snapshot, Placement placement, List<Loan> loans, boolean thisActivation) {
-        this(snapshot, placement, loans, thisActivation, Optional.empty(), List.of());
-    }
-
     /** With one loan more; a spare that is lent already is lent anew. */
     public Recorded with(Loan loan) {
         List<Loan> all = new ArrayList<>(loans);

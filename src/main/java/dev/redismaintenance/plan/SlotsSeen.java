@@ -48,10 +48,6 @@ public record SlotsSeen(Optional<Working> working, Map<NodeId, Inventory> counte
         return new SlotsSeen(working, counted, failure, leftHalfWay);
     }
 
-    public boolean counting() {
-        return working.filter(Working::counting).isPresent();
-    }
-
     public boolean moving() {
         return working.filter(w -> !w.counting()).isPresent();
     }

@@ -2,6 +2,7 @@ package dev.redismaintenance.gate;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Rollout;
 import dev.redismaintenance.memory.InMemoryCluster;
@@ -9,6 +10,7 @@ import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -16,6 +18,8 @@ import java.util.stream.Stream;
 
 /** A question to a gate, put together from a cluster in memory and the names of its pods. */
 final class Asking {
+    static final Moving NO_SLOTS = moving(Map.of(), 0, SlotRanges.NONE, SlotRanges.NONE);
+
     private final Simulation simulation;
     private UnaryOperator<ClusterView> step = view -> view;
     private Set<NodeId> gone = Set.of();
@@ -23,7 +27,7 @@ final class Asking {
     private Map<NodeId, List<String>> denied = Map.of();
     private List<Peer> peers = List.of();
     private boolean begun;
-    private Moving moving = Moving.NOTHING;
+    private Moving moving = NO_SLOTS;
     private List<Rollout> rollouts = List.of();
     private List<Takeover> takeovers = List.of();
 
@@ -85,25 +89,25 @@ final class Asking {
 
     /** Nothing has become of this slot for a while. */
     Asking left(int slot) {
-        moving = new Moving(moving.incoming(), moving.unplaced(), moving.ours(), SlotRanges.of(slot, slot));
+        moving = moving(moving.incoming(), moving.unplaced(), moving.ours(), SlotRanges.of(slot, slot));
         return this;
     }
 
     /** The step brings so many bytes to a pod. */
     Asking brings(String pod, long bytes) {
-        moving = new Moving(Map.of(cluster().id(pod), bytes), moving.unplaced(), moving.ours(), moving.left());
+        moving = moving(Map.of(cluster().id(pod), bytes), moving.unplaced(), moving.ours(), moving.left());
         return this;
     }
 
     /** For so many bytes there is no place. */
     Asking unplaced(long bytes) {
-        moving = new Moving(moving.incoming(), bytes, moving.ours(), moving.left());
+        moving = moving(moving.incoming(), bytes, moving.ours(), moving.left());
         return this;
     }
 
     /** The maintenance that asks has told this slot to go. */
     Asking ours(int slot) {
-        moving = new Moving(moving.incoming(), moving.unplaced(), SlotRanges.of(slot, slot), moving.left());
+        moving = moving(moving.incoming(), moving.unplaced(), SlotRanges.of(slot, slot), moving.left());
         return this;
     }
 
@@ -120,5 +124,9 @@ final class Asking {
 
     private Set<NodeId> ids(String... pods) {
         return new TreeSet<>(Stream.of(pods).map(cluster()::id).toList());
+    }
+
+    private static Moving moving(Map<NodeId, Long> incoming, long unplaced, SlotRanges ours, SlotRanges left) {
+        return new Moving(incoming, unplaced, ours, left, KeyLoss.NONE, Map.of(), Optional.empty());
     }
 }

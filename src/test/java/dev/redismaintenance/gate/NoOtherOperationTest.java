@@ -67,7 +67,8 @@ class NoOtherOperationTest {
 
     @Test
     void an_update_of_the_pods_that_is_under_way_refuses_and_says_whose_and_which() {
-        Rollout rollout = new Rollout("StatefulSet cache", Map.of("cache-5d9", List.of("cache-0", "cache-1"), "cache-7b4", List.of("cache-2")), List.of("cache-1"));
+        Rollout rollout = new Rollout("StatefulSet cache", Map.of("cache-5d9", List.of("cache-0", "cache-1"), "cache-7b4", List.of("cache-2")),
+                List.of("cache-1"), List.of());
         Says.refuses(NoOtherOperation, asking.updated(rollout).answerOf(gate), "StatefulSet cache", "cache-5d9 on cache-0; cache-1", "cache-7b4 on cache-2",
                 "being replaced: cache-1", "Wait until");
         Says.waits(NoOtherOperation, asking.begun().updated(rollout).answerOf(gate), "StatefulSet cache");
@@ -107,9 +108,10 @@ class NoOtherOperationTest {
                         peers.add(peer(all.get(j)[0], j < i, all.get(j)[1], false));
                     }
                 }
-                somebodyGoes |= gate.ask(new Question(NOTHING, NOTHING, UnavailableNodes.of(Set.of()), Set.of(), Map.of(), OtherOperations.NONE.with(peers),
+                somebodyGoes |= gate.ask(new Question(NOTHING, NOTHING, UnavailableNodes.of(Set.of()), Set.of(), Map.of(),
+                        new OtherOperations(peers, Set.of(), SlotRanges.NONE, List.of(), List.of()),
                         all.get(i)[1],
-                        Moving.NOTHING)).isPassed();
+                        Asking.NO_SLOTS)).isPassed();
             }
             assertTrue(somebodyGoes, "all of them wait for each other in round " + round);
         }

@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.gate.OtherOperations;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
@@ -68,7 +69,9 @@ class ForeignJobTest {
     private Decision leaving(SlotJob... jobs) {
         ClusterView view = entered.view().withReport(id("cache-1"), r -> new NodeReport(r.flavour(), r.version(), r.runId(), r.stateOk(), r.currentEpoch(), r.keys(), r.loading(),
                 r.replication(), r.memory(), r.settings(), r.rows(), r.way(), Stream.of(jobs).toList()));
-        Situation s = entered.with(view).with(entered.others().with(List.of()));
+        OtherOperations withoutPeers = new OtherOperations(List.of(), entered.lent(), entered.guests(), entered.rollouts(),
+                entered.takeovers());
+        Situation s = entered.with(view).with(withoutPeers);
         return LeavePlanner.decide(s, story.maintenance().request());
     }
 

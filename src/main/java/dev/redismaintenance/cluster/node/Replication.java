@@ -25,12 +25,7 @@ public record Replication(Role role, boolean linkUp, boolean syncing, long offse
     }
 
     public Replication(Role role, boolean linkUp, boolean syncing, long offset, long syncReadBytes, long syncTotalBytes, long outputBytesPerSecond,
-            List<ReplicaLink> replicas, Optional<String> from) {
-        this(role, linkUp, syncing, offset, syncReadBytes, syncTotalBytes, outputBytesPerSecond, replicas, from, false, true);
-    }
-
-    public Replication(Role role, boolean linkUp, boolean syncing, long offset, long syncReadBytes, long syncTotalBytes, long outputBytesPerSecond,
             List<ReplicaLink> replicas) {
-        this(role, linkUp, syncing, offset, syncReadBytes, syncTotalBytes, outputBytesPerSecond, replicas, Optional.empty());
+        this(role, linkUp, syncing, offset, syncReadBytes, syncTotalBytes, outputBytesPerSecond, replicas, Optional.empty(), false, true);
     }
 }

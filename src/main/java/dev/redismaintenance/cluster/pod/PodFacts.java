@@ -39,23 +39,9 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
     }
 
     public PodFacts(String name, String uid, Optional<String> ip, Optional<String> kubernetesNode, Optional<String> zone,
-                    boolean nodeClosed, boolean running, boolean ready, boolean terminating, List<String> volumes,
-                    Optional<Mark> mark, long memoryLimit, Optional<String> connection, InServiceGate inService) {
-        this(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, memoryLimit, connection, inService,
-                Reach.UNKNOWN, Optional.empty());
-    }
-
-    public PodFacts(String name, String uid, Optional<String> ip, Optional<String> kubernetesNode, Optional<String> zone,
-                    boolean nodeClosed, boolean running, boolean ready, boolean terminating, List<String> volumes,
-                    Optional<Mark> mark, long memoryLimit, Optional<String> connection) {
-        this(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, memoryLimit, connection,
-                InServiceGate.NOT_DECLARED);
-    }
-
-    public PodFacts(String name, String uid, Optional<String> ip, Optional<String> kubernetesNode, Optional<String> zone,
                     boolean nodeClosed, boolean running, boolean ready, boolean terminating, List<String> volumes, Optional<Mark> mark) {
         this(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, 0, Optional.empty(),
-                InServiceGate.NOT_DECLARED);
+                InServiceGate.NOT_DECLARED, Reach.UNKNOWN, Optional.empty());
     }
 
     /** The same pod with this mark, or without one; its readiness gate follows the mark. */

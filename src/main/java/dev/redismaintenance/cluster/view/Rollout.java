@@ -32,10 +32,6 @@ public record Rollout(String owner, Map<String, List<String>> revisions, List<St
         toCome = List.copyOf(toCome);
     }
 
-    public Rollout(String owner, Map<String, List<String>> revisions, List<String> away) {
-        this(owner, revisions, away, List.of());
-    }
-
     /**
      * The updates of this cluster's pods, including of those that are not members yet or just now.
      *

@@ -44,7 +44,8 @@ final class Imagined {
         if (step instanceof Step.TakeSnapshot) {
             return s.with(Optional.of(new Recorded(SNAPSHOT, Placement.of(s.view(), s.node().orElseThrow(), request.podName(),
                     request.uid(),
-                    request.name(), request.now(), request.reason()), List.of(), true)));
+                    request.name(), request.now(), request.reason()), List.of(), true, Optional.empty(), List.of(), List.of(),
+                    false, Recorded.By.ITSELF)));
         } else if (step instanceof Step.WriteMark w) {
             return marked(Optional.of(w.mark()));
         } else if (step instanceof Step.RemoveMark) {

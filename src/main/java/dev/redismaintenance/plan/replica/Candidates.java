@@ -47,10 +47,6 @@ public final class Candidates {
         this.avoided = s.avoided();
     }
 
-    public Optional<Member> best() {
-        return best(m -> false);
-    }
-
     /** The best one, where those that are wished for go before the others. */
     public Optional<Member> best(Predicate<Member> wished) {
         return view.replicasOf(primary.id()).stream().filter(m -> unfit(m).isEmpty())

@@ -72,11 +72,6 @@ final class Destinations {
     private Destinations() {
     }
 
-    /** No key may be lost. */
-    static SlotPlan of(ClusterView view, Member source, SlotRanges slots, Inventory inventory, Set<NodeId> gone, List<Transfer> told) {
-        return of(view, source, slots, inventory, gone, told, KeyLoss.NONE);
-    }
-
     /**
      * @param told    where the slots were told to go before
      * @param allowed which keys may be lost for want of room

@@ -225,11 +225,11 @@ public final class SlotsOut {
         s.view().openSlots().forEach(o -> lastChoice.remove(o.target()));
         lastChoice.addAll(noTakers);
         Inventory inventory = s.slots().counted().get(target.id());
-        SlotPlan plan = Destinations.of(s.view(), target, slots, inventory, lastChoice, told);
+        SlotPlan plan = Destinations.of(s.view(), target, slots, inventory, lastChoice, told, KeyLoss.NONE);
         if (complete(plan)) {
             return plan;
         }
-        SlotPlan wider = Destinations.of(s.view(), target, slots, inventory, noTakers, told);
+        SlotPlan wider = Destinations.of(s.view(), target, slots, inventory, noTakers, told, KeyLoss.NONE);
         KeyLoss allowed = s.rights().keyLoss();
         return complete(wider) || allowed == KeyLoss.NONE ? wider
                 : Destinations.of(s.view(), target, slots, inventory, noTakers, told, allowed);

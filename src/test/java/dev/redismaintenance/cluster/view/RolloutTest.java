@@ -32,10 +32,12 @@ class RolloutTest {
     void two_revisions_with_a_pod_that_is_not_ready_or_that_goes_are_an_update_under_way() {
         pods.set(0, pod("cache-0", "old", true, false));
         pods.set(1, pod("cache-1", "old", true, true));
-        Rollout terminating = new Rollout(OWNER, Map.of("old", List.of("cache-0", "cache-1"), "new", List.of("cache-2")), List.of("cache-1"));
+        Rollout terminating = new Rollout(OWNER, Map.of("old", List.of("cache-0", "cache-1"), "new", List.of("cache-2")),
+                List.of("cache-1"), List.of());
         assertEquals(List.of(terminating), rollouts(Set.of()));
         pods.set(1, pod("cache-1", "new", false, false));
-        Rollout starting = new Rollout(OWNER, Map.of("old", List.of("cache-0"), "new", List.of("cache-1", "cache-2")), List.of("cache-1"));
+        Rollout starting = new Rollout(OWNER, Map.of("old", List.of("cache-0"), "new", List.of("cache-1", "cache-2")),
+                List.of("cache-1"), List.of());
         assertEquals(List.of(starting), rollouts(Set.of()));
     }
 

@@ -119,7 +119,8 @@ class ReunionTest {
 
     private static Situation asking(Situation s, Member replica, String host) {
         ClusterView view = s.view().withReport(replica.id(), r -> new NodeReport(r.flavour(), r.version(), r.runId(), r.stateOk(), r.currentEpoch(), r.keys(), r.loading(),
-                new Replication(Role.REPLICA, false, false, 1, 0, 0, 0, List.of(), Optional.of(host)), r.memory(), r.settings(), r.rows(), r.way(), r.jobs()));
+                new Replication(Role.REPLICA, false, false, 1, 0, 0, 0, List.of(), Optional.of(host), false, true),
+                r.memory(), r.settings(), r.rows(), r.way(), r.jobs()));
         return seeing(s, view);
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,6 @@ class InServiceTest {
 
     private static PodFacts pod(InServiceGate gate, Optional<Mark> mark, boolean terminating) {
         return new PodFacts("cache-0", "uid", Optional.empty(), Optional.empty(), Optional.empty(), false, true, true, terminating, List.of(), mark, 0,
-                Optional.empty(), gate);
+                Optional.empty(), gate, Reach.UNKNOWN, Optional.empty());
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -33,7 +34,8 @@ class DestinationsTest {
     private static SlotPlan plan(Simulation simulation, String pod, java.util.function.IntToLongFunction bytes) {
         ClusterView view = simulation.view();
         Member source = view.ofPod(pod).orElseThrow();
-        return Destinations.of(view, source, source.slots(), inventory(source.id(), source.slots(), bytes), Set.of(source.id()), List.of());
+        return Destinations.of(view, source, source.slots(), inventory(source.id(), source.slots(), bytes), Set.of(source.id()), List.of(),
+                KeyLoss.NONE);
     }
 
     @Test
@@ -69,7 +71,7 @@ class DestinationsTest {
         NodeId taker = simulation.cluster().id("cache-2");
         SlotPlan plan = Destinations.of(view, source, SlotRanges.of(7, 7), inventory(source.id(), source.slots(), slot -> 1),
                 Set.of(source.id()),
-                List.of(new Transfer(source.id(), taker, source.slots())));
+                List.of(new Transfer(source.id(), taker, source.slots())), KeyLoss.NONE);
         assertEquals(List.of(new Transfer(source.id(), taker, SlotRanges.of(7, 7))), plan.transfers());
     }
 
@@ -95,7 +97,7 @@ class DestinationsTest {
             for (Transfer t : plan.transfers()) {
                 seen = seen.plus(t.slots());
                 count += t.slots().count();
-                long room = Room.of(view, view.members().get(t.to()));
+                long room = Room.of(view, view.members().get(t.to()), KeyLoss.NONE);
                 long comes = t.slots().stream().mapToLong(bytes::get).sum();
                 assertTrue(comes <= room, "seed " + seed + ": " + comes + " of " + room);
                 assertEquals(comes, plan.incoming().get(t.to()), "seed " + seed);
