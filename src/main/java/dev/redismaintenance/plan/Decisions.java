@@ -77,6 +77,13 @@ public final class Decisions {
                 .orElseGet(() -> new Decision.Act(new Step.Replicate(node.id(), primary.id()), reason, message, verdicts));
     }
 
+    /** Makes the node a replica of the primary, if the gates pass. */
+    public static Decision replicate(Situation s, NodeId node, NodeId primary, UnavailableNodes away, Set<NodeId> touched, Reason reason,
+            String message) {
+        return gated(s, s.view().afterReplicate(node, Optional.of(primary)), away, touched, new Step.Replicate(node, primary), reason,
+                message);
+    }
+
     /** The replica becomes an empty primary. */
     public static Decision letGo(Situation s, Member replica, Set<NodeId> touched, Reason reason, String message) {
         return gated(s, s.view().afterReplicate(replica.id(), Optional.empty()), s.awayWithoutTarget(), touched,

@@ -2,7 +2,6 @@ package dev.redismaintenance.plan;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
@@ -99,7 +98,7 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
      * movers of one slot can leave it without an owner (seen on redis 8.0).
      */
     public SlotRanges ours(ClusterView view) {
-        SlotRanges open = SlotRanges.of(view.openSlots().stream().filter(o -> ofOthers(o.source(), o.target(), view)).map(OpenSlot::slot).toList());
+        SlotRanges open = view.open(o -> ofOthers(o.source(), o.target(), view));
         SlotRanges jobs = SlotRanges.union(view.activeJobs().stream().filter(j -> ofOthers(j.source(), j.target(), view) || goesElsewhere(j, view)).map(SlotJob::slots));
         return told().minus(open).minus(jobs);
     }

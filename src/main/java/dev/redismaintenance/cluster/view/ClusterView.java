@@ -111,7 +111,7 @@ public final class ClusterView {
         return open(OpenSlot::importing).minus(open(o -> !o.importing()));
     }
 
-    private SlotRanges open(Predicate<OpenSlot> which) {
+    public SlotRanges open(Predicate<OpenSlot> which) {
         return SlotRanges.of(openSlots.stream().filter(which).map(OpenSlot::slot).toList());
     }
 

@@ -50,6 +50,11 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
                 && pod.filter(p -> p.ready() && !p.terminating() && !p.closed()).isPresent();
     }
 
+    /** Returns "does not answer" for a message, with the cause if it is known. */
+    public String noAnswer() {
+        return "does not answer" + problem.map(p -> " (" + p + ")").orElse("");
+    }
+
     /** By what it shows that it cannot write to its disk. */
     public Optional<String> diskTrouble() {
         return report.flatMap(r -> r.persistence().trouble());

@@ -74,7 +74,7 @@ public final class Reunion {
         this.s = s;
         this.members = s.recorded().filter(Recorded::thisActivation).map(r -> r.placement().positions().keySet()).orElseGet(() -> s.view()
                 .members().keySet());
-        this.here = s.view().all().stream().filter(m -> members.contains(m.id()) && m.reachable() && !m.isolated() && canBeMet(m)).toList();
+        this.here = s.view().all().stream().filter(m -> members.contains(m.id()) && m.reachable() && !m.isolated() && ip(m).isPresent()).toList();
         this.byId = here.stream().collect(Collectors.toMap(Member::id, m -> m));
     }
 
@@ -283,10 +283,6 @@ public final class Reunion {
     /** Where the others reach it. */
     private static Optional<String> ip(Member m) {
         return Membership.announced(m).or(() -> m.pod().flatMap(PodFacts::ip));
-    }
-
-    private static boolean canBeMet(Member m) {
-        return m.pod().flatMap(PodFacts::ip).isPresent() || ip(m).isPresent();
     }
 
     private String names(Set<NodeId> group) {

@@ -15,7 +15,6 @@ import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.replica.Candidates;
 import dev.redismaintenance.plan.replica.StandIn;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
@@ -77,8 +76,7 @@ final class DemotionPlanner {
     /** Before anything is changed. Empty: the gates pass. */
     Optional<Decision> admit() {
         Way way = way();
-        Optional<Decision> full = diskFull(way);
-        return full.isPresent() ? full : admit(way);
+        return diskFull(way).or(() -> admit(way));
     }
 
     private Optional<Decision> admit(Way way) {
@@ -121,7 +119,8 @@ final class DemotionPlanner {
         return switch (way) {
             case HANDOVER -> Optional.of(handOver(heir().orElseThrow()));
             case AWAIT -> Optional.of(await());
-            case SPARE -> pinReplicas().or(standIn::next);
+            // Pinned first: with one replica more than it needs, the shard would lose one to a shard that has none.
+            case SPARE -> Pin.replicasOf(s, target).or(standIn::next);
             case SLOTS -> slotsOut().move().map(this::afterHandover);
             case NONE -> Optional.of(Decisions.refuse(Reason.NoEligibleReplica, nobody()));
         };
@@ -143,13 +142,6 @@ final class DemotionPlanner {
                                 + "space in this pod. Until then only an in-sync replica can "
                                 + "take over: "
                                 + candidates.whyNone()));
-    }
-
-    /** With a replica more than it needs, the shard would be one that a replica leaves for another that has none. */
-    private Optional<Decision> pinReplicas() {
-        return s.view().replicasOf(target.id()).stream()
-                .flatMap(r -> Pin.pin(r, s.recorded()).stream())
-                .findFirst();
     }
 
     private Way way() {
@@ -246,17 +238,9 @@ final class DemotionPlanner {
     }
 
     private Decision handOver(Member to) {
-        return Candidates.notReady(s.view(), target, to)
-                .map(l -> Decisions.wait(Reason.WaitingForReplica, l))
-                .orElseGet(() -> Decisions.gated(
-                        s,
-                        s.view().afterHandover(target.id(), to.id()),
-                        departure.steps(),
-                        Set.of(target.id()),
-                        new Step.Handover(target.id(), to.id()),
-                        Reason.HandingOver,
-                        "failing over the shard of " + target.name() + " (slots " + target.slots() + ") to " + to.name()
-                                + to.pod().map(PodFacts::besides).orElse("")));
+        String message = "failing over the shard of " + target.name() + " (slots " + target.slots() + ") to " + to.name()
+                + to.pod().map(PodFacts::besides).orElse("");
+        return Candidates.handOver(s, target, to, departure.steps(), target.id(), Reason.HandingOver, message);
     }
 
     private String nobody() {

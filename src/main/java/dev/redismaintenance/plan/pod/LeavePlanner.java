@@ -156,9 +156,8 @@ public final class LeavePlanner {
         return s.view().all().stream().filter(m -> m.role() == Role.PRIMARY && m.slots().isEmpty() && m.available() && !s.lent().contains(m.id()))
                 .filter(m -> m.report().filter(r -> r.keys() == 0).isPresent())
                 .filter(m -> Optional.ofNullable(placement().positions().get(m.id())).flatMap(Position::primary).filter(node.id()::equals).isPresent())
-                .findFirst().map(m -> Decisions.gated(s, s.view().afterReplicate(m.id(), Optional.of(node.id())), s.awayWithoutTarget(),
-                Set.of(m.id()),
-                        new Step.Replicate(m.id(), node.id()), Reason.RestoringShards, m.name() + " becomes a replica of " + node.name() + " again"));
+                .findFirst().map(m -> Decisions.replicate(s, m.id(), node.id(), s.awayWithoutTarget(), Set.of(m.id()),
+                        Reason.RestoringShards, m.name() + " becomes a replica of " + node.name() + " again"));
     }
 
     /** Those of its settings that have the value maintenance gives them; all that it may change where the server cannot be asked. */
@@ -304,11 +303,8 @@ public final class LeavePlanner {
             return Pin.pin(node, s.recorded()).or(() -> Optional.of(replicate(node, owner)));
         }
         if (was.role() == Role.PRIMARY) {
-            Optional<String> lacks = Candidates.notReady(s.view(), owner, node);
-            return Optional.of(lacks.map(l -> Decisions.wait(Reason.WaitingForReplica, l)).orElseGet(() -> Decisions.gated(s,
-                    s.view().afterHandover(owner.id(), node.id()), s.awayWithoutTarget(), Set.of(node.id()),
-                    new Step.Handover(owner.id(), node.id()), Reason.RestoringShards,
-                    "failing over the shard (slots " + owner.slots() + ") from " + owner.name() + " back to " + node.name())));
+            return Optional.of(Candidates.handOver(s, owner, node, s.awayWithoutTarget(), node.id(), Reason.RestoringShards,
+                    "failing over the shard (slots " + owner.slots() + ") from " + owner.name() + " back to " + node.name()));
         }
         // while a spare stands in for it, it has to be as good as the spare; else it may lag as it may have done before
         return node.inSync() || s.loans().isEmpty() && node.receivesStream() ? Optional.empty()
@@ -321,8 +317,7 @@ public final class LeavePlanner {
         boolean replaced = s.loans().stream().flatMap(l -> s.view().member(l.spare()).stream())
                 .anyMatch(spare -> spare.replicaOf(owner.id()) && spare.inSync());
         return replaced ? Decisions.copy(s, node, owner, s.awayWithoutTarget(), Set.of(node.id()), Reason.RestoringShards, message)
-                : Decisions.gated(s, s.view().afterReplicate(node.id(), Optional.of(owner.id())), s.awayWithoutTarget(), Set.of(node.id()),
-                        new Step.Replicate(node.id(), owner.id()), Reason.RestoringShards, message);
+                : Decisions.replicate(s, node.id(), owner.id(), s.awayWithoutTarget(), Set.of(node.id()), Reason.RestoringShards, message);
     }
 
     private Optional<Decision> gatherReplicas() {
@@ -415,12 +410,8 @@ public final class LeavePlanner {
         }
         Candidates candidates = new Candidates(s, spare, s.awayWithoutTarget().down(), true);
         return candidates.best(m -> placement().positions().containsKey(m.id()) && placement().positions().get(m.id()).role() == Role.PRIMARY)
-                .map(heir -> Candidates.notReady(s.view(), spare, heir).map(l -> Decisions.wait(Reason.WaitingForReplica, l))
-                        .orElseGet(() -> Decisions.gated(s, s.view().afterHandover(spare.id(), heir.id()), s.awayWithoutTarget(),
-                        Set.of(spare.id()),
-                                new Step.Handover(spare.id(), heir.id()), Reason.RestoringShards, "failing over the shard (slots "
-                                        + spare.slots()
-                                        + ") from the spare node " + spare.name() + " to " + heir.name())));
+                .map(heir -> Candidates.handOver(s, spare, heir, s.awayWithoutTarget(), spare.id(), Reason.RestoringShards,
+                        "failing over the shard (slots " + spare.slots() + ") from the spare node " + spare.name() + " to " + heir.name()));
     }
 
     private static Set<NodeId> touched(Member spare) {
@@ -458,7 +449,7 @@ public final class LeavePlanner {
             return Optional.of(new Decision.Done(Reason.Restored, how + "; the snapshot " + recorded.snapshot()
                     + " was created in advance and stays", List.of()));
         }
-        String snapshot = recorded.superseded().orElse(recorded.snapshot());
+        String snapshot = recorded.notes();
         return Optional.of(Decisions.act(new Step.DeleteSnapshot(snapshot), Reason.CleaningUp, "deleting the snapshot " + snapshot + "; " + how));
     }
 

@@ -1,7 +1,6 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.settings.SettingsBack;
 import java.util.ArrayList;
@@ -16,7 +15,7 @@ public final class LeftBehind {
         List<String> left = new ArrayList<>();
         s.recorded().ifPresent(r -> {
             left.addAll(new SettingsBack(s, r).left());
-            SlotRanges open = SlotRanges.of(s.view().openSlots().stream().map(OpenSlot::slot).toList()).common(s.ours());
+            SlotRanges open = s.view().open(slot -> true).common(s.ours());
             if (!open.isEmpty()) {
                 left.add("slots " + open + " are open after an interrupted migration; close them with redis-cli --cluster fix");
             }

@@ -3,15 +3,14 @@ package dev.redismaintenance.plan.rehearsal;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.SlotPlan;
 import dev.redismaintenance.plan.Step;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,19 +34,13 @@ record Estimate(long bytes, long seconds) {
     }
 
     private static Estimate moving(Step.MoveSlots move, Situation s) {
-        long bytes = 0;
+        long bytes = SlotPlan.of(move.transfers(), s.slots().counted()).incoming().values().stream().mapToLong(Long::longValue).sum();
         boolean atomic = true;
         for (Transfer t : move.transfers()) {
-            bytes += bytes(t, s);
             atomic &= way(s.view(), t.from()).equals(way(s.view(), t.to()))
                     && s.view().member(t.from()).flatMap(Room::way).filter(MoveWay::atomic).isPresent();
         }
         return of(bytes, atomic ? ATOMIC : KEY_BY_KEY);
-    }
-
-    private static long bytes(Transfer t, Situation s) {
-        Map<NodeId, Inventory> counted = s.slots().counted();
-        return counted.containsKey(t.from()) ? counted.get(t.from()).bytes(t.slots()) : 0;
     }
 
     private static Optional<MoveWay> way(ClusterView view, NodeId id) {

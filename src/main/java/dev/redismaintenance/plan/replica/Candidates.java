@@ -10,10 +10,12 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
+import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +94,7 @@ public final class Candidates {
 
     private Optional<String> unfit(Member m) {
         if (!m.reachable()) {
-            return Optional.of("does not answer" + m.problem().map(p -> " (" + p + ")").orElse(""));
+            return Optional.of(m.noAnswer());
         }
         if (m.pod().filter(PodFacts::closed).isPresent()) {
             return Optional.of("is in maintenance");
@@ -117,6 +119,14 @@ public final class Candidates {
 
     private static long offset(Member m) {
         return m.report().map(r -> r.replication().offset()).orElse(0L);
+    }
+
+    /** Fails the shard over if the gates pass, or waits until the replica is ready for it. */
+    public static Decision handOver(Situation s, Member from, Member to, UnavailableNodes away, NodeId touched, Reason reason,
+            String message) {
+        return notReady(s.view(), from, to).map(why -> Decisions.wait(Reason.WaitingForReplica, why))
+                .orElseGet(() -> Decisions.gated(s, s.view().afterHandover(from.id(), to.id()), away, Set.of(touched),
+                        new Step.Handover(from.id(), to.id()), reason, message));
     }
 
     /**

@@ -9,7 +9,6 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.Step;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -29,29 +28,18 @@ public final class ChainedReplicas {
         return s.view().all().stream()
                 .filter(m -> hangs(s, m))
                 .min(Comparator.comparing(m -> !m.reachable()))
-                .map(m -> {
-                    Member primary = s.view().primaryOf(m.id()).orElseThrow();
-                    String what = m.name() + " still replicates from "
-                            + m.primary().map(s.view()::nameOf).orElse("an unknown node")
-                            + ", which is no longer a primary";
-                    return m.reachable()
-                            ? Decisions.gated(
-                                    s,
-                                    s.view().afterReplicate(m.id(), Optional.of(primary.id())),
-                                    away,
-                                    Set.of(m.id()),
-                                    new Step.Replicate(m.id(), primary.id()),
-                                    reason,
-                                    what + "; it becomes a replica of " + primary.name())
-                            : Decisions.wait(
-                                    Reason.WaitingForReplica,
-                                    what + ", and does not answer"
-                                            + m.problem()
-                                                    .map(p -> " (" + p + ")")
-                                                    .orElse("") + ". Run CLUSTER REPLICATE "
-                                            + primary.id().value()
-                                            + " on it");
-                });
+                .map(m -> reattach(s, m, away, reason));
+    }
+
+    private static Decision reattach(Situation s, Member replica, UnavailableNodes away, Reason reason) {
+        Member primary = s.view().primaryOf(replica.id()).orElseThrow();
+        String what = replica.name() + " still replicates from "
+                + replica.primary().map(s.view()::nameOf).orElse("an unknown node") + ", which is no longer a primary";
+        if (!replica.reachable()) {
+            return Decisions.wait(Reason.WaitingForReplica, what + ", and " + replica.noAnswer() + ". Run CLUSTER REPLICATE " + primary.id() + " on it");
+        }
+        String message = what + "; it becomes a replica of " + primary.name();
+        return Decisions.replicate(s, replica.id(), primary.id(), away, Set.of(replica.id()), reason, message);
     }
 
     /** One that is dead is no copy, whomever it follows; what goes with the node's machine is none for long. */

@@ -12,7 +12,6 @@ import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.Step;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +69,7 @@ public final class MigratedReplicas {
         SlotRanges itsShard = placement.shardSlots(host.get().id());
         boolean hadReplicas = count(itsShard) > 1;
         List<Member> own = s.view().replicasOf(host.get().id()).stream()
-                .filter(m -> !m.id().equals(was.id()) && ofShard(m, itsShard))
+                .filter(m -> !m.id().equals(was.id()) && belonged(m.id(), itsShard))
                 .toList();
         if (hadReplicas && own.isEmpty()) {
             return Optional.empty();
@@ -82,14 +81,8 @@ public final class MigratedReplicas {
                     Reason.WaitingForReplica,
                     what + " and returns when " + own.get(0).name() + " replicates again"));
         }
-        Decision back = Decisions.gated(
-                s,
-                s.view().afterReplicate(was.id(), Optional.of(home.get().id())),
-                s.awayWithoutTarget(),
-                Set.of(was.id(), host.get().id()),
-                new Step.Replicate(was.id(), home.get().id()),
-                Reason.RestoringShards,
-                what + " and returns");
+        Set<NodeId> touched = Set.of(was.id(), host.get().id());
+        Decision back = Decisions.replicate(s, was.id(), home.get().id(), s.awayWithoutTarget(), touched, Reason.RestoringShards, what + " and returns");
         // where it is needed it stays, which is told as a difference
         return back instanceof Decision.Refuse ? Optional.empty() : Optional.of(back);
     }
@@ -109,11 +102,10 @@ public final class MigratedReplicas {
     /** Nodes that the shard had. */
     private long count(SlotRanges shard) {
         return placement.positions().keySet().stream()
-                .filter(id -> !shard.isEmpty() && placement.shardSlots(id).equals(shard))
-                .count();
+                .filter(id -> belonged(id, shard)).count();
     }
 
-    private boolean ofShard(Member m, SlotRanges shard) {
-        return !shard.isEmpty() && placement.shardSlots(m.id()).equals(shard);
+    private boolean belonged(NodeId id, SlotRanges shard) {
+        return !shard.isEmpty() && placement.shardSlots(id).equals(shard);
     }
 }

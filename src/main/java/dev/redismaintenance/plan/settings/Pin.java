@@ -6,6 +6,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
+import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import java.util.Optional;
 
@@ -24,10 +25,15 @@ public final class Pin {
                 "setting " + step.name() + " to " + step.value() + " on " + node.name() + ", so that it stays in its shard"));
     }
 
+    /** Pins the next replica of this primary. */
+    public static Optional<Decision> replicasOf(Situation s, Member primary) {
+        return s.view().replicasOf(primary.id()).stream().flatMap(r -> pin(r, s.recorded()).stream()).findFirst();
+    }
+
     /** Why it could not be pinned; empty where it is. */
     public static Optional<String> lacking(Member node, Optional<Recorded> recorded) {
         if (!node.reachable()) {
-            return Optional.of(node.name() + " does not answer" + node.problem().map(p -> " (" + p + ")").orElse(""));
+            return Optional.of(node.name() + " " + node.noAnswer());
         }
         String name = Setting.ALLOW_REPLICA_MIGRATION;
         boolean pinned = node.report().flatMap(r -> r.setting(name)).filter(Setting.given(name)::equals).isPresent();

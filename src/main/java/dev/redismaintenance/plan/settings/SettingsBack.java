@@ -43,7 +43,7 @@ public final class SettingsBack {
      * refuse holds nothing up here; the safety check for commands names it.
      */
     public Optional<Decision> ofEarlierVersions() {
-        return putBack(ours().filter(o -> Setting.CHANGED_BEFORE.contains(o.name()) && !refused(o.node())));
+        return putBack(ours().filter(o -> Setting.CHANGED_BEFORE.contains(o.name()) && !Decisions.settingsDenied(s, o.node())));
     }
 
     private Optional<Decision> putBack(Stream<Ours> ours) {
@@ -55,10 +55,6 @@ public final class SettingsBack {
     /** A third value is somebody else's and stays. A server that is down forgets its run-time settings anyway. */
     private Optional<Step.SetSetting> back(NodeId id, String name) {
         return placement.setting(id, name).filter(was -> stillOurs(id, name, was).isPresent() && !refusesNow(id, name)).map(was -> new Step.SetSetting(id, name, was));
-    }
-
-    private boolean refused(NodeId id) {
-        return Decisions.settingsDenied(s, id);
     }
 
     /** The value that it has of us. */

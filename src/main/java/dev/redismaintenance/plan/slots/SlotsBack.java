@@ -5,7 +5,6 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.MoveWay;
-import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
@@ -109,8 +108,7 @@ public final class SlotsBack {
     }
 
     private boolean isOpen(Transfer t) {
-        SlotRanges open = SlotRanges.of(s.view().openSlots().stream().map(OpenSlot::slot).toList());
-        return t.slots().minus(open).isEmpty();
+        return t.slots().minus(s.view().open(slot -> true)).isEmpty();
     }
 
     /** What stands in the way of taking the slots back, and what has to be known before it can be said; before the node is opened. */
@@ -195,10 +193,8 @@ public final class SlotsBack {
         boolean onlyOurs = primary.filter(p -> p.voter() && p.slots().minus(shard()).minus(s.guests()).isEmpty()).isPresent();
         if (onlyOurs) {
             Member p = primary.get();
-            return Candidates.notReady(s.view(), p, node).map(l -> Decisions.wait(Reason.WaitingForReplica, l))
-                    .orElseGet(() -> Decisions.gated(s, s.view().afterHandover(p.id(), node.id()), s.awayWithoutTarget(), Set.of(node.id()),
-                            new Step.Handover(p.id(), node.id()), Reason.TakingSlotsBack,
-                            "failing over the slots " + p.slots() + " from " + p.name() + " back to " + node.name()));
+            return Candidates.handOver(s, p, node, s.awayWithoutTarget(), node.id(), Reason.TakingSlotsBack,
+                    "failing over the slots " + p.slots() + " from " + p.name() + " back to " + node.name());
         }
         return Decisions.letGo(s, node, Set.of(node.id()), Reason.TakingSlotsBack,
                 node.name() + " becomes a primary again, to take its slots back");

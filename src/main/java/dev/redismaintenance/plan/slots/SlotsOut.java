@@ -112,7 +112,7 @@ public final class SlotsOut {
         if (!target.reachable()) {
             return Optional.of(Decisions.wait(Reason.WaitingForPod, target.name() + " does not answer, so its slots cannot move"));
         }
-        return nobodyAble().or(this::count).or(this::librariesMissing).or(this::pinReplicas).or(this::next);
+        return nobodyAble().or(this::count).or(this::librariesMissing).or(() -> Pin.replicasOf(s, target)).or(this::next);
     }
 
     /** Slots without a place are the reason why the node would be left with a copy. */
@@ -261,11 +261,7 @@ public final class SlotsOut {
         return Decisions.wait(Reason.MovingSlots, "the slots of " + target.name() + " are moving" + unpinned());
     }
 
-    private Optional<Decision> pinReplicas() {
-        return s.view().replicasOf(target.id()).stream().flatMap(r -> Pin.pin(r, s.recorded()).stream()).findFirst();
-    }
-
-    /** They are brought home at the end ({@code Wanderers}). */
+    /** They are brought home at the end ({@code MigratedReplicas}). */
     private String unpinned() {
         List<String> lacking = s.view().replicasOf(target.id()).stream().flatMap(r -> Pin.lacking(r, s.recorded()).stream()).toList();
         return lacking.isEmpty() ? "" : "; a replica may leave the shard with the last slot, until this maintenance ends: "
@@ -301,7 +297,7 @@ public final class SlotsOut {
 
     /** The slot that goes last: the one with the fewest bytes, none when it is the only one. */
     private SlotRanges keeper(Inventory inventory) {
-        SlotRanges open = SlotRanges.of(s.view().openSlots().stream().filter(o -> o.source().equals(target.id())).map(o -> o.slot()).toList());
+        SlotRanges open = s.view().open(o -> o.source().equals(target.id()));
         return target.slots().count() == 1 ? SlotRanges.NONE : target.slots().minus(open).stream().boxed()
                 .min(Comparator.comparing((Integer slot) -> inventory.bytes(slot)).thenComparing(slot -> inventory.keys(slot)).thenComparing(slot -> slot))
                 .map(slot -> SlotRanges.of(slot, slot)).orElse(SlotRanges.NONE);
