@@ -1,6 +1,6 @@
 package dev.redismaintenance.api;
 
-/** May keys be lost where slots move and no other primary has room for them? */
+/** Says whether keys may be lost when slots must move and no other primary has room for them. */
 public enum AllowKeyLoss {
     Never,
     /** Primaries that are full take slots too where they evict keys, and evict by their own policy. */

@@ -1,6 +1,6 @@
 package dev.redismaintenance.api;
 
-/** May the maintenance of a Kubernetes Node have pods recreated on other machines? */
+/** Says when the maintenance of a Kubernetes Node may evict pods, so that they are recreated on other Nodes. */
 public enum EvictPods {
     /** Only where otherwise no copy of a shard, or no majority, would remain outside the machine. */
     WhenNeeded,

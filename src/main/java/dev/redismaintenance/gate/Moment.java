@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which gates have a say at which moment? All are asked each time, and what they find is told; only those named here can hold a step up. So
- * a new gate has a say where its author writes it, and nowhere else.
+ * Lists the gates that can block a step in each phase of a maintenance. All gates are always evaluated and reported. A new gate blocks only
+ * in the phases that list it here.
  */
 public enum Moment {
     /** Before a maintenance begins, and before each of its steps that changes the cluster. */
@@ -23,53 +23,49 @@ public enum Moment {
             CapacityAvailable,
             CommandsPermitted,
             NoOtherOperation),
-    /** Slots leave a node and have no place yet: that its own copy goes with them is no reason against it. */
-    SLOTS_GO(ClusterHealthy,
+    /** The slots of a node have no target yet. RedundancyKept is left out, because it would count the node as their only copy. */
+    SLOT_PLANNING(ClusterHealthy,
             QuorumSafe,
             CapacityAvailable,
             CommandsPermitted,
             NoOtherOperation),
-    /** Nobody can take the shard over. That is the better answer than that the shard would have no copy. */
-    WITHOUT_HEIR(ClusterHealthy,
+    /** No replica can take over. RedundancyKept is left out, because the missing replica is the more useful reason to report. */
+    NO_ELIGIBLE_REPLICA(ClusterHealthy,
             QuorumSafe,
             CapacityAvailable,
             CommandsPermitted,
             NoOtherOperation),
-    /** Slots of this maintenance are half-way, and are not left lying for another one's sake. */
-    GO_ON_HALF_WAY(ClusterHealthy,
+    /** A slot migration of this maintenance is unfinished. It continues without waiting for other maintenances. */
+    OWN_SLOTS_OPEN(ClusterHealthy,
             QuorumSafe,
             RedundancyKept,
             CapacityAvailable,
             CommandsPermitted),
-    /** Slots that somebody has left half-way are finished, which puts the cluster in order. */
-    FINISH_HALF_WAY(QuorumSafe,
+    /** Before someone else's unfinished slot migration is completed, which makes the cluster healthy again. */
+    FOREIGN_SLOTS_OPEN(QuorumSafe,
             CapacityAvailable,
             CommandsPermitted,
             NoOtherOperation),
-    /** The node is opened again. Quorum and copies are asked about before each step that follows. */
+    /** Before the node returns to service. Quorum and redundancy are checked before each later step. */
     OPENING(ClusterHealthy, CapacityAvailable, CommandsPermitted, NoOtherOperation),
-    /** The node is in maintenance: whose turn it is matters only to who wants to change something. */
+    /** The node is in maintenance. Nothing is changed, so other operations do not matter. */
     IN_MAINTENANCE(ClusterHealthy,
             QuorumSafe,
             RedundancyKept,
             CapacityAvailable,
             CommandsPermitted),
-    /** A snapshot is made ahead, and nothing is changed. */
-    RECORD_AHEAD(ClusterHealthy, NoOtherOperation);
+    /** Before a snapshot is taken in advance, which changes nothing. */
+    ADVANCE_SNAPSHOT(ClusterHealthy, NoOtherOperation);
 
-    @SuppressWarnings("ImmutableEnumChecker") // nobody else gets hold of it
+    @SuppressWarnings("ImmutableEnumChecker") // The set never leaves this class.
     private final Set<GateName> gates;
 
     Moment( GateName first, GateName... others) {
         this.gates = EnumSet.of(first, others);
     }
 
-    public boolean hears(GateName gate) {
-        return gates.contains(gate);
-    }
-
-    /** Of these answers those that count now. */
+    /** Returns the verdicts of the gates that can block in this phase. */
     public List<Verdict> heard(List<Verdict> all) {
-        return all.stream().filter(verdict -> hears(verdict.gate())).toList();
+        return all.stream().filter(verdict -> gates.contains(verdict.gate())).toList();
     }
 }

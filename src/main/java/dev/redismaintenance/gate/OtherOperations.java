@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What others do in the cluster, or have done and not undone yet.
+ * Operations of others in the cluster that are running or not undone yet.
  *
- * @param peers     other maintenances of this cluster
- * @param lent      spares that the snapshots of other maintenances name as lent: they go home from where they are now
- * @param guests    slots that other maintenances have told to go: wherever they are, they go home when those end
- * @param rollouts  updates of the cluster's pods by their owner that are under way
- * @param takeovers failovers that were not ours, of a moment ago or under way
+ * @param peers other maintenances of this cluster
+ * @param lent spare nodes that other maintenances use as replicas, and will return to their former roles
+ * @param guests slots that other maintenances migrate away, and will migrate back when they end
+ * @param rollouts running updates of the cluster's pods by their owner
+ * @param takeovers running or recent failovers that this operator did not start
  */
 public record OtherOperations(
         List<Peer> peers, Set<NodeId> lent, SlotRanges guests, List<Rollout> rollouts, List<Takeover> takeovers) {
@@ -27,7 +27,7 @@ public record OtherOperations(
         takeovers = List.copyOf(takeovers);
     }
 
-    /** The same with other failovers. */
+    /** Returns a copy with these failovers. */
     public OtherOperations after(List<Takeover> failovers) {
         return new OtherOperations(peers, lent, guests, rollouts, failovers);
     }

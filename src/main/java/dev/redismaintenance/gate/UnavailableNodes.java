@@ -5,10 +5,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which nodes are not counted on?
+ * The nodes that the safety checks count as unavailable.
  *
- * @param down    may go down at any moment: an election has to be won without them
- * @param leaving those, and whatever is about to leave its machine: it is no copy for long
+ * @param down nodes that may go down at any moment, so that an election must succeed without them
+ * @param leaving those nodes, and all whose pods are about to leave their worker; they do not count as copies of a shard
  */
 public record UnavailableNodes(Set<NodeId> down, Set<NodeId> leaving) {
     public UnavailableNodes {

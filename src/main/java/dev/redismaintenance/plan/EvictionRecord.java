@@ -3,22 +3,21 @@ package dev.redismaintenance.plan;
 import java.time.Duration;
 
 /**
- * An eviction that was asked for. It is noted before, so that no pod is evicted twice for the same purpose.
+ * A requested eviction. It is recorded before the request is sent, so that no pod is evicted twice for the same purpose.
  *
- * @param uid of the pod that was to go; a pod of the same name with another one has been made in its place
- * @param age since it was asked for first
+ * @param uid the UID of the pod to evict; a pod with the same name and another UID is its replacement
+ * @param age the time since the first request
  */
 public record EvictionRecord(String pod, Purpose purpose, String uid, Duration age) {
 
-    /** What a pod is evicted for. */
     public enum Purpose {
-        /** It is to serve on another machine, for no other copy of its shard is outside this one. */
+        /** The pod must serve on another worker, because its shard has no copy outside this one. */
         MOVE,
-        /** No pod of the cluster is to be left on the machine. */
+        /** No pod of the cluster may remain on the worker. */
         EMPTY,
-        /** It may come back to the machine that it was on. */
+        /** The pod may return to its former worker. */
         RETURN,
-        /** None: it did not become ready on another machine, and all that was begun for the maintenance is undone. */
+        /** Not an eviction: the pod did not become ready on another worker, so the maintenance is undone. */
         GIVEN_UP
     }
 }

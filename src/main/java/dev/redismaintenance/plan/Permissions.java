@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What may be done.
+ * What the Redis user and the request allow.
  *
- * @param denied      by node, commands that the account may not run
- * @param slotsDenied by node, commands that the account may not run and that only moving slots needs
- * @param overrides   gates that are to be passed over
- * @param keyLoss     which keys may be lost for want of room
+ * @param denied by node, the commands that the Redis user may not run
+ * @param slotsDenied the same for commands that only slot migrations need
+ * @param overrides the gates that must not block
+ * @param keyLoss the keys that may be lost for lack of memory
  */
 public record Permissions(
         Map<NodeId, List<String>> denied, Map<NodeId, List<String>> slotsDenied, Overrides overrides, KeyLoss keyLoss) {

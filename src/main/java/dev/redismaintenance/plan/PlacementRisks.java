@@ -8,33 +8,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What would the next failure of a machine cost, where a pod has come back to another one than it was recorded on? */
+/** Checks whether a worker failure would do more harm because a pod now runs on another worker than its snapshot recorded. */
 public final class PlacementRisks {
     private PlacementRisks() {}
 
     /**
-     * Why it would cost more than before, where it would: copies of its shard have come together, or so many primaries that no majority
-     * would be left.
+     * Describes the new risk, if there is one: copies of the pod's shard share a worker, or that worker's failure leaves no majority of
+     * primaries.
      *
-     * @param was      how all stood, and stands when the node has its role again
+     * @param recorded the recorded placement, which holds again when the node has its role back
      * @param machines by pod, the Kubernetes Node on which it runs now
      */
-    public static Optional<String> worse(Placement was, Map<String, String> machines) {
-        Optional<Position> own = Optional.ofNullable(was.own());
+    public static Optional<String> worse(Placement recorded, Map<String, String> machines) {
+        Optional<Position> own = Optional.ofNullable(recorded.own());
         Optional<String> machine = own.map(Position::podName)
                 .map(machines::get)
                 .filter(m -> !own.flatMap(Position::kubernetesNode).equals(Optional.of(m)));
         if (machine.isEmpty()) {
             return Optional.empty();
         }
-        String told = "pod " + own.get().podName() + " now runs on Kubernetes Node " + machine.get()
+        String prefix = "pod " + own.get().podName() + " now runs on Kubernetes Node " + machine.get()
                 + own.get().kubernetesNode().map(m -> " instead of " + m).orElse("") + ", ";
-        return copies(own.get(), was.positions().values(), machines, machine.get())
-                .or(() -> majority(own.get(), was.positions().values(), machines, machine.get()))
-                .map(why -> told + why);
+        return colocatedCopies(own.get(), recorded.positions().values(), machines, machine.get())
+                .or(() -> colocatedPrimaries(own.get(), recorded.positions().values(), machines, machine.get()))
+                .map(why -> prefix + why);
     }
 
-    private static Optional<String> copies(
+    private static Optional<String> colocatedCopies(
             Position own, Collection<Position> all, Map<String, String> machines, String machine) {
         List<Position> others = all.stream()
                 .filter(p -> !p.id().equals(own.id()) && shard(p).equals(shard(own)))
@@ -55,7 +55,7 @@ public final class PlacementRisks {
                                                 + " copies"));
     }
 
-    private static Optional<String> majority(
+    private static Optional<String> colocatedPrimaries(
             Position own, Collection<Position> all, Map<String, String> machines, String machine) {
         List<Position> voters = all.stream().filter(p -> !p.slots().isEmpty()).toList();
         long now = voters.stream()
@@ -64,13 +64,13 @@ public final class PlacementRisks {
         long before = voters.stream()
                 .filter(p -> p.kubernetesNode().equals(own.kubernetesNode()))
                 .count();
-        return !own.slots().isEmpty() && takesMajority(now, voters.size()) && !takesMajority(before, voters.size())
+        return !own.slots().isEmpty() && losesMajority(now, voters.size()) && !losesMajority(before, voters.size())
                 ? Optional.of("with " + now + " of " + voters.size()
                         + " primaries: if that machine fails, no replica can be promoted")
                 : Optional.empty();
     }
 
-    private static boolean takesMajority(long gone, int voters) {
+    private static boolean losesMajority(long gone, int voters) {
         return voters - gone < voters / 2 + 1;
     }
 

@@ -1,10 +1,10 @@
 package dev.redismaintenance.plan;
 
-/** What goes together with the node of a pod? */
+/** What else is taken out of service with the node of a pod. */
 public enum Scope {
-    /** Its machine: when the node is in maintenance, the machine may be serviced. */
+    /** The pod's worker, which may be serviced as soon as the node is in maintenance. */
     MACHINE,
-    /** The other nodes of its machine, one after another: when all of them have left, the machine may be serviced. */
+    /** The other nodes of the pod's worker, one after another. The worker may be serviced when all are in maintenance. */
     PART,
     /** Nothing: the pod moves to another machine, and serves there. */
     MOVE

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Which slots go from where to where?
+ * The planned slot migrations.
  *
- * @param incoming by taker, bytes
- * @param unplaced bytes without a taker
+ * @param incoming by target node, the bytes that it receives
+ * @param unplaced the bytes for which no target was found
  */
 public record SlotPlan(List<Transfer> transfers, Map<NodeId, Long> incoming, long unplaced, SlotRanges unplacedSlots) {
     public static SlotPlan of(List<Transfer> transfers, Map<NodeId, Inventory> counted) {

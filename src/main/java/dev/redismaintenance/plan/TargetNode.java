@@ -5,16 +5,16 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Optional;
 
 /**
- * Whom a decision is about.
+ * The pod and the cluster node that a decision is about.
  *
- * @param pod     the pod that the request names, where it exists
- * @param node    the cluster node behind it: what its server says, else what the snapshot recorded
- * @param trouble why the server in that pod could not be asked, when it could not
+ * @param pod the pod that the request names, if it exists
+ * @param node the node ID that the pod's server reports, or else the one in the snapshot
+ * @param trouble why the pod's server could not be queried
  */
 public record TargetNode(Optional<PodFacts> pod, Optional<NodeId> node, Optional<Trouble> trouble) {
     public static final TargetNode NOBODY = new TargetNode(Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** The same in another pod, or with more known of it. */
+    /** Returns a copy with another pod, or with newer facts about the same pod. */
     public TargetNode in(Optional<PodFacts> other) {
         return new TargetNode(other, node, trouble);
     }

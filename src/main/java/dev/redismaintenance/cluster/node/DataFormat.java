@@ -6,10 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whose data can a server read? Before each key that it hands over, and before each full copy, a server writes the version of its format,
- * and none reads a newer one (their {@code rdb.h}: redis 7.0 has 10, 7.2 has 11, 7.4 and 8.0 have 12; valkey 7.2 to 8.1 have 11, 9.0 and
- * 9.1 have 80, and read nothing from 12 to 79). Of a later release it is not known here whether its format is a new one, so it is taken for
- * that.
+ * Decides from two server versions whether one server can read the data of the other.
+ *
+ * <p>Each migrated key and each full copy carries its RDB version, and no server reads a newer one. According to {@code rdb.h}, Redis 7.0
+ * has version 10, 7.2 has 11, and 7.4 and 8.0 have 12. Valkey 7.2 to 8.1 have 11. Valkey 9.0 and 9.1 have 80 and cannot read 12 to 79. Each
+ * later release is assumed to have a new format.
  *
  * @param flavour {@code redis} or {@code valkey}
  * @param release major and minor version: 804 is 8.4
@@ -20,23 +21,23 @@ public record DataFormat(String flavour, int release) {
     private static final String VALKEY = "valkey";
     /** The last release whose format both families read. */
     private static final int COMMON = 702;
-    /** By family, the releases that brought a new format, and the last one of which that is known. */
+    /** The releases that introduced a new format, and the last release whose format is known. */
     private static final Formats OF_REDIS = new Formats(List.of(700, COMMON, 704), 800);
 
     private static final Formats OF_VALKEY = new Formats(List.of(COMMON, 900), 901);
 
-    private record Formats(List<Integer> brought, int last) {
-        int since(int release) {
-            return release > last
+    private record Formats(List<Integer> introducedIn, int lastKnown) {
+        int formatRelease(int release) {
+            return release > lastKnown
                     ? release
-                    : brought.stream()
+                    : introducedIn.stream()
                             .filter(r -> r <= release)
                             .max(Comparator.naturalOrder())
                             .orElse(0);
         }
     }
 
-    /** What is no version is one that somebody has built: the newest. */
+    /** Treats a version that cannot be parsed as a development build, which is newer than every release. */
     public static DataFormat of(String flavour, String version) {
         Matcher m = VERSION.matcher(version);
         return new DataFormat(
@@ -44,24 +45,24 @@ public record DataFormat(String flavour, int release) {
                 m.matches() ? Integer.parseInt(m.group(1)) * MAJOR + Integer.parseInt(m.group(2)) : Integer.MAX_VALUE);
     }
 
-    /** Could keys be handed over from there to here? */
+    /** Returns whether this server can read keys that the writer migrates to it. */
     public boolean readsKeysOf(DataFormat writer) {
-        return since() >= writer.since() && (writer.since() <= COMMON || flavour.equals(writer.flavour));
+        return formatRelease() >= writer.formatRelease() && (writer.formatRelease() <= COMMON || flavour.equals(writer.flavour));
     }
 
     /**
-     * Could this server be a replica of that one? A Valkey writes an older format for an older replica ({@code replication.c} of 9.1). A
-     * Redis does not, and its stream may hold commands that an older one does not know.
+     * Returns whether this server can be a replica of the primary. Valkey writes an older format for an older replica ({@code
+     * replication.c} of 9.1). Redis does not, and its replication stream may contain commands that an older replica does not know.
      */
-    public boolean follows(DataFormat primary) {
+    public boolean canReplicate(DataFormat primary) {
         if (flavour.equals(primary.flavour)) {
             return flavour.equals(VALKEY) || release >= primary.release;
         }
         return readsKeysOf(primary);
     }
 
-    /** The release that brought its format. */
-    private int since() {
-        return (flavour.equals(VALKEY) ? OF_VALKEY : OF_REDIS).since(release);
+    /** Returns the release that introduced this server's format. */
+    private int formatRelease() {
+        return (flavour.equals(VALKEY) ? OF_VALKEY : OF_REDIS).formatRelease(release);
     }
 }

@@ -6,7 +6,7 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import java.util.Optional;
 
-/** How a node stands in its cluster: what other nodes say of it. */
+/** The state of a node as other nodes report it in {@code CLUSTER NODES}. */
 public interface GossipState {
     NodeId id();
 

@@ -3,23 +3,22 @@ package dev.redismaintenance.cluster.node;
 import java.util.Optional;
 
 /**
- * Can a server write to its disk?
+ * Whether a server can write to its disk.
  *
- * @param trouble by what it shows that it cannot: then it refuses the writes of its clients, or would as a primary. Empty while nothing is
- * wrong
- * @param ended   it went away when it was told a setting: what a server does that cannot write its {@code nodes.conf}
+ * @param trouble the {@code INFO} field that shows a failed write; the server then refuses client writes, or would as a primary
+ * @param ended the server exited on {@code CONFIG SET}, as it does when it cannot write its {@code nodes.conf}
  */
 public record Persistence(Optional<String> trouble, boolean ended) {
     public static final Persistence SOUND = new Persistence(Optional.empty(), false);
     private static final String FAILED = "err";
 
     /**
-     * As the servers decide about it ({@code writeCommandsDeniedByDiskError} in their code). One that saves nothing by itself, or was told
-     * to go on, writes on after a save that failed.
+     * Follows {@code writeCommandsDeniedByDiskError} in the servers' code. A server accepts writes after a failed save if it has no save
+     * points, or if {@code stop-writes-on-bgsave-error} is off.
      *
-     * @param lastSave    {@code rdb_last_bgsave_status}
-     * @param lastAppend  {@code aof_last_write_status}, where it keeps an append-only file
-     * @param stopsWrites the settings say that a save which failed stops the writes
+     * @param lastSave {@code rdb_last_bgsave_status}
+     * @param lastAppend {@code aof_last_write_status}, if the server has an append-only file
+     * @param stopsWrites whether the settings make a failed save stop writes
      */
     public static Persistence of(Optional<String> lastSave, Optional<String> lastAppend, boolean stopsWrites) {
         if (lastAppend.filter(FAILED::equals).isPresent()) {

@@ -1,16 +1,16 @@
 package dev.redismaintenance.cluster.pod;
 
 /**
- * What became of the request to evict a pod.
+ * The result of a request to evict a pod.
  *
- * @param message for a person; of a refusal: which budget, and what the API server says
+ * @param message the text for users; a refusal names the PodDisruptionBudget and quotes the API server
  */
 public record EvictionResult(Answer answer, String message) {
     public enum Answer {
         EVICTED,
-        /** A PodDisruptionBudget does not allow it now. It may later. */
+        /** A PodDisruptionBudget forbids the eviction for now. */
         REFUSED_BY_BUDGET,
-        /** There is no pod of that name any more, or another one has the name. */
+        /** The pod no longer exists, or a new pod has its name. */
         ANOTHER_POD
     }
 }

@@ -1,9 +1,9 @@
 package dev.redismaintenance.cluster.pod;
 
 /**
- * Could a pod run on another Kubernetes Node than its present one?
+ * Whether a pod could run on another Kubernetes Node.
  *
- * @param message for a person: what binds the pod, and what to do about it; where nothing does, which Kubernetes Nodes could take it
+ * @param message the text for users: the obstacle and its fix, or else the Kubernetes Nodes that could take the pod
  */
 public record ReschedulingVerdict(Kind kind, String message) {
     public enum Kind {

@@ -1,10 +1,10 @@
 package dev.redismaintenance.cluster.slots;
 
-/** Which keys may be lost where slots move and there is no room for them? Each allows what those before it do. */
+/** The keys that may be lost when slots move to a server without enough memory. Each level includes the earlier ones. */
 public enum KeyLoss {
     NONE,
-    /** Those that a full server evicts by its own policy. */
+    /** Keys that a full server evicts by its own policy. */
     EVICTED,
-    /** Also those that moved and found no room. */
+    /** Also migrated keys for which the target has no room. */
     DROPPED
 }

@@ -2,7 +2,7 @@ package dev.redismaintenance.cluster.text;
 
 import java.util.Locale;
 
-/** Numbers of bytes as people read them. */
+/** Formats a number of bytes for messages. */
 public final class Bytes {
     private static final int KIB = 1024;
 

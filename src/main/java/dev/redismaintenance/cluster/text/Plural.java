@@ -1,6 +1,6 @@
 package dev.redismaintenance.cluster.text;
 
-/** A number with its noun, as a sentence needs it: {@code 1 step}, {@code 2 steps}. */
+/** Formats a number with its noun: {@code 1 step}, {@code 2 steps}. */
 public final class Plural {
     private Plural() {}
 

@@ -1,2 +1,2 @@
-/** Nodes that have to find their cluster again. */
+/** Steps that bring nodes back into their cluster after a reset, a new address or a lost disk. */
 package dev.redismaintenance.plan.member;

@@ -26,26 +26,24 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How does a primary give up its slots? The safest way that the request allows, and after which its shard has the copies that it needs.
+ * Plans how a primary gives up its slots. It chooses the safest way that the request allows and that leaves the shard enough copies.
  *
  * <ol>
- * <li>Its best replica takes over. One that is away for a moment is waited for: any other way copies the whole shard.</li>
- * <li>A spare becomes a replica first ({@link StandIn}): where there is none, or where the shard would have too few after the
- * handover.</li>
- * <li>The slots move ({@link SlotsOut}); fewer voters are left then. Once slots have been told to go, the rest follows them.</li>
+ * <li>The best replica takes over. A briefly unavailable replica is waited for, because any other way copies the whole shard.</li>
+ * <li>A spare becomes a replica first ({@link StandIn}), if the shard has no replica or would have too few after the failover.</li>
+ * <li>The slots migrate ({@link SlotsOut}), which leaves fewer voters. Once a migration is recorded, all slots go this way.</li>
  * </ol>
  *
- * <p>A node that was promoted during its maintenance waits for the failed one before it takes another way than the first
- * ({@link Promotion}).
+ * <p>A node that was promoted during its maintenance waits for the failed primary before it takes the second or third way ({@link
+ * Promotion}).
  *
- * <p>Unless the request names the way, none is taken on which the node could not come back as it is now. A node whose disk is full has only
- * the first way: with any other change of the cluster it would have to write its {@code nodes.conf}, and end ({@code
- * clusterSaveConfigOrDie}).
+ * <p>Unless the request names the way, the planner avoids any from which the node could not be restored as it is now. A node with a full
+ * disk can only fail over. Any other cluster change makes it write {@code nodes.conf} and exit ({@code clusterSaveConfigOrDie}).
  */
 final class DemotionPlanner {
     private enum Way {
         HANDOVER,
-        AWAIT,
+        AWAIT_REPLICA,
         SPARE,
         SLOTS,
         NONE
@@ -54,26 +52,26 @@ final class DemotionPlanner {
     private final Situation s;
     private final Request request;
     private final Member target;
-    private final AssumedOutages departure;
+    private final AssumedOutages outages;
     private final Candidates candidates;
     private final StandIn standIn;
 
-    DemotionPlanner(Situation situation, Request request, Member target, AssumedOutages departure) {
+    DemotionPlanner(Situation situation, Request request, Member target, AssumedOutages outages) {
         this.s = situation;
         this.request = request;
         this.target = target;
-        this.departure = departure;
+        this.outages = outages;
         this.candidates = new Candidates(
-                s, target, departure.steps().leaving(), request.demoteNode().orElse(false));
+                s, target, outages.steps().leaving(), request.demoteNode().orElse(false));
         this.standIn = new StandIn(
                 s,
-                departure.steps(),
+                outages.steps(),
                 target,
                 target.id(),
                 "become a replica of " + target.name() + " and take over its shard");
     }
 
-    /** Before anything is changed. Empty: the gates pass. */
+    /** Runs the checks before the first change. Returns empty if the gates pass. */
     Optional<Decision> admit() {
         Way way = way();
         return diskFull(way).or(() -> admit(way));
@@ -81,57 +79,57 @@ final class DemotionPlanner {
 
     private Optional<Decision> admit(Way way) {
         return switch (way) {
-            case HANDOVER -> admitHandover(s.view(), heir().orElseThrow(), departure.touched());
+            case HANDOVER -> admitHandover(s.view(), replacement().orElseThrow(), outages.touched());
             case SPARE -> {
                 Member spare = standIn.candidate().orElseThrow();
-                Set<NodeId> touched = new TreeSet<>(departure.touched());
+                Set<NodeId> touched = new TreeSet<>(outages.touched());
                 touched.add(spare.id());
-                yield admitHandover(with(spare), heir().orElse(spare), touched);
+                yield admitHandover(withSpare(spare), replacement().orElse(spare), touched);
             }
-            case SLOTS -> slotsOut().admit(departure.admission(request.scope())).map(this::afterHandover);
-            case AWAIT, NONE -> {
-                List<Verdict> verdicts = Decisions.ask(s, s.view(), departure.steps(), departure.touched());
-                yield Decisions.blocked(Moment.WITHOUT_HEIR, verdicts, Reason.GateRefused)
+            case SLOTS -> slotsOut().admit(outages.admission(request.scope())).map(this::explainRefusal);
+            case AWAIT_REPLICA, NONE -> {
+                List<Verdict> verdicts = Decisions.ask(s, s.view(), outages.steps(), outages.touched());
+                yield Decisions.blocked(Moment.NO_ELIGIBLE_REPLICA, verdicts, Reason.GateRefused)
                         .or(() -> Optional.of(
-                                way == Way.AWAIT
+                                way == Way.AWAIT_REPLICA
                                         ? await()
-                                        : new Decision.Refuse(Reason.NoEligibleReplica, nobody(), verdicts)));
+                                        : new Decision.Refuse(Reason.NoEligibleReplica, noCandidateMessage(), verdicts)));
             }
         };
     }
 
-    /** After closing. Empty: nothing is left to do for its slots. */
+    /** Returns the next step after the pod is marked, or empty if the node has no slots left to give up. */
     Optional<Decision> next() {
         Way way = way();
         return awaitFailedNode(way).or(() -> diskFull(way)).or(() -> next(way));
     }
 
-    /** Any way but a handover copies the whole shard from what may be its only copy. */
+    /** Delays every way except a failover, because the others copy the whole shard from what may be its only copy. */
     private Optional<Decision> awaitFailedNode(Way way) {
         boolean couldHandOver =
                 request.demoteNode().orElse(true) && s.transfers().isEmpty();
-        return couldHandOver && way != Way.HANDOVER && way != Way.AWAIT
+        return couldHandOver && way != Way.HANDOVER && way != Way.AWAIT_REPLICA
                 ? Promotion.await(s, request)
                 : Optional.empty();
     }
 
     private Optional<Decision> next(Way way) {
         return switch (way) {
-            case HANDOVER -> Optional.of(handOver(heir().orElseThrow()));
-            case AWAIT -> Optional.of(await());
+            case HANDOVER -> Optional.of(handOver(replacement().orElseThrow()));
+            case AWAIT_REPLICA -> Optional.of(await());
             // Pinned first: with one replica more than it needs, the shard would lose one to a shard that has none.
             case SPARE -> Pin.replicasOf(s, target).or(standIn::next);
-            case SLOTS -> slotsOut().move().map(this::afterHandover);
-            case NONE -> Optional.of(Decisions.refuse(Reason.NoEligibleReplica, nobody()));
+            case SLOTS -> slotsOut().move().map(this::explainRefusal);
+            case NONE -> Optional.of(Decisions.refuse(Reason.NoEligibleReplica, noCandidateMessage()));
         };
     }
 
     private SlotsOut slotsOut() {
-        return new SlotsOut(s, target, departure, request.demoteNode().isPresent());
+        return new SlotsOut(s, target, outages, request.demoteNode().isPresent());
     }
 
     private Optional<Decision> diskFull(Way way) {
-        if (way == Way.HANDOVER || way == Way.AWAIT) {
+        if (way == Way.HANDOVER || way == Way.AWAIT_REPLICA) {
             return Optional.empty();
         }
         return TakeoverChecks.cannotWrite(target)
@@ -152,18 +150,18 @@ final class DemotionPlanner {
                 || !mayGiveUpRole) {
             return Way.SLOTS;
         }
-        Optional<Member> heir = heir();
-        if (heir.isPresent() && tooFewCopies(inSync(s.view()), heir.get()).isEmpty()) {
+        Optional<Member> replacement = replacement();
+        if (replacement.isPresent() && tooFewCopies(inSync(s.view()), replacement.get()).isEmpty()) {
             boolean copying = standIn.loading().isPresent()
                     || standIn.lent().filter(spare -> !spare.inSync()).isPresent();
-            return copying && tooFewCopies(s.view(), heir.get()).isPresent() ? Way.SPARE : Way.HANDOVER;
+            return copying && tooFewCopies(s.view(), replacement.get()).isPresent() ? Way.SPARE : Way.HANDOVER;
         }
         if (candidates.returning().isPresent()) {
-            return Way.AWAIT;
+            return Way.AWAIT_REPLICA;
         }
         if (standIn.loading().isPresent()
                 || standIn.candidate()
-                        .filter(spare -> tooFewCopies(inSync(with(spare)), heir.orElse(spare))
+                        .filter(spare -> tooFewCopies(inSync(withSpare(spare)), replacement.orElse(spare))
                                 .isEmpty())
                         .isPresent()) {
             return Way.SPARE;
@@ -171,22 +169,22 @@ final class DemotionPlanner {
         if (request.demoteNode().isEmpty()) {
             return Way.SLOTS;
         }
-        // the gate says why not
-        return heir.isPresent() ? Way.HANDOVER : Way.NONE;
+        // RedundancyKept then refuses the failover and gives the reason.
+        return replacement.isPresent() ? Way.HANDOVER : Way.NONE;
     }
 
-    /** Its own replica before a spare, which has to go home. */
-    private Optional<Member> heir() {
+    /** Prefers the shard's own replicas to a spare, which must return to its former role later. */
+    private Optional<Member> replacement() {
         List<Loan> loans = s.loans();
         return candidates.best(
                 m -> loans.stream().noneMatch(loan -> loan.spare().equals(m.id())));
     }
 
-    private ClusterView with(Member spare) {
+    private ClusterView withSpare(Member spare) {
         return s.view().afterReplicate(spare.id(), Optional.of(target.id()));
     }
 
-    /** That replicas get in sync is waited for: it does not decide about the way. */
+    /** Treats available replicas as in sync. The planner waits for that anyway, so it must not affect the choice of the way. */
     private ClusterView inSync(ClusterView view) {
         ClusterView inSync = view;
         for (Member replica : view.replicasOf(target.id())) {
@@ -195,25 +193,25 @@ final class DemotionPlanner {
         return inSync;
     }
 
-    /** Why the shard would have too few when this one has taken over, where it would. */
-    private Optional<String> tooFewCopies(ClusterView before, Member heir) {
-        return Decisions.ask(s, before.afterHandover(target.id(), heir.id()), departure.steps(), Set.of(target.id()))
+    /** Returns why the shard would have too few copies after a failover to this replica, or empty. */
+    private Optional<String> tooFewCopies(ClusterView before, Member replacement) {
+        return Decisions.ask(s, before.afterHandover(target.id(), replacement.id()), outages.steps(), Set.of(target.id()))
                 .stream()
                 .filter(v -> v.gate() == GateName.RedundancyKept && v.answer() == Verdict.Answer.Refused)
                 .map(Verdict::message)
                 .findFirst();
     }
 
-    private Optional<Decision> admitHandover(ClusterView before, Member heir, Set<NodeId> touched) {
+    private Optional<Decision> admitHandover(ClusterView before, Member replacement, Set<NodeId> touched) {
         return Decisions.blocked(
                 Moment.STEP,
                 Decisions.ask(
-                        s, before.afterHandover(target.id(), heir.id()), departure.admission(request.scope()), touched),
+                        s, before.afterHandover(target.id(), replacement.id()), outages.admission(request.scope()), touched),
                 Reason.GateRefused);
     }
 
-    /** Where not even the slots can move, both has to be known. */
-    private Decision afterHandover(Decision slots) {
+    /** Adds to a refused slot migration why no failover is possible either. */
+    private Decision explainRefusal(Decision slots) {
         Optional<String> why =
                 slots instanceof Decision.Refuse && request.demoteNode().isEmpty()
                         ? whyNoHandover(slots.reason() != Reason.GateRefused)
@@ -223,13 +221,13 @@ final class DemotionPlanner {
                 .orElse(slots);
     }
 
-    private Optional<String> whyNoHandover(boolean forLackOfTakers) {
-        Optional<Member> heir = heir();
-        return heir.isPresent()
-                ? tooFewCopies(inSync(s.view()), heir.get())
-                        .map(few -> heir.get().name() + " cannot take over: " + few)
+    private Optional<String> whyNoHandover(boolean noSlotTarget) {
+        Optional<Member> replacement = replacement();
+        return replacement.isPresent()
+                ? tooFewCopies(inSync(s.view()), replacement.get())
+                        .map(few -> replacement.get().name() + " cannot take over: " + few)
                 : Optional.of("no replica can take over (" + candidates.whyNone() + ")")
-                        .filter(w -> forLackOfTakers
+                        .filter(w -> noSlotTarget
                                 && !s.view().replicasOf(target.id()).isEmpty());
     }
 
@@ -240,10 +238,10 @@ final class DemotionPlanner {
     private Decision handOver(Member to) {
         String message = "failing over the shard of " + target.name() + " (slots " + target.slots() + ") to " + to.name()
                 + to.pod().map(PodFacts::besides).orElse("");
-        return Candidates.handOver(s, target, to, departure.steps(), target.id(), Reason.HandingOver, message);
+        return Candidates.handOver(s, target, to, outages.steps(), target.id(), Reason.HandingOver, message);
     }
 
-    private String nobody() {
+    private String noCandidateMessage() {
         return "no node can take over from " + target.name() + ": no replica (" + candidates.whyNone()
                 + ") and no spare node"
                 + Room.cannotFork(target)

@@ -90,7 +90,7 @@ public final class LeavePlanner {
     private Decision putBack() {
         return Stream.<Supplier<Optional<Decision>>>of(
                         this::reunite, this::stopMoves, this::load, this::mend, this::finishHalfWay, this::awaitName, this::open, this::giveBackSlots, this::giveBackRole,
-                        this::gatherReplicas, this::returnSpares, this::returnWanderers, this::putSettingsBack, this::cleanUp)
+                        this::gatherReplicas, this::returnSpares, this::returnMigratedReplicas, this::putSettingsBack, this::cleanUp)
                 .flatMap(step -> step.get().stream()).findFirst().orElseThrow();
     }
 
@@ -269,7 +269,7 @@ public final class LeavePlanner {
 
     /** Why it could not do what it did. A replica that has got what it missed needs no full copy. */
     private Optional<String> unfit(Member node, Member owner) {
-        if (!node.receivesStream() && !TakeoverChecks.follows(node, owner)) {
+        if (!node.receivesStream() && !TakeoverChecks.canReplicate(node, owner)) {
             return Optional.of(node.name() + " runs " + TakeoverChecks.version(node) + " and cannot load a copy of " + owner.name()
                     + ", which runs "
                     + TakeoverChecks.version(owner) + ": update it");
@@ -324,7 +324,7 @@ public final class LeavePlanner {
         return request.skipShardsRestore() ? Optional.empty() : ChainedReplicas.gather(s, s.awayWithoutTarget(), Reason.RestoringShards);
     }
 
-    private Optional<Decision> returnWanderers() {
+    private Optional<Decision> returnMigratedReplicas() {
         return request.skipShardsRestore() ? Optional.empty() : new MigratedReplicas(s, s.recorded().orElseThrow()).next();
     }
 

@@ -16,18 +16,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Was the node promoted during its maintenance, and is the primary that failed still worth waiting for?
+ * Detects that a node was promoted during its maintenance, and waits for the failed primary.
  *
- * <p>A replica in maintenance stands for election like any other, also while no operator runs. The failed primary usually returns as its
+ * <p>A replica in maintenance can win an election like any other, even while no operator runs. The failed primary usually returns as its
  * replica, and can then take the shard over again.
  */
 public final class Promotion {
-    /** Kubernetes waits as long before it replaces the pods of an unreachable Node, and at most as long to restart a container. */
+    /** Kubernetes waits this long before it replaces the pods of an unreachable Node, and at most this long to restart a container. */
     static final Duration WAIT_FOR_FAILED_NODE = Duration.ofMinutes(5);
 
     private Promotion() {}
 
-    /** When the promotion was first seen; empty where the node owns no slot, or has not handed its shard over yet. */
+    /** Returns when the promotion was first seen. Returns empty if the node owns no slot or has not handed its shard over yet. */
     public static Optional<Instant> since(Situation s, Request request) {
         if (!s.begun() || s.target().filter(Member::voter).isEmpty()) {
             return Optional.empty();
@@ -36,7 +36,7 @@ public final class Promotion {
                 .or(() -> elected(s) ? Optional.of(Instant.parse(request.now())) : Optional.empty());
     }
 
-    /** What has happened, for the status and the event. */
+    /** Describes the promotion for the status and the event. */
     public static String text(Situation s) {
         Member node = s.target().orElseThrow();
         List<String> failed = failed(s);
@@ -45,7 +45,7 @@ public final class Promotion {
                 + ". Do not shut its machine down";
     }
 
-    /** Empty where the node was not promoted, or has waited for long enough. */
+    /** Returns a wait, or empty if the node was not promoted or the waiting time is over. */
     static Optional<Decision> await(Situation s, Request request) {
         return since(s, request)
                 .map(at -> at.plus(WAIT_FOR_FAILED_NODE))
@@ -57,7 +57,7 @@ public final class Promotion {
                                 + ", and then looks for another way"));
     }
 
-    /** The cluster shows an election that the status has missed: each one raises the epoch of its winner (clusterHandleSlaveFailover). */
+    /** Detects an election that the status has missed. Each election raises the winner's epoch (clusterHandleSlaveFailover). */
     private static boolean elected(Situation s) {
         Placement recorded = s.recorded().orElseThrow().placement();
         Member node = s.target().orElseThrow();
@@ -69,7 +69,7 @@ public final class Promotion {
                 && !failed(s).isEmpty();
     }
 
-    /** The names of those that belong to the node's shard, or were lent to it, and are down. */
+    /** Returns the names of the failed nodes of the node's shard, including spares that were lent to it. */
     private static List<String> failed(Situation s) {
         Placement recorded = s.recorded().orElseThrow().placement();
         SlotRanges shard = recorded.shardSlots(recorded.node());

@@ -11,19 +11,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Does the node's server run and refuse the operator, so that it cannot be kept in its shard, nor be restored later?
+ * Detects a running server that rejects the operator. The operator can then neither keep it in its shard nor restore it later.
  *
- * <p>A restart undoes what was set at run time, and with it a user that was made by {@code ACL SETUSER}. The machine may be serviced all
- * the same while the other nodes say that the server owns no slot.
+ * <p>A restart resets run-time settings, including users that {@code ACL SETUSER} created. The worker may still be serviced while the other
+ * nodes report that the server owns no slot.
  */
 public final class RefusingServer {
-    /** The server answers, and a person has to do something before it lets the operator in. */
+    /** Reasons for which a server rejects the operator until someone fixes the cause. */
     private static final Set<Reason> REFUSES = Set.of(
             Reason.AuthenticationFailed, Reason.TlsMismatch, Reason.CommandNotPermitted, Reason.ServerUnsupported);
 
     private RefusingServer() {}
 
-    /** Why it could not be closed; empty where it lets the operator in, or is down. */
+    /** Returns why the server's settings cannot be changed, or empty if the server accepts the operator or is down. */
     public static Optional<Trouble> of(Situation s) {
         boolean runs = s.target().filter(t -> !t.reachable() && !t.failing()).isPresent()
                 && s.pod().filter(PodFacts::running).isPresent();
@@ -43,7 +43,7 @@ public final class RefusingServer {
                 .map(t -> Decisions.refuse(t.reason(), explained(s, t)));
     }
 
-    /** With what the others' answers add: where they take the same login, it was lost with this server's restart. */
+    /** Adds a hint if the other nodes accept the same login: this server has then lost it in a restart. */
     static String explained(Situation s, Trouble trouble) {
         long others = s.view().all().stream()
                 .filter(m -> m.reachable() && !s.node().equals(Optional.of(m.id())))

@@ -50,8 +50,8 @@ public final class SnapshotPlanner {
             return Decisions.wait(Reason.WaitingForTurn, "pod " + request.podName() + " is in maintenance, or about to be. The snapshot "
                     + "is created when that is over");
         }
-        List<Verdict> verdicts = Moment.RECORD_AHEAD.heard(Decisions.ask(s, s.view(), s.awayWithoutTarget(), Set.of()));
-        return Decisions.blocked(Moment.RECORD_AHEAD, verdicts, Reason.GateRefused)
+        List<Verdict> verdicts = Moment.ADVANCE_SNAPSHOT.heard(Decisions.ask(s, s.view(), s.awayWithoutTarget(), Set.of()));
+        return Decisions.blocked(Moment.ADVANCE_SNAPSHOT, verdicts, Reason.GateRefused)
                 .orElseGet(() -> new Decision.Act(new Step.RecordSnapshot(wanted.name()),
                 Reason.RecordingSnapshot, "recording the state of pod " + request.podName() + " and its cluster in ConfigMap "
                         + wanted.name(), verdicts));

@@ -7,13 +7,13 @@ import dev.redismaintenance.plan.settings.SettingsBack;
 import java.util.Optional;
 
 /**
- * The first step of a maintenance that an earlier version began: settings that only that version changed are restored. Its snapshot has
- * their values, and a snapshot of today has none.
+ * Restores the settings that only earlier operator versions changed. This is the first step of a maintenance that such a version began.
+ * Only the snapshots of those versions contain the values.
  */
 public final class UpgradePlanner {
     private UpgradePlanner() {}
 
-    /** A dry run restores only what it changed itself before it became one. Empty where nothing is left of an earlier version. */
+    /** Returns empty if no such setting is left. A dry run restores only what it changed itself before dryRun was set. */
     public static Optional<Decision> decide(Situation s, boolean dryRun) {
         return s.recorded()
                 .filter(r -> r.thisActivation() && (!dryRun || r.by() == Recorded.By.ITSELF))

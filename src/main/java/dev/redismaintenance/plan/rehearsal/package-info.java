@@ -1,2 +1,2 @@
-/** What would be done? */
+/** Dry runs: simulates the steps of a maintenance without changing anything. */
 package dev.redismaintenance.plan.rehearsal;

@@ -108,11 +108,11 @@ public final class Candidates {
     }
 
     private Optional<String> unable(Member m) {
-        if (TakeoverChecks.keptByOwner(m, primary)) {
+        if (TakeoverChecks.promotionDisabled(m, primary)) {
             return Optional.of("must not be promoted (" + Setting.REPLICA_NO_FAILOVER + " is yes)");
         }
         return TakeoverChecks.cannotWrite(m).or(() -> Room.cannotServe(m, primary))
-                .or(() -> view.shardOf(primary.id()).filter(other -> !forGood && !TakeoverChecks.follows(other, m)).findFirst()
+                .or(() -> view.shardOf(primary.id()).filter(other -> !forGood && !TakeoverChecks.canReplicate(other, m)).findFirst()
                 .map(older -> "runs " + TakeoverChecks.version(m) + ", and " + older.name() + " with " + TakeoverChecks.version(older)
                         + " cannot load its data: update that one first, or set demoteNode: true if it returns updated"));
     }
@@ -169,7 +169,7 @@ public final class Candidates {
 
     /** Why its link may never come up by itself. A primary that cannot write answers even its replicas' PING with an error. */
     private static String cause(Member from, Member to) {
-        if (!TakeoverChecks.follows(to, from)) {
+        if (!TakeoverChecks.canReplicate(to, from)) {
             return "; it runs " + TakeoverChecks.version(to) + " and cannot load a copy of " + TakeoverChecks.version(from) + ": update it";
         }
         return TakeoverChecks.cannotWrite(from).map(why -> "; " + from.name() + " " + why + ": free space there").orElse("");

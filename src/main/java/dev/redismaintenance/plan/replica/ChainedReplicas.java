@@ -14,19 +14,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Does every replica of the node's shard follow its primary, or does one hang on another replica?
+ * Reattaches replicas of the node's shard that replicate from another replica instead of the primary.
  *
- * <p>A Redis replica that hears of a handover from the old primary before it hears of it from the new one goes on following the old one
- * (clusterProcessPacket; measured on 8.0.6 and 8.8.0). So it would lose its stream with the very machine that is to be serviced, and nobody
- * would vote for it when the new primary fails. Valkey puts that right by itself.
+ * <p>A Redis replica keeps following the old primary if it learns of a failover from that node first (clusterProcessPacket; measured on
+ * 8.0.6 and 8.8.0). It would lose its replication stream when the worker is serviced, and would get no votes if the new primary failed.
+ * Valkey corrects this by itself.
  */
 public final class ChainedReplicas {
     private ChainedReplicas() {}
 
-    /** Empty: all that live follow the primary. */
+    /** Returns the next step or wait, or empty if all live replicas follow the primary. */
     public static Optional<Decision> gather(Situation s, UnavailableNodes away, Reason reason) {
         return s.view().all().stream()
-                .filter(m -> hangs(s, m))
+                .filter(m -> isChained(s, m))
                 .min(Comparator.comparing(m -> !m.reachable()))
                 .map(m -> reattach(s, m, away, reason));
     }
@@ -42,8 +42,8 @@ public final class ChainedReplicas {
         return Decisions.replicate(s, replica.id(), primary.id(), away, Set.of(replica.id()), reason, message);
     }
 
-    /** One that is dead is no copy, whomever it follows; what goes with the node's machine is none for long. */
-    private static boolean hangs(Situation s, Member m) {
+    /** Ignores failed replicas, and unreachable ones on the node's worker: neither counts as a copy of the shard. */
+    private static boolean isChained(Situation s, Member m) {
         boolean onReplica = m.role() == Role.REPLICA
                 && m.primary()
                         .flatMap(s.view()::member)

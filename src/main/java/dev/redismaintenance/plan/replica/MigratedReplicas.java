@@ -19,14 +19,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which replica has left its shard because the node was away, and goes home?
+ * Returns replicas to their shards after they migrated because the node was away.
  *
- * <p>Servers do that by themselves ({@code cluster-allow-replica-migration}), in two ways:
+ * <p>Servers migrate replicas by themselves ({@code cluster-allow-replica-migration}) in two cases:
  * <ol>
- * <li>A shard with two working replicas gives one to a primary that has lost its own: to the node's shard, while the node was away.</li>
- * <li>A replica follows the taker of its primary's last slot: one of the node's own that did not answer, so that nobody could pin it.</li>
+ * <li>A shard with two working replicas gives one to a primary that has none, here to the node's shard.</li>
+ * <li>A replica follows the node that receives its primary's last slot. This affects unreachable replicas, which were not pinned.</li>
  * </ol>
- * It goes home when the shard that it went to has its own replicas again. Any other that has moved was moved by a person, and stays.
+ * A replica returns when its present shard has its own replicas again. Any other moved replica was moved by a user, and stays.
  */
 public final class MigratedReplicas {
     private final Situation s;
@@ -47,60 +47,59 @@ public final class MigratedReplicas {
                 .filter(was ->
                         was.role() == Role.REPLICA && !was.id().equals(placement.node()) && !others.contains(was.id()))
                 .sorted(Comparator.comparing(Position::id))
-                .flatMap(was -> goHome(was).stream())
+                .flatMap(was -> moveBack(was).stream())
                 .findFirst();
     }
 
-    private Optional<Decision> goHome(Position was) {
-        Optional<Member> wanderer = s.view().member(was.id()).filter(m -> m.reachable() && m.role() == Role.REPLICA);
-        Optional<Member> host =
-                wanderer.flatMap(m -> s.view().primaryOf(m.id())).filter(Member::voter);
+    private Optional<Decision> moveBack(Position was) {
+        Optional<Member> replica = s.view().member(was.id()).filter(m -> m.reachable() && m.role() == Role.REPLICA);
+        Optional<Member> currentPrimary =
+                replica.flatMap(m -> s.view().primaryOf(m.id())).filter(Member::voter);
         SlotRanges shard = placement.shardSlots(was.id());
-        // of a big cluster nearly all are at home
+        // In a large cluster, nearly all replicas are still in their shard.
         if (shard.isEmpty()
-                || host.filter(h -> !h.slots().intersects(shard) && wentByItself(was, h))
+                || currentPrimary.filter(h -> !h.slots().intersects(shard) && migratedByServers(was, h))
                         .isEmpty()) {
             return Optional.empty();
         }
-        Optional<Member> home = s.ownerOfAll(shard);
-        if (home.isEmpty()) {
+        Optional<Member> originalPrimary = s.ownerOfAll(shard);
+        if (originalPrimary.isEmpty()) {
             return Optional.empty();
         }
-        SlotRanges itsShard = placement.shardSlots(host.get().id());
-        boolean hadReplicas = count(itsShard) > 1;
-        List<Member> own = s.view().replicasOf(host.get().id()).stream()
-                .filter(m -> !m.id().equals(was.id()) && belonged(m.id(), itsShard))
+        SlotRanges currentShard = placement.shardSlots(currentPrimary.get().id());
+        boolean hadReplicas = recordedNodes(currentShard) > 1;
+        List<Member> own = s.view().replicasOf(currentPrimary.get().id()).stream()
+                .filter(m -> !m.id().equals(was.id()) && belonged(m.id(), currentShard))
                 .toList();
         if (hadReplicas && own.isEmpty()) {
             return Optional.empty();
         }
-        String what = wanderer.get().name() + " has moved from the shard of "
-                + home.get().name() + " to that of " + host.get().name();
+        String what = replica.get().name() + " has moved from the shard of "
+                + originalPrimary.get().name() + " to that of " + currentPrimary.get().name();
         if (hadReplicas && own.stream().noneMatch(Member::receivesStream)) {
             return Optional.of(Decisions.wait(
                     Reason.WaitingForReplica,
                     what + " and returns when " + own.get(0).name() + " replicates again"));
         }
-        Set<NodeId> touched = Set.of(was.id(), host.get().id());
-        Decision back = Decisions.replicate(s, was.id(), home.get().id(), s.awayWithoutTarget(), touched, Reason.RestoringShards, what + " and returns");
-        // where it is needed it stays, which is told as a difference
+        Set<NodeId> touched = Set.of(was.id(), currentPrimary.get().id());
+        Decision back = Decisions.replicate(s, was.id(), originalPrimary.get().id(), s.awayWithoutTarget(), touched, Reason.RestoringShards, what + " and returns");
+        // A replica that its present shard needs stays there, and is reported as a difference.
         return back instanceof Decision.Refuse ? Optional.empty() : Optional.of(back);
     }
 
-    private boolean wentByItself(Position was, Member host) {
-        boolean may = placement
+    private boolean migratedByServers(Position was, Member currentPrimary) {
+        boolean allowed = placement
                 .setting(was.id(), Setting.ALLOW_REPLICA_MIGRATION)
                 .filter("no"::equals)
                 .isEmpty();
-        boolean toTheNodes = host.slots().intersects(placement.shardSlots(placement.node()))
-                && count(placement.shardSlots(was.id())) > 2;
-        boolean withTheSlots = was.primary().filter(placement.node()::equals).isPresent()
-                && recorded.transfers().stream().anyMatch(t -> t.to().equals(host.id()));
-        return may && (toTheNodes || withTheSlots);
+        boolean toShardOfNode = currentPrimary.slots().intersects(placement.shardSlots(placement.node()))
+                && recordedNodes(placement.shardSlots(was.id())) > 2;
+        boolean followedSlots = was.primary().filter(placement.node()::equals).isPresent()
+                && recorded.transfers().stream().anyMatch(t -> t.to().equals(currentPrimary.id()));
+        return allowed && (toShardOfNode || followedSlots);
     }
 
-    /** Nodes that the shard had. */
-    private long count(SlotRanges shard) {
+    private long recordedNodes(SlotRanges shard) {
         return placement.positions().keySet().stream()
                 .filter(id -> belonged(id, shard)).count();
     }

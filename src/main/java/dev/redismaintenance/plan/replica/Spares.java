@@ -69,8 +69,8 @@ final class Spares {
 
     private boolean able(Member m) {
         return hasRoom(m) && TakeoverChecks.cannotWrite(m).isEmpty() && m.report().filter(r -> r.persistence().ended()).isEmpty()
-                && !TakeoverChecks.keptByOwner(m, primary) && TakeoverChecks.follows(m, primary)
-                && TakeoverChecks.follows(primary, m);
+                && !TakeoverChecks.promotionDisabled(m, primary) && TakeoverChecks.canReplicate(m, primary)
+                && TakeoverChecks.canReplicate(primary, m);
     }
 
     /** Its owner wants no replica to leave its shard. The snapshot has the owner's word: since then maintenance may have set the same. */
@@ -89,7 +89,7 @@ final class Spares {
                 .filter(r -> !r.id().equals(m.id()) && r.inSync() && !r.failing() && !gone.contains(r.id())).toList();
         Optional<Member> left = view.member(itsPrimary);
         boolean heir = others.stream()
-                .anyMatch(r -> TakeoverChecks.cannotWrite(r).isEmpty() && left.filter(p -> TakeoverChecks.keptByOwner(r, p)).isEmpty());
+                .anyMatch(r -> TakeoverChecks.cannotWrite(r).isEmpty() && left.filter(p -> TakeoverChecks.promotionDisabled(r, p)).isEmpty());
         int demanded = left.flatMap(Member::report).flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE)).map(Integer::parseInt).orElse(0);
         return heir && others.size() >= demanded && left.flatMap(Room::cannotFork).isEmpty();
     }

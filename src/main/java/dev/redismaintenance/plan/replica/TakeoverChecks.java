@@ -8,38 +8,38 @@ import dev.redismaintenance.gate.Room;
 import java.util.Optional;
 
 /**
- * Could a server that takes something over serve it, and could it be taken back? In sync and reachable are not enough: its disk may be
- * full, its owner may keep it from promotion, and its version may not be able to read the data. Of a server that does not answer nothing is
- * known.
+ * Checks that a server can serve a shard or slots that it takes over, and can give them back. Being reachable and in sync is not enough:
+ * its disk may be full, its configuration may forbid promotion, or its version may be unable to read the data. A server that does not
+ * answer passes, because nothing is known about it.
  */
 public final class TakeoverChecks {
     private TakeoverChecks() {}
 
-    /** Why it refuses writes, or would as a primary. */
+    /** Returns why the server refuses writes, or would as a primary. */
     public static Optional<String> cannotWrite(Member m) {
         return m.diskTrouble().map(shown -> "cannot write to the disk of pod " + m.name() + " (" + shown + ")");
     }
 
-    /** Does its owner not want this replica promoted, unlike the primary? Replicas at a second site are set so. */
-    static boolean keptByOwner(Member replica, Member primary) {
-        return neverPromoted(replica) && !neverPromoted(primary);
+    /** Returns whether promotion is disabled on the replica but not on its primary, as is usual for replicas at a second site. */
+    static boolean promotionDisabled(Member replica, Member primary) {
+        return hasNoFailover(replica) && !hasNoFailover(primary);
     }
 
-    private static boolean neverPromoted(Member m) {
+    private static boolean hasNoFailover(Member m) {
         return m.report()
                 .flatMap(r -> r.setting(Setting.REPLICA_NO_FAILOVER))
                 .filter("yes"::equals)
                 .isPresent();
     }
 
-    /** Could it load a full copy of that one? */
-    public static boolean follows(Member replica, Member primary) {
+    /** Returns whether the replica can load a full copy of the primary. */
+    public static boolean canReplicate(Member replica, Member primary) {
         return replica.report().isEmpty()
                 || primary.report().isEmpty()
-                || format(replica).follows(format(primary));
+                || format(replica).canReplicate(format(primary));
     }
 
-    /** Could it take slots of that one? A Valkey's atomic migration sends commands, and no format. */
+    /** Returns whether the taker can read the giver's slots. Valkey's atomic migration sends commands, so no RDB version matters. */
     public static boolean readsSlotsOf(Member taker, Member giver) {
         return taker.report().isEmpty()
                 || giver.report().isEmpty()
@@ -48,16 +48,16 @@ public final class TakeoverChecks {
     }
 
     /**
-     * Why it can take no slots of the node.
+     * Returns why the taker cannot receive the giver's slots, or empty.
      *
-     * @param forGood also where the node could not take them back as it is now
+     * @param allowOneWay accepts a taker from which the giver, in its present version, could not take the slots back
      */
-    public static Optional<String> cannotTake(Member taker, Member giver, boolean forGood) {
+    public static Optional<String> cannotTake(Member taker, Member giver, boolean allowOneWay) {
         if (!readsSlotsOf(taker, giver)) {
             return Optional.of("runs " + version(taker) + ", which cannot read the keys of " + version(giver));
         }
         return cannotWrite(taker)
-                .or(() -> forGood || readsSlotsOf(giver, taker)
+                .or(() -> allowOneWay || readsSlotsOf(giver, taker)
                         ? Optional.empty()
                         : Optional.of("runs " + version(taker) + ", and " + giver.name() + " with " + version(giver)
                                 + " could not take the slots back from it"));

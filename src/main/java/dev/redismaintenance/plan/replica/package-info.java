@@ -1,2 +1,2 @@
-/** Who can take over a shard, or a replica duty? */
+/** Chooses the nodes that take over a shard or replace a replica, and reattaches replicas. */
 package dev.redismaintenance.plan.replica;

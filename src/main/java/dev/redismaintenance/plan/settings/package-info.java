@@ -1,2 +1,2 @@
-/** What is set on servers, and put back. */
+/** Steps that change server settings and restore them. */
 package dev.redismaintenance.plan.settings;

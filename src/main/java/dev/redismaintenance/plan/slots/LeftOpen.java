@@ -58,7 +58,7 @@ public final class LeftOpen {
                     + "could not be completed yet. The operator tries again: " + f.message()));
         }
         List<Verdict> verdicts = Decisions.askForSlots(s, SlotPlan.of(transfers, Map.of()), away, touched);
-        return Decisions.blocked(Moment.FINISH_HALF_WAY, verdicts, Reason.GateRefused)
+        return Decisions.blocked(Moment.FOREIGN_SLOTS_OPEN, verdicts, Reason.GateRefused)
                 .or(() -> Optional.of(Decisions.act(new Step.MoveSlots(transfers), Reason.WaitingForTurn,
                 "completing a slot migration that someone else left unfinished: " + text(s, transfers))));
     }

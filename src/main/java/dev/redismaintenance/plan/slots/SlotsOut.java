@@ -80,7 +80,7 @@ public final class SlotsOut {
     public Optional<Decision> admit(UnavailableNodes away) {
         // what would refuse anyway does so before the servers are troubled with counting
         List<Verdict> before = Decisions.ask(s, emptied(), away, departure.touched());
-        Optional<Decision> uncounted = Decisions.blocked(Moment.SLOTS_GO, before, Reason.GateRefused).or(this::nobodyAble).or(this::count)
+        Optional<Decision> uncounted = Decisions.blocked(Moment.SLOT_PLANNING, before, Reason.GateRefused).or(this::nobodyAble).or(this::count)
                 .or(this::librariesMissing);
         if (uncounted.isPresent()) {
             return uncounted;
@@ -117,7 +117,7 @@ public final class SlotsOut {
 
     /** Slots without a place are the reason why the node would be left with a copy. */
     private static Optional<Decision> blocked(SlotPlan plan, List<Verdict> verdicts) {
-        return Decisions.blocked(plan.unplacedSlots().isEmpty() ? Moment.STEP : Moment.SLOTS_GO, verdicts, Reason.GateRefused);
+        return Decisions.blocked(plan.unplacedSlots().isEmpty() ? Moment.STEP : Moment.SLOT_PLANNING, verdicts, Reason.GateRefused);
     }
 
     private Optional<Decision> count() {
@@ -292,7 +292,7 @@ public final class SlotsOut {
     private List<Verdict> othersTurnIsOver(List<Verdict> verdicts) {
         SlotRanges ours = s.ours();
         boolean open = s.view().openSlots().stream().anyMatch(o -> o.source().equals(target.id()) && ours.contains(o.slot()));
-        return open ? Moment.GO_ON_HALF_WAY.heard(verdicts) : verdicts;
+        return open ? Moment.OWN_SLOTS_OPEN.heard(verdicts) : verdicts;
     }
 
     /** The slot that goes last: the one with the fewest bytes, none when it is the only one. */

@@ -1,2 +1,2 @@
-/** Slots that go, come back, or lie half-way. */
+/** Steps that migrate slots away and back, and complete interrupted migrations. */
 package dev.redismaintenance.plan.slots;

@@ -11,7 +11,6 @@ class DataFormatTest {
         return DataFormat.of(parts[0], parts[1]);
     }
 
-    /** @param follows could it be a replica of the other one? */
     @ParameterizedTest
     @CsvSource({
         "redis 7.0.15, redis 7.0.1, true, true",
@@ -30,8 +29,8 @@ class DataFormatTest {
         "redis 8.0.6, valkey 9.1.2, false, false",
         "valkey unstable, valkey 9.1.2, true, true"
     })
-    void whose_data_a_server_reads(String reader, String writer, boolean reads, boolean follows) {
+    void the_versions_decide_whether_a_server_reads_the_keys_and_the_stream_of_another(String reader, String writer, boolean reads, boolean canReplicate) {
         assertEquals(reads, of(reader).readsKeysOf(of(writer)));
-        assertEquals(follows, of(reader).follows(of(writer)));
+        assertEquals(canReplicate, of(reader).canReplicate(of(writer)));
     }
 }
