@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The API server writes defaults into every object, and an older operator fails on a field that it does not know. */
 class CrdDefaultsTest {
-    /** Those that the first release, 6dd4899, knows. */
+    /** The fields of the first release, 6dd4899. */
     private static final Set<String> FIRST = Set.of(
             "podName",
             "nodeName",

@@ -13,7 +13,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Are the figures of the README those of the pages to which it links? */
+/** Checks that the figures in the README match the pages to which it links. */
 class HeadlineFiguresTest {
     private static final Path DRAINS = Path.of("docs/benchmarks/drain.md");
     private static final Path OPERATOR = Path.of("docs/benchmarks/operator.md");

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Does the page have a row for everything that can delay a maintenance, with the cause and the fix that the enums say? */
+/** Checks that the page lists everything that can delay a maintenance, with the cause and the fix from the enums. */
 class TroubleshootingDocTest {
     static final Path PAGE = Path.of("docs/troubleshooting.md");
 
@@ -41,12 +41,12 @@ class TroubleshootingDocTest {
                 PAGE, "findings", table("reason", "meaning", Finding.values(), Finding::sentence, Finding::fix));
     }
 
-    /** Where the row of this name is, for links. */
+    /** Returns the link anchor of this constant's row. */
     static String anchor(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Readers come with a name, so the rows are in the order of names. */
+    /** Sorts the rows by name, because readers look a name up. */
     private static <E extends Enum<E>> String table(
             String first, String second, E[] all, Function<E, String> sentence, Function<E, Optional<String>> fix) {
         return Arrays.stream(all)

@@ -10,7 +10,7 @@ import dev.redismaintenance.memory.Topology;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How much of somebody else's slots does a full server take where keys may be lost? */
+/** Checks how much slot data a full server accepts when keys may be lost. */
 class RoomTest {
     private static final long MIB = 1 << 20;
 
@@ -30,7 +30,7 @@ class RoomTest {
     }
 
     @Test
-    void one_that_evicts_has_room_for_all_and_only_where_keys_may_be_lost() {
+    void an_evicting_server_has_unlimited_room_only_if_keys_may_be_lost() {
         policy("allkeys-lru");
         assertEquals(0, room(KeyLoss.NONE));
         assertEquals(Room.UNLIMITED, room(KeyLoss.EVICTED));
@@ -38,7 +38,7 @@ class RoomTest {
     }
 
     @Test
-    void one_that_refuses_writes_is_no_place_even_for_slots_without_keys() {
+    void a_server_that_refuses_writes_has_no_room_even_for_slots_without_keys() {
         policy("noeviction");
         assertEquals(0, room(KeyLoss.EVICTED));
         assertEquals(0, room(KeyLoss.DROPPED), "clients would get errors");

@@ -6,8 +6,8 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * On which port can a program listen that must be told one before it starts? Never on one that the kernel gives to outgoing
- * connections (from 32768 on, {@code ip_local_port_range}): any connection of this machine could take it before the program does.
+ * Finds a free port for a program that needs one before it starts. It avoids the ports of outgoing connections (from 32768, {@code
+ * ip_local_port_range}), because any connection could take such a port before the program does.
  */
 public final class FreePort {
 
@@ -16,7 +16,7 @@ public final class FreePort {
 
     private FreePort() {}
 
-    /** @param address one of this machine */
+    /** @param address a local address */
     public static int at(String address) {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, END);
@@ -26,7 +26,6 @@ public final class FreePort {
         }
     }
 
-    /** Does nobody listen there? */
     public static boolean isFree(String address, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);

@@ -19,8 +19,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes pods anew that are gone, and binds them to the Kubernetes Node with the fewest pods that is open, as their controller and a simple
- * scheduler do; and says in the status of PodDisruptionBudgets what they allow. The test's API server has no controller manager.
+ * Replaces the controller manager and the scheduler, which the test's API server lacks. It recreates deleted pods, binds each to the
+ * schedulable Kubernetes Node with the fewest pods, and updates the status of PodDisruptionBudgets.
  */
 public final class PodController implements AutoCloseable {
     private static final int EVERY_MILLIS = 200;
@@ -29,13 +29,13 @@ public final class PodController implements AutoCloseable {
     private final String namespace;
     private final int perMachine;
     private final Map<String, Pod> templates = new TreeMap<>();
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "pod controller");
         thread.setDaemon(true);
         return thread;
     });
 
-    /** @param perMachine so many pods fit on a Kubernetes Node, as with required anti-affinity */
+    /** @param perMachine the number of pods that fit on a Kubernetes Node, as with required anti-affinity */
     public PodController(KubernetesClient client, String namespace, int perMachine) {
         this.client = client;
         this.namespace = namespace;
@@ -56,10 +56,10 @@ public final class PodController implements AutoCloseable {
                             .endSpec()
                             .build());
         }
-        clock.scheduleWithFixedDelay(this::turn, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::reconcile, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** For {@link ClusterSpec#pods}: a pod that nothing keeps is never evicted. */
+    /** Adds an owner, for {@link ClusterSpec#pods}. The operator never evicts a pod without one. */
     public static Pod owned(Pod pod) {
         return new PodBuilder(pod)
                 .editMetadata()
@@ -74,7 +74,7 @@ public final class PodController implements AutoCloseable {
                 .build();
     }
 
-    /** A budget over all pods; from now on it allows what it says. */
+    /** Creates a PodDisruptionBudget for all pods. */
     public void budget(int maxUnavailable) {
         client.resource(new PodDisruptionBudgetBuilder()
                         .withNewMetadata()
@@ -95,10 +95,10 @@ public final class PodController implements AutoCloseable {
         return client.pods().inNamespace(namespace).list().getItems();
     }
 
-    private void turn() {
+    private void reconcile() {
         try {
             List<Pod> all = pods();
-            budgets().forEach(budget -> allow(budget, all));
+            budgets().forEach(budget -> updateBudgetStatus(budget, all));
             for (Pod template : templates.values()) {
                 Optional<Pod> pod = all.stream()
                         .filter(p -> p.getMetadata()
@@ -109,7 +109,7 @@ public final class PodController implements AutoCloseable {
                     client.resource(template).create();
                 } else if (pod.get().getSpec().getNodeName() == null
                         && pod.get().getMetadata().getDeletionTimestamp() == null) {
-                    place(all)
+                    chooseNode(all)
                             .ifPresent(node -> client.bindings()
                                     .inNamespace(namespace)
                                     .resource(new BindingBuilder()
@@ -127,19 +127,19 @@ public final class PodController implements AutoCloseable {
                 }
             }
         } catch (KubernetesClientException e) {
-            // somebody else was faster, or the test ends; the next turn looks again
+            // The write had a conflict, or the test is ending. The next run tries again.
         }
     }
 
-    private Optional<String> place(List<Pod> all) {
+    private Optional<String> chooseNode(List<Pod> all) {
         return client.nodes().list().getItems().stream()
                 .filter(n -> !Boolean.TRUE.equals(n.getSpec().getUnschedulable()))
                 .map(n -> n.getMetadata().getName())
-                .filter(node -> on(all, node) < perMachine)
-                .min(Comparator.comparing((String node) -> on(all, node)).thenComparing(node -> node));
+                .filter(node -> podsOn(all, node) < perMachine)
+                .min(Comparator.comparing((String node) -> podsOn(all, node)).thenComparing(node -> node));
     }
 
-    private static long on(List<Pod> all, String node) {
+    private static long podsOn(List<Pod> all, String node) {
         return all.stream().filter(p -> node.equals(p.getSpec().getNodeName())).count();
     }
 
@@ -152,7 +152,7 @@ public final class PodController implements AutoCloseable {
                 .getItems();
     }
 
-    private void allow(PodDisruptionBudget budget, List<Pod> all) {
+    private void updateBudgetStatus(PodDisruptionBudget budget, List<Pod> all) {
         int healthy = (int) all.stream()
                 .filter(p -> p.getMetadata().getDeletionTimestamp() == null && Readiness.isPodReady(p))
                 .count();
@@ -171,9 +171,9 @@ public final class PodController implements AutoCloseable {
 
     @Override
     public void close() {
-        clock.shutdownNow();
+        timer.shutdownNow();
         try {
-            clock.awaitTermination(EVERY_MILLIS, TimeUnit.SECONDS);
+            timer.awaitTermination(EVERY_MILLIS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

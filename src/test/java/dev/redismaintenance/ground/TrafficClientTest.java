@@ -24,7 +24,7 @@ class TrafficClientTest {
     }
 
     @Test
-    void one_that_goes_on_with_the_old_value_has_lost_a_write() throws Exception {
+    void a_primary_that_keeps_returning_the_old_value_has_lost_a_write() throws Exception {
         assertEquals(false, overtaken(() -> OLD_VALUE));
     }
 

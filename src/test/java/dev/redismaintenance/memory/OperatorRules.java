@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The invariants about what the operator asks of servers: it keeps no replica from promotion, and it drives no server beyond its memory.
- * They go by the servers' true state, and share no code with the planners.
+ * Checks two invariants of the operator's commands: they disable no replica's promotion, and exceed no server's memory. The checks use the
+ * servers' true state and share no code with the planners.
  */
 final class OperatorRules {
-    /** Copy-on-write and the stream of a fork under heavy writes (measured, Valkey 9.1). */
+    /** The growth of memory by copy-on-write and the stream of a fork under heavy writes (measured, Valkey 9.1). */
     private static final double WITH_FORK = 1.74;
 
     private final List<String> broken = new ArrayList<>();
@@ -35,7 +35,7 @@ final class OperatorRules {
                 node.name + " took over more than its container holds");
     }
 
-    /** A node of the same shard gets a copy that the shard needs in any case; any other is a spare. */
+    /** Checks the fork only for a spare. A node of the same shard needs its copy with or without a maintenance. */
     void copies(MemoryNode node, MemoryNode primary) {
         check(
                 holds(node.containerLimit, primary.containerLimit, primary.usedMemory),

@@ -12,56 +12,56 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Makes evicted pods anew and places them, as their controller and a simple scheduler do: on the machine with the fewest pods that is not
- * cordoned, that their volume lets them run on, and that has none they must not share with.
+ * Recreates and schedules evicted pods. It chooses the worker with the fewest pods that is not cordoned and that the pod's volume and
+ * anti-affinity allow.
  */
 public final class Scheduler {
     /** Seconds until a pod that fits somewhere runs again. */
-    private static final int START = 3;
+    private static final int START_SECONDS = 3;
 
     private final Pods pods;
     private final Map<String, Integer> evicted = new TreeMap<>();
     private final Map<String, String> bound = new HashMap<>();
     private final Map<String, String> fits = new HashMap<>();
     private final List<String> evictions = new ArrayList<>();
-    private final Set<String> spare = new TreeSet<>();
-    private int most = Integer.MAX_VALUE;
+    private final Set<String> emptyMachines = new TreeSet<>();
+    private int maxPodsPerMachine = Integer.MAX_VALUE;
     private int budget = Integer.MAX_VALUE;
 
     Scheduler(Pods pods) {
         this.pods = pods;
     }
 
-    /** Its volume is on this machine only. */
+    /** Gives the pod a local volume on this worker. */
     public void bind(String pod, String machine) {
         bound.put(pod, machine);
     }
 
-    /** So many pods fit on a machine. */
+    /** Limits the number of pods on each worker. */
     public void atMost(int perMachine) {
-        most = perMachine;
+        maxPodsPerMachine = perMachine;
     }
 
-    /** So many pods may be unavailable at a time, as a PodDisruptionBudget says. */
+    /** Limits the number of unavailable pods, like a PodDisruptionBudget. */
     public void budget(int unavailable) {
         budget = unavailable;
     }
 
-    /** A machine without pods. */
+    /** Adds a worker without pods. */
     public void add(String machine) {
-        spare.add(machine);
+        emptyMachines.add(machine);
     }
 
     boolean added(String machine) {
-        return spare.contains(machine);
+        return emptyMachines.contains(machine);
     }
 
-    /** It turns out that it can run on this machine only, though nothing told so. */
+    /** Restricts the pod to this worker in a way that the operator cannot predict. */
     public void fitsOnly(String pod, String machine) {
         fits.put(pod, machine);
     }
 
-    /** Every pod that was evicted or deleted, in this order. */
+    /** Returns the evicted and deleted pods in order. */
     public List<String> evictions() {
         return List.copyOf(evictions);
     }
@@ -73,7 +73,7 @@ public final class Scheduler {
                 < budget;
     }
 
-    /** The operator does; what must never happen fails. */
+    /** Evicts a pod for the operator. Fails the test if the cluster still needs the pod. */
     public void evictUnneeded(String pod) {
         if (pods.needed(pod)) {
             throw new AssertionError("pod " + pod + " is evicted, and is needed\n" + pods.placement());
@@ -84,7 +84,7 @@ public final class Scheduler {
     public void evict(String pod) {
         evictions.add(pod);
         pods.delete(pod);
-        evicted.put(pod, START);
+        evicted.put(pod, START_SECONDS);
     }
 
     boolean pending(String pod) {
@@ -95,16 +95,16 @@ public final class Scheduler {
         return pending(pod) && place(pod).isEmpty();
     }
 
-    /** Where it would be placed if its machine were cordoned. */
+    /** Returns a worker that could take the pod if its own were cordoned. */
     public Optional<String> elsewhere(String pod) {
-        return open(pod).filter(machine -> !machine.equals(pods.machineOf(pod))).findFirst();
+        return eligibleMachines(pod).filter(machine -> !machine.equals(pods.machineOf(pod))).findFirst();
     }
 
     public boolean isBound(String pod) {
         return bound.containsKey(pod);
     }
 
-    /** A second passes. */
+    /** Advances the time by one second. */
     public void tick() {
         for (String pod : List.copyOf(evicted.keySet())) {
             Optional<String> machine = place(pod);
@@ -116,21 +116,21 @@ public final class Scheduler {
     }
 
     private Optional<String> place(String pod) {
-        return open(pod)
+        return eligibleMachines(pod)
                 .filter(machine -> fits.getOrDefault(pod, machine).equals(machine))
-                .min(Comparator.comparing((String machine) -> on(machine)).thenComparing(machine -> machine));
+                .min(Comparator.comparing((String machine) -> podsOn(machine)).thenComparing(machine -> machine));
     }
 
-    private Stream<String> open(String pod) {
+    private Stream<String> eligibleMachines(String pod) {
         Set<String> all = new TreeSet<>(pods.machines());
-        all.addAll(spare);
+        all.addAll(emptyMachines);
         return all.stream()
                 .filter(machine -> !pods.cordoned(machine)
                         && bound.getOrDefault(pod, machine).equals(machine)
-                        && (on(machine) < most || (machine.equals(pods.machineOf(pod)) && !pending(pod))));
+                        && (podsOn(machine) < maxPodsPerMachine || (machine.equals(pods.machineOf(pod)) && !pending(pod))));
     }
 
-    private long on(String machine) {
+    private long podsOn(String machine) {
         return pods.known().stream()
                 .filter(pod ->
                         !pending(pod) && pods.exists(pod) && pods.machineOf(pod).equals(machine))

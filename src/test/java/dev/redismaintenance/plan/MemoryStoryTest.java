@@ -9,7 +9,7 @@ import dev.redismaintenance.memory.Topology;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Does a node take, and send, only what its memory allows? Without a word a server uses 64 MiB and has no limit. */
+/** Checks that a node receives and sends only what its memory allows. By default a server uses 64 MiB and has no limit. */
 class MemoryStoryTest {
     private static final long MIB = 1 << 20;
     private static final Topology SMALL = Topology.of(3, 1, 0);

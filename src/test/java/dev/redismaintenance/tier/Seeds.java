@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 public record Seeds(long first, int cases, List<Long> failedOnce) {
     private static final int SHORT_TIER_DIVISOR = 20;
-    /** The share of cases that reach a state is chance in a smaller sample. */
+    /** In a smaller sample, the share of cases that reach a state is too random to check. */
     private static final int SAMPLE = 60;
 
     public static Seeds from(long first, int cases, Long... failedOnce) {

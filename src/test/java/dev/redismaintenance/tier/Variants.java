@@ -20,7 +20,7 @@ public @interface Variants {
     /** One string for each variant, with commas between its arguments. */
     String[] value();
 
-    /** The short tier takes this many. */
+    /** The number of variants that the short tier runs. */
     int inShortTier() default 1;
 
     final class Provider extends AnnotationBasedArgumentsProvider<Variants> {

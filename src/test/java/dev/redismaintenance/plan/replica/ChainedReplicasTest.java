@@ -16,7 +16,7 @@ import dev.redismaintenance.server.ServerException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A replica that goes on following the old primary after a handover: is it sent to the new one before anybody relies on it? */
+/** Checks that a replica which keeps following the old primary after a failover is reattached before it counts as a copy. */
 class ChainedReplicasTest {
     private final Story story = Story.of(Topology.of(3, 2, 0), Flavour.REDIS_8, Timing.PROMPT, "cache-0");
     private final InMemoryCluster cluster = story.cluster();
@@ -26,20 +26,20 @@ class ChainedReplicasTest {
         cluster.clingsToItsPrimary("cache-6");
     }
 
-    /** Of the two replicas of cache-0 the one that took over. */
-    private String heir() {
+    /** Returns the replica of cache-0 that took over. */
+    private String newPrimary() {
         return cluster.role("cache-3") == Role.PRIMARY ? "cache-3" : "cache-6";
     }
 
-    private String other() {
-        return heir().equals("cache-3") ? "cache-6" : "cache-3";
+    private String otherReplica() {
+        return newPrimary().equals("cache-3") ? "cache-6" : "cache-3";
     }
 
     @Test
     void in_maintenance_every_replica_follows_the_new_primary() {
         story.enters();
-        assertEquals(heir(), cluster.primaryOf(other()).orElseThrow());
-        assertTrue(story.steps().contains(other() + " replicates " + heir()), story.steps()::toString);
+        assertEquals(newPrimary(), cluster.primaryOf(otherReplica()).orElseThrow());
+        assertTrue(story.steps().contains(otherReplica() + " replicates " + newPrimary()), story.steps()::toString);
     }
 
     @Test
@@ -52,20 +52,20 @@ class ChainedReplicasTest {
     @Test
     void one_that_does_not_answer_is_named_with_what_to_send_it() {
         story.stopsBefore(Step.Replicate.class);
-        cluster.trouble(other(), ServerException.Kind.AuthenticationFailed, "refuses the login");
+        cluster.trouble(otherReplica(), ServerException.Kind.AuthenticationFailed, "refuses the login");
         story.waits(
                 Reason.WaitingForReplica,
-                other() + " still replicates from cache-0, which is no longer a primary",
+                otherReplica() + " still replicates from cache-0, which is no longer a primary",
                 "refuses the login",
-                "CLUSTER REPLICATE " + cluster.id(heir()).value());
-        cluster.noTrouble(other());
+                "CLUSTER REPLICATE " + cluster.id(newPrimary()).value());
+        cluster.noTrouble(otherReplica());
         story.enters();
     }
 
     @Test
     void one_that_is_dead_is_waited_for_by_nobody() {
         story.stopsBefore(Step.Replicate.class);
-        String dead = other();
+        String dead = otherReplica();
         story.pods().delete(dead);
         story.tick(10);
         story.enters();

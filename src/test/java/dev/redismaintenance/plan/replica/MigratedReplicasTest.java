@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replica that the servers have sent to another shard because the node was away: does it come home with the node? */
+/** Checks that a replica which migrated to another shard while the node was away returns with the node. */
 class MigratedReplicasTest {
     /** cache-0 has two replicas, cache-3 and cache-6, the others one. */
     private static final Topology UNEVEN = Topology.of(List.of(2, 1, 1), 0);
@@ -41,8 +41,8 @@ class MigratedReplicasTest {
         story.cluster().trouble("cache-3", ServerException.Kind.AuthenticationFailed, "refuses the login");
         story.enters();
         assertNotEquals("cache-0", story.cluster().primaryOf("cache-3").orElseThrow(), "it has followed the last slot");
-        assertTold(story, "a replica may leave the shard with the last slot");
-        assertTold(story, "cache-3 does not answer (refuses the login)");
+        assertReported(story, "a replica may leave the shard with the last slot");
+        assertReported(story, "cache-3 does not answer (refuses the login)");
         story.cluster().noTrouble("cache-3");
         story.leaves().isAsBefore();
     }
@@ -53,10 +53,10 @@ class MigratedReplicasTest {
         story.cluster().personReplicates("cache-5", "cache-1");
         story.tick(8).leaves();
         assertEquals("cache-1", story.cluster().primaryOf("cache-5").orElseThrow());
-        assertTold(story, "cache-5 was replica of cache-2 and is replica of cache-1");
+        assertReported(story, "cache-5 was replica of cache-2 and is replica of cache-1");
     }
 
-    private static void assertTold(Story story, String what) {
+    private static void assertReported(Story story, String what) {
         assertTrue(
                 story.maintenance().decisions().stream()
                         .anyMatch(d -> d.message().contains(what)),

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whoever takes a shard, a duty or slots over can serve them, and the node can come back. */
+/** Checks that a server only takes over what it can serve, and that the node can be restored afterwards. */
 class TakeoverChecksTest {
     private static final Topology SMALL = Topology.of(3, 1, 0);
     private static final Topology BARE = Topology.of(3, 0, 0);
@@ -60,10 +60,10 @@ class TakeoverChecksTest {
         story.cluster().fillDisk("cache-3", true);
         story.enters();
         assertEquals(Role.PRIMARY, story.cluster().role("cache-0"), "its slots have moved");
-        Story told = Story.of(SMALL, "cache-0");
-        told.cluster().fillDisk("cache-3", true);
-        told.maintenance().demoteNode(true);
-        told.isRefused(
+        Story demoted = Story.of(SMALL, "cache-0");
+        demoted.cluster().fillDisk("cache-3", true);
+        demoted.maintenance().demoteNode(true);
+        demoted.isRefused(
                         Reason.NoEligibleReplica,
                         "cache-3: cannot write to the disk of pod cache-3 (aof_last_write_status:err)")
                 .nothingChanged();
@@ -102,7 +102,7 @@ class TakeoverChecksTest {
         }
     }
 
-    // ---- what its owner wants ----
+    // ---- cluster-replica-no-failover ----
 
     @Test
     void a_replica_that_its_owner_keeps_from_promotion_is_nobody_s_heir() {
@@ -156,19 +156,19 @@ class TakeoverChecksTest {
                 Role.PRIMARY, slots.cluster().role("cache-0"), "its slots have moved to primaries of its own version");
         slots.leaves().isAsBefore();
 
-        Story told = on(Flavour.REDIS_7, SMALL, "cache-0");
-        update(told, Flavour.REDIS_8, "cache-3", "cache-4", "cache-5");
-        told.maintenance().demoteNode(true);
-        told.enters();
-        assertEquals(Role.PRIMARY, told.cluster().role("cache-3"));
-        told.cluster().cutLink("cache-0", true);
-        told.off()
+        Story demoted = on(Flavour.REDIS_7, SMALL, "cache-0");
+        update(demoted, Flavour.REDIS_8, "cache-3", "cache-4", "cache-5");
+        demoted.maintenance().demoteNode(true);
+        demoted.enters();
+        assertEquals(Role.PRIMARY, demoted.cluster().role("cache-3"));
+        demoted.cluster().cutLink("cache-0", true);
+        demoted.off()
                 .isRefused(
                         Reason.CannotRestore,
                         "cache-0 runs redis 7.0.15 and cannot load a copy of cache-3, which runs redis 8.8.0: update it");
-        update(told, Flavour.REDIS_8, "cache-0");
-        told.cluster().cutLink("cache-0", false);
-        told.leaves().isAsBefore();
+        update(demoted, Flavour.REDIS_8, "cache-0");
+        demoted.cluster().cutLink("cache-0", false);
+        demoted.leaves().isAsBefore();
     }
 
     @Test
