@@ -76,8 +76,8 @@ public final class Bench {
             contenders.add(new OurMove(2));
             contenders.add(new CliReshard("cli-atomic", List.of("--cluster-use-atomic-slot-migration")));
         }
-        if (HandImport.knownTo(stage)) {
-            contenders.add(new HandImport());
+        if (ManualSlotImport.knownTo(stage)) {
+            contenders.add(new ManualSlotImport());
         }
         contenders.add(new CliReshard(Ratio.TOOL, List.of("--cluster-pipeline", "1000")));
         contenders.add(new WholeMaintenance(client));

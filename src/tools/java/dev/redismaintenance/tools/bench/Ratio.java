@@ -18,7 +18,7 @@ record Ratio(String server, String against, Direction direction, double value) {
         List<Ratio> all = new ArrayList<>();
         for (String server : options.servers()) {
             for (Direction direction : Direction.values()) {
-                List.of(TOOL, "cli-atomic", BY_HAND, HandImport.NAME, RESYNC)
+                List.of(TOOL, "cli-atomic", BY_HAND, ManualSlotImport.NAME, RESYNC)
                         .forEach(against -> of(results, server, against, direction).ifPresent(all::add));
             }
         }

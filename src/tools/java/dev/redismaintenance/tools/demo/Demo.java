@@ -104,7 +104,7 @@ public final class Demo {
             System.out.println("Operator:       the packaged jar, as a process of its own" + System.lineSeparator());
             try (OperatorProcess operator = OperatorProcess.start(api.kubeconfig(), namespace); Traffic traffic = started(operator, cluster)) {
                 traffic.awaitWrites(500);
-                boolean reached = ROLL ? new Rolling(client, operator, namespace).roll(kubelet.nodes())
+                boolean reached = ROLL ? new RollingDemo(client, operator, namespace).roll(kubelet.nodes())
                         : maintain(client, cluster, operator, sample, namespace);
                 traffic.awaitWrites(500);
                 Traffic.Report report = traffic.stop();

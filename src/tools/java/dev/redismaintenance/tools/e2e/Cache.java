@@ -25,13 +25,13 @@ final class Cache {
     private final Trial trial;
     private final String name;
     private final Map<String, String> values;
-    private final Members members;
+    private final ServerPods members;
 
     Cache(KubernetesClient client, Options options, Trial trial, String name) {
         this.client = client;
         this.trial = trial;
         this.name = name;
-        this.members = new Members(client, name, trial.route().pods(), trial.program(), trial.shape().cliOptions());
+        this.members = new ServerPods(client, name, trial.route().pods(), trial.program(), trial.shape().cliOptions());
         this.values = new HashMap<>(Map.of("NAME", name, "NAMESPACE", Kube.NAMESPACE, "PODS", String.valueOf(trial.route().pods()), "IMAGE", trial.image(),
                 "PROGRAM", trial.program(), "STORAGE_CLASS", options.storageClass().map(c -> "storageClassName: " + c + ", ").orElse(""),
                 "GATES", trial.way() == Way.OURS ? "readinessGates: [{ conditionType: redis-maintenance.dev/in-service }]" : ""));
@@ -41,7 +41,7 @@ final class Cache {
         }
     }
 
-    Members members() {
+    ServerPods members() {
         return members;
     }
 
@@ -89,7 +89,7 @@ final class Cache {
     TrafficPod.Client client(String node) {
         String seeds = members.pods().stream().map(pod -> trial.shape().secured()
                 ? pod.getMetadata().getName() + "." + name + "-headless." + Kube.NAMESPACE + ".svc.cluster.local:6379"
-                : Members.address(pod)).collect(Collectors.joining(","));
+                : ServerPods.address(pod)).collect(Collectors.joining(","));
         return new TrafficPod.Client(name, seeds, trial.shape().secured(), List.of(node));
     }
 

@@ -42,12 +42,12 @@ public final class E2e {
     }
 
     private Results told(KubernetesClient client, Options options) {
-        List<Trial> trials = options.stories().contains(Stories.MACHINE) ? Trial.all(options) : List.of();
-        List<Roll> rolls = options.stories().contains(Stories.ROLLING) ? Roll.all(options) : List.of();
+        List<Trial> trials = options.stories().contains(ScenarioKind.MACHINE) ? Trial.all(options) : List.of();
+        List<RollingTrial> rolls = options.stories().contains(ScenarioKind.ROLLING) ? RollingTrial.all(options) : List.of();
         return new Results(Pages.where(client),
                 trials.stream().flatMap(trial -> tried(trial,
                 () -> new Story(client, options, trial, "cache-" + (trials.indexOf(trial) + 1)).run()).stream()).toList(),
-                rolls.stream().flatMap(roll -> tried(roll, () -> new RollingStory(client, options, roll).run()).stream()).toList());
+                rolls.stream().flatMap(roll -> tried(roll, () -> new RollingScenario(client, options, roll).run()).stream()).toList());
     }
 
     private <R> Optional<R> tried(Object what, Supplier<R> story) {

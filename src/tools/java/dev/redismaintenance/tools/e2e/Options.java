@@ -28,18 +28,18 @@ import java.util.Optional;
  * @param disposable   {@code E2E_DISPOSABLE}, whether the Kubernetes cluster itself goes at the end, so that nothing has to be removed from
  *                     it
  */
-record Options(String operator, String java, List<Stories> stories, List<String> images, List<Shape> shapes, List<Route> routes,
-        List<Way> ways, List<Layout> layouts,
+record Options(String operator, String java, List<ScenarioKind> stories, List<String> images, List<Shape> shapes, List<Route> routes,
+        List<Way> ways, List<PodLayout> layouts,
         Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep, boolean write,
         Optional<String> power, boolean disposable) {
     static final Path TABLE = Path.of("target", "e2e.md");
 
     static Options fromEnvironment() {
         return new Options(text("E2E_OPERATOR_IMAGE", "localhost/redis-maintenance-operator:e2e"), text("E2E_JAVA", "/opt/java/bin/java"),
-                constants(Stories.class, "E2E_STORIES", Stories.MACHINE),
+                constants(ScenarioKind.class, "E2E_STORIES", ScenarioKind.MACHINE),
                 words("E2E_SERVER_IMAGES", "valkey/valkey:8.1 valkey/valkey:9.1"), constants(Shape.class, "E2E_SHAPES", Shape.values()),
                 constants(Route.class, "E2E_ROUTES", Route.values()), constants(Way.class, "E2E_WAYS", Way.values()),
-                constants(Layout.class, "E2E_LAYOUTS", Layout.values()), maybe("E2E_STORAGE_CLASS"),
+                constants(PodLayout.class, "E2E_LAYOUTS", PodLayout.values()), maybe("E2E_STORAGE_CLASS"),
                 Integer.parseInt(text("E2E_OPS", "500")),
                 Integer.parseInt(text("E2E_MB", "50")), Integer.parseInt(text("E2E_UNRELATED_PODS", "0")),
                 Integer.parseInt(text("E2E_PAUSE", "0")), yes("E2E_KEEP"), yes("E2E_WRITE"),

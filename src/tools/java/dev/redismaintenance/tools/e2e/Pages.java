@@ -36,7 +36,7 @@ final class Pages {
             put(PAGE, BEGIN, results.where() + "\n" + Table.full(rows));
         }
         if (!results.rolls().isEmpty()) {
-            put(PAGE, ROLLING, results.where() + "\n" + RollTable.of(results.rolls()));
+            put(PAGE, ROLLING, results.where() + "\n" + RollingTable.of(results.rolls()));
         }
     }
 

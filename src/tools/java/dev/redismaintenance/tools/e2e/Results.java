@@ -9,15 +9,15 @@ import java.util.List;
  * @param rows  of one machine each
  * @param rolls of all machines
  */
-record Results(String where, List<Row> rows, List<RollRow> rolls) {
+record Results(String where, List<Row> rows, List<RollingResult> rolls) {
 
     boolean good() {
-        return rows.stream().allMatch(Row::good) && rolls.stream().allMatch(RollRow::good);
+        return rows.stream().allMatch(Row::good) && rolls.stream().allMatch(RollingResult::good);
     }
 
     String text() {
         return where
                 + (rows.isEmpty() ? "" : "\n" + Table.full(rows))
-                + (rolls.isEmpty() ? "" : "\n" + RollTable.of(rolls));
+                + (rolls.isEmpty() ? "" : "\n" + RollingTable.of(rolls));
     }
 }

@@ -44,7 +44,7 @@ final class Story {
     }
 
     private Row serviced(String node) {
-        Members members = cache.members();
+        ServerPods members = cache.members();
         int evicted = members.on(node).size();
         cache.protect(cache.nodeBound() ? evicted : 1);
         TrafficPod traffic = TrafficPod.start(options, cache.client(node));

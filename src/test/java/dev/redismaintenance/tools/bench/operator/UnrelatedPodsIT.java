@@ -138,7 +138,7 @@ class UnrelatedPodsIT {
     }
 
     private long reconciliations() throws Exception {
-        return new Samples(run.get("/q/metrics").body()).sum("redis_maintenance_reconciliations_total");
+        return new PrometheusText(run.get("/q/metrics").body()).sum("redis_maintenance_reconciliations_total");
     }
 
     /** Shards with a pod on the worker are polled in any case. The third shard is asked only when the operator reads the cluster. */

@@ -103,12 +103,12 @@ record KubernetesCluster(
 
     /** The bytes of all lists so far, by the API server's own count. Only the operator lists while it is measured. */
     long listedBytes() {
-        return new Samples(client.raw("/metrics")).sum("apiserver_response_sizes_sum", "verb=\"LIST\"");
+        return new PrometheusText(client.raw("/metrics")).sum("apiserver_response_sizes_sum", "verb=\"LIST\"");
     }
 
     /** The bytes of all watch events so far. */
     long watchedBytes() {
-        return new Samples(client.raw("/metrics")).sum("apiserver_watch_events_sizes_sum");
+        return new PrometheusText(client.raw("/metrics")).sum("apiserver_watch_events_sizes_sum");
     }
 
     @Override

@@ -72,8 +72,8 @@ public final class OperatorBench {
         boolean ok = false;
         try {
             List<Bar> bars = new ArrayList<>();
-            for (Part part : Part.of(Optional.ofNullable(System.getenv("BENCH_PARTS")).orElse(""))) {
-                bars.addAll(part == Part.RESOURCES ? resources() : unrelated());
+            for (BenchPart part : BenchPart.of(Optional.ofNullable(System.getenv("BENCH_PARTS")).orElse(""))) {
+                bars.addAll(part == BenchPart.RESOURCES ? resources() : unrelated());
             }
             bars.forEach(System.out::println);
             System.out.println("written to " + PAGE);
@@ -87,11 +87,11 @@ public final class OperatorBench {
 
     private static List<Bar> unrelated() throws Exception {
         ScaleFindings findings = new ScaleBench(number("BENCH_PODS", ScaleBench.PODS), number("BENCH_ROUNDS", ScaleBench.ROUNDS)).run();
-        write(Part.UNRELATED, ScalePage.text(findings));
+        write(BenchPart.UNRELATED, ScalePage.text(findings));
         return findings.bars();
     }
 
-    private static void write(Part part, String text) throws IOException {
+    private static void write(BenchPart part, String text) throws IOException {
         Files.createDirectories(PAGE.getParent());
         Files.writeString(PAGE, part.replaced(Files.exists(PAGE) ? Files.readString(PAGE) : "", text));
     }
@@ -106,7 +106,7 @@ public final class OperatorBench {
             say("plans", begin);
             Findings findings = measure(operator, client, plans, grown, begin);
             Duration took = Duration.between(begin, Instant.now());
-            write(Part.RESOURCES, new OperatorPage(findings, operator.description(), api.description(), took).text());
+            write(BenchPart.RESOURCES, new OperatorPage(findings, operator.description(), api.description(), took).text());
             return findings.bars();
         }
     }

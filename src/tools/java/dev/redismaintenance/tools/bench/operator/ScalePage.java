@@ -73,7 +73,7 @@ final class ScalePage {
     private ScalePage() {}
 
     static String text(ScaleFindings findings) {
-        return Part.UNRELATED_HEADING + method(findings) + starts(findings) + maintenances(findings);
+        return BenchPart.UNRELATED_HEADING + method(findings) + starts(findings) + maintenances(findings);
     }
 
     private static String method(ScaleFindings f) {

@@ -3,12 +3,12 @@ package dev.redismaintenance.tools.e2e;
 import java.util.List;
 
 /** All machines of a cluster in one layout, serviced in one way. */
-record Roll(Layout layout, Way way) {
+record RollingTrial(PodLayout layout, Way way) {
 
     /** Each layout first with us and then without. */
-    static List<Roll> all(Options options) {
+    static List<RollingTrial> all(Options options) {
         return options.layouts().stream()
-                .flatMap(layout -> options.ways().stream().map(way -> new Roll(layout, way)))
+                .flatMap(layout -> options.ways().stream().map(way -> new RollingTrial(layout, way)))
                 .toList();
     }
 

@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The rows of those whose machines were all serviced, as Markdown. */
-final class RollTable {
+final class RollingTable {
     private static final String HEAD = """
             | pods | each machine goes by | machines serviced | lost writes | longest time without a write | errors | \
             attempts of each drain | roles and slots as before | pods on their machines | any machine may be lost |
             |---|---|---|---|---|---|---|---|---|---|
             """;
 
-    private RollTable() {}
+    private RollingTable() {}
 
-    static String of(List<RollRow> rows) {
+    static String of(List<RollingResult> rows) {
         return HEAD
                 + rows.stream()
                         .map(row -> line(
@@ -31,7 +31,7 @@ final class RollTable {
     }
 
     /** @param plain the same layout without us, for comparison */
-    static String line(RollRow row, Optional<RollRow> plain) {
+    static String line(RollingResult row, Optional<RollingResult> plain) {
         Told client = row.client();
         String share = plain.map(other -> String.format(
                         Locale.ROOT,

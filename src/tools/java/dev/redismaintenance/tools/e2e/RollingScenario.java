@@ -2,7 +2,7 @@ package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.ground.Waiting;
-import dev.redismaintenance.tools.e2e.RollRow.Turn;
+import dev.redismaintenance.tools.e2e.RollingResult.Turn;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -14,30 +14,30 @@ import java.util.Optional;
  * Every machine of a cluster is serviced, one after another, while a client works; with a NodeMaintenance for each, or by nothing but
  * {@code kubectl drain}.
  */
-final class RollingStory {
+final class RollingScenario {
     private final KubernetesClient client;
     private final Options options;
-    private final Roll roll;
+    private final RollingTrial roll;
     private final List<String> machines;
-    private final RollingCache cache;
+    private final RollingCluster cache;
 
-    RollingStory(KubernetesClient client, Options options, Roll roll) {
+    RollingScenario(KubernetesClient client, Options options, RollingTrial roll) {
         this.client = client;
         this.options = options;
         this.roll = roll;
         this.machines = machines(client);
-        this.cache = new RollingCache(client, roll.layout(), machines);
+        this.cache = new RollingCluster(client, roll.layout(), machines);
     }
 
-    RollRow run() {
+    RollingResult run() {
         Cli.say("# %s", roll);
         try {
             cache.create();
             if (roll.way() == Way.AUTOMATIC) {
                 cache.asksForMaintenance();
             }
-            RollRow row = serviced();
-            Cli.say("# %s", RollTable.line(row, Optional.empty()));
+            RollingResult row = serviced();
+            Cli.say("# %s", RollingTable.line(row, Optional.empty()));
             row.client().errors().forEach(error -> Cli.say("#   %s", error));
             return row;
         } finally {
@@ -49,11 +49,11 @@ final class RollingStory {
         }
     }
 
-    private RollRow serviced() {
+    private RollingResult serviced() {
         TrafficPod traffic = TrafficPod.start(options, cache.client());
-        Standing before = Standing.of(cache.members());
+        ClusterState before = ClusterState.of(cache.members());
         traffic.awaitWrites(500);
-        if (roll.layout() == Layout.APART) {
+        if (roll.layout() == PodLayout.APART) {
             machines.forEach(machine -> Kube.typed("cordon", machine));
         }
         List<Turn> turns = new ArrayList<>();
@@ -63,9 +63,9 @@ final class RollingStory {
             cache.members().settled();
             Installation.awaitReady();
         }
-        Standing after = Standing.of(cache.members());
+        ClusterState after = ClusterState.of(cache.members());
         traffic.awaitWrites(500);
-        return new RollRow(roll, turns, traffic.stop(), before, after);
+        return new RollingResult(roll, turns, traffic.stop(), before, after);
     }
 
     private Turn serviced(String machine) {
@@ -81,9 +81,9 @@ final class RollingStory {
      * by then, none could be started again.
      */
     private Turn drainedAndRestored(String machine) {
-        boolean outage = machine.equals(machines.get(0)) && roll.layout() != Layout.APART;
+        boolean outage = machine.equals(machines.get(0)) && roll.layout() != PodLayout.APART;
         Turn turn = outage
-                ? Outage.during(cache.members(), machine, () -> drained(machine, Drain.LONG))
+                ? OperatorOutage.during(cache.members(), machine, () -> drained(machine, Drain.LONG))
                 : drained(machine, Drain.LONG);
         Waiting.untilNothing(
                 "the end of the automatic maintenance",

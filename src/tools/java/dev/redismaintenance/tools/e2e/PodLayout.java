@@ -1,7 +1,7 @@
 package dev.redismaintenance.tools.e2e;
 
 /** Where do the six pods of a cluster run whose machines are all serviced? */
-enum Layout {
+enum PodLayout {
     /** {@code k8s/samples/servers/valkey-cluster.yaml}: two on each machine, and what is evicted is placed elsewhere. */
     SAMPLE("sample: two pods on each machine"),
     /** Nothing is said of where they run, and all run on one machine. */
@@ -14,7 +14,7 @@ enum Layout {
 
     private final String text;
 
-    Layout(String text) {
+    PodLayout(String text) {
         this.text = text;
     }
 

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Every machine of the cluster is serviced, one after another; a controller makes evicted pods anew and places them. */
-final class Rolling {
+final class RollingDemo {
     private final KubernetesClient client;
     private final OperatorProcess operator;
     private final String namespace;
 
-    Rolling(KubernetesClient client, OperatorProcess operator, String namespace) {
+    RollingDemo(KubernetesClient client, OperatorProcess operator, String namespace) {
         this.client = client;
         this.operator = operator;
         this.namespace = namespace;

@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
  *
  * @param machines of each server, by its id
  */
-record Standing(Placement placement, Map<String, String> machines) {
+record ClusterState(Placement placement, Map<String, String> machines) {
 
-    static Standing of(Members members) {
-        return new Standing(
+    static ClusterState of(ServerPods members) {
+        return new ClusterState(
                 members.settled(),
                 members.pods().stream()
                         .collect(Collectors.toMap(
@@ -21,7 +21,7 @@ record Standing(Placement placement, Map<String, String> machines) {
     }
 
     /** How many run on the machine on which they ran before? */
-    long backFrom(Standing before) {
+    long backFrom(ClusterState before) {
         return machines.entrySet().stream()
                 .filter(server -> server.getValue().equals(before.machines.get(server.getKey())))
                 .count();

@@ -3,7 +3,7 @@ package dev.redismaintenance.tools.bench.operator;
 import java.util.stream.Stream;
 
 /** Metrics in the text format of Prometheus. */
-record Samples(String text) {
+record PrometheusText(String text) {
 
     /** The sum of a metric's samples that have all these labels, each as {@code name="value"}. A metric that is absent is an error. */
     long sum(String metric, String... labels) {

@@ -3,7 +3,7 @@ package dev.redismaintenance.tools.e2e;
 import java.util.List;
 
 /** What came of servicing all machines? */
-record RollRow(Roll roll, List<Turn> turns, Told client, Standing before, Standing after) {
+record RollingResult(RollingTrial roll, List<Turn> turns, Told client, ClusterState before, ClusterState after) {
 
     /**
      * What came of one machine?

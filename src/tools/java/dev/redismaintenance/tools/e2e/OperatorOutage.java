@@ -9,13 +9,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** No process of the operator runs when a drain begins: evictions have to wait, and to go on when the operator is back. */
-final class Outage {
+final class OperatorOutage {
     private static final Duration LASTS = Duration.ofSeconds(15);
     private static final String OPERATOR = "deployment/" + Chart.NAME;
 
-    private Outage() {}
+    private OperatorOutage() {}
 
-    static <T> T during(Members members, String machine, Supplier<T> drain) {
+    static <T> T during(ServerPods members, String machine, Supplier<T> drain) {
         operator(0);
         Kube.ctl(
                 "--namespace",
@@ -43,7 +43,7 @@ final class Outage {
         Kube.typed("--namespace", Installation.NAMESPACE, "scale", OPERATOR, "--replicas=" + processes);
     }
 
-    private static List<String> pods(Members members, String machine) {
+    private static List<String> pods(ServerPods members, String machine) {
         return members.on(machine).stream()
                 .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
                 .map((Pod pod) -> pod.getMetadata().getUid())

@@ -13,7 +13,7 @@ import redis.clients.jedis.util.SafeEncoder;
  * The atomic migration of Redis 8.4 as a person would order it with the fewest tasks: one for each target, one after the other, since a
  * server is at one at a time.
  */
-final class HandImport implements Contender {
+final class ManualSlotImport implements Contender {
     static final String NAME = "import-by-hand";
     private static final Duration BOUND = Duration.ofMinutes(2);
 

@@ -5,20 +5,20 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** The parts of the benchmark. Each can be run alone, and then replaces only its own text on the page. */
-enum Part {
+enum BenchPart {
     RESOURCES,
     UNRELATED;
 
     static final String UNRELATED_HEADING = "\n## Beside unrelated pods\n";
 
     /** @param words as in {@code BENCH_PARTS}; none means all */
-    static List<Part> of(String words) {
+    static List<BenchPart> of(String words) {
         return words.isBlank()
                 ? List.of(values())
-                : Stream.of(words.strip().split("[\\s,]+")).map(Part::named).toList();
+                : Stream.of(words.strip().split("[\\s,]+")).map(BenchPart::named).toList();
     }
 
-    private static Part named(String word) {
+    private static BenchPart named(String word) {
         return Stream.of(values())
                 .filter(part -> part.name().toLowerCase(Locale.ROOT).equals(word))
                 .findFirst()

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param program what the names of the image's programs begin with
  * @param options what the servers' own client has to be told
  */
-record Members(KubernetesClient client, String name, int count, String program, String options) {
+record ServerPods(KubernetesClient client, String name, int count, String program, String options) {
     private static final Duration STARTED = Duration.ofMinutes(5);
     private static final Duration SETTLED = Duration.ofMinutes(2);
     private static final String NODES = "nodes:";
@@ -55,7 +55,7 @@ record Members(KubernetesClient client, String name, int count, String program, 
         shell(
                 primaries.get(0),
                 cli("--cluster create "
-                        + primaries.stream().map(Members::address).collect(Collectors.joining(" "))
+                        + primaries.stream().map(ServerPods::address).collect(Collectors.joining(" "))
                         + " --cluster-yes"));
         for (int i = 0; i < replicas.size(); i++) {
             String id = id(primaries.get(i));

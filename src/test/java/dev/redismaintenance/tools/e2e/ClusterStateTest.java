@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class StandingTest {
+class ClusterStateTest {
     private static final Placement THREE_SHARDS = new Placement(new TreeMap<>(Map.of(
             "p1",
             new Position(true, "", List.of("0-5460")),
@@ -46,12 +46,12 @@ class StandingTest {
         assertEquals(4, standing("a", "b", "c", "b", "c", "a").backFrom(standing("a", "b", "c", "b", "a", "c")));
     }
 
-    private static Standing standing(String... machines) {
+    private static ClusterState standing(String... machines) {
         List<String> servers = List.copyOf(THREE_SHARDS.nodes().keySet());
         Map<String, String> where = new TreeMap<>();
         for (int i = 0; i < machines.length; i++) {
             where.put(servers.get(i), machines[i]);
         }
-        return new Standing(THREE_SHARDS, where);
+        return new ClusterState(THREE_SHARDS, where);
     }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The cluster of servers whose machines are all serviced: made in its layout, removed. Its name is that of the sample. */
-final class RollingCache {
+final class RollingCluster {
     private static final Path SAMPLE = Path.of("k8s", "samples", "servers", "valkey-cluster.yaml");
     private static final Path BUDGET = Path.of("k8s", "samples", "servers", "drain-budget.yaml");
     private static final String NAME = "cache";
@@ -20,17 +20,17 @@ final class RollingCache {
             "affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: "
                     + "[{ topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { set: %s } } }] } }";
 
-    private final Layout layout;
+    private final PodLayout layout;
     private final List<String> machines;
-    private final Members members;
+    private final ServerPods members;
 
-    RollingCache(KubernetesClient client, Layout layout, List<String> machines) {
+    RollingCluster(KubernetesClient client, PodLayout layout, List<String> machines) {
         this.layout = layout;
         this.machines = machines;
-        this.members = new Members(client, NAME, PODS, "valkey", "");
+        this.members = new ServerPods(client, NAME, PODS, "valkey", "");
     }
 
-    Members members() {
+    ServerPods members() {
         return members;
     }
 
