@@ -32,7 +32,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void two_of_three_primaries_on_a_machine_are_a_majority_that_it_takes_along() {
+    void a_machine_with_two_of_three_primaries_must_not_fail() {
         assertFalse(standing("a", "a", "c", "b", "b", "a").survivesAnyMachine());
     }
 

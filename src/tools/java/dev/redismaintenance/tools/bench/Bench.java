@@ -76,7 +76,7 @@ public final class Bench {
             contenders.add(new OurMove(2));
             contenders.add(new CliReshard("cli-atomic", List.of("--cluster-use-atomic-slot-migration")));
         }
-        if (ManualSlotImport.knownTo(stage)) {
+        if (ManualSlotImport.isSupported(stage)) {
             contenders.add(new ManualSlotImport());
         }
         contenders.add(new CliReshard(Ratio.TOOL, List.of("--cluster-pipeline", "1000")));

@@ -10,12 +10,12 @@ import redis.clients.jedis.Protocol;
 import redis.clients.jedis.util.SafeEncoder;
 
 /**
- * The atomic migration of Redis 8.4 as a person would order it with the fewest tasks: one for each target, one after the other, since a
- * server is at one at a time.
+ * Runs the atomic migration of Redis 8.4 as a user would, with the fewest tasks. It starts one task per target, in sequence, because a
+ * server runs one task at a time.
  */
 final class ManualSlotImport implements Contender {
     static final String NAME = "import-by-hand";
-    private static final Duration BOUND = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @Override
     public String name() {
@@ -36,7 +36,7 @@ final class ManualSlotImport implements Contender {
         return Duration.ZERO;
     }
 
-    static boolean knownTo(Stage stage) {
+    static boolean isSupported(Stage stage) {
         try (Jedis jedis = stage.cluster().jedis(stage.x().pod())) {
             return String.valueOf(SafeEncoder.encodeObject(
                             jedis.sendCommand(Protocol.Command.COMMAND, "INFO", "cluster|migration")))
@@ -54,8 +54,8 @@ final class ManualSlotImport implements Contender {
                     "IMPORT",
                     String.valueOf(range[0]),
                     String.valueOf(range[1]))));
-            // the source is at its side of the task a moment longer, and would refuse the next
-            Look.until("import of " + slots, BOUND, () -> ended(target, id) && ended(source, id));
+            // The source finishes its side of the task slightly later, and would refuse the next task until then.
+            Look.until("import of " + slots, TIMEOUT, () -> ended(target, id) && ended(source, id));
         }
     }
 

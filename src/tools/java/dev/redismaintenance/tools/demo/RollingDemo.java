@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Every machine of the cluster is serviced, one after another; a controller makes evicted pods anew and places them. */
+/** Services every worker in turn. A {@link PodController} recreates and schedules the evicted pods. */
 final class RollingDemo {
     private final KubernetesClient client;
     private final OperatorProcess operator;
@@ -25,7 +25,7 @@ final class RollingDemo {
     boolean roll(List<String> machines) throws IOException {
         try (PodController controller = new PodController(client, namespace, Integer.MAX_VALUE)) {
             for (String machine : machines) {
-                if (!serviced(machine)) {
+                if (!service(machine)) {
                     return false;
                 }
             }
@@ -33,9 +33,9 @@ final class RollingDemo {
         }
     }
 
-    private boolean serviced(String machine) throws IOException {
-        NodeMaintenance patch = new NodeMaintenance();
-        patch.setMetadata(new ObjectMetaBuilder()
+    private boolean service(String machine) throws IOException {
+        NodeMaintenance maintenance = new NodeMaintenance();
+        maintenance.setMetadata(new ObjectMetaBuilder()
                 .withNamespace(namespace)
                 .withName(machine + "-kernel-patch")
                 .build());
@@ -43,10 +43,10 @@ final class RollingDemo {
         spec.setNodeName(machine);
         spec.setEvictPods(EvictPods.Always);
         spec.setReason("kernel patch");
-        patch.setSpec(spec);
-        Screen screen = new Screen(client, namespace, patch.getMetadata().getName());
+        maintenance.setSpec(spec);
+        Screen screen = new Screen(client, namespace, maintenance.getMetadata().getName());
         screen.say("$ kubectl apply -f - # nodeName: %s, evictPods: Always", machine);
-        client.resource(patch).create();
+        client.resource(maintenance).create();
         screen.header();
         if (!Demo.watch(screen, operator, m -> m.filter(Demo::reached).isPresent())) {
             return false;
@@ -57,8 +57,8 @@ final class RollingDemo {
                 client.pods().inNamespace(namespace).list().getItems().stream()
                         .filter(pod -> machine.equals(pod.getSpec().getNodeName()))
                         .count());
-        screen.say("$ kubectl delete rnm %s", patch.getMetadata().getName());
-        client.resource(patch).delete();
+        screen.say("$ kubectl delete rnm %s", maintenance.getMetadata().getName());
+        client.resource(maintenance).delete();
         return Demo.watch(screen, operator, Optional::isEmpty);
     }
 }

@@ -6,21 +6,21 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Which server has which role and slots, and where does it run?
+ * The role, the slots and the worker of each server.
  *
- * @param machines of each server, by its id
+ * @param machines the worker of each server, by node ID
  */
 record ClusterState(Placement placement, Map<String, String> machines) {
 
-    static ClusterState of(ServerPods members) {
+    static ClusterState of(ServerPods servers) {
         return new ClusterState(
-                members.settled(),
-                members.pods().stream()
+                servers.settled(),
+                servers.pods().stream()
                         .collect(Collectors.toMap(
-                                members::id, (Pod pod) -> pod.getSpec().getNodeName())));
+                                servers::id, (Pod pod) -> pod.getSpec().getNodeName())));
     }
 
-    /** How many run on the machine on which they ran before? */
+    /** Counts the servers that run on the same worker as before. */
     long backFrom(ClusterState before) {
         return machines.entrySet().stream()
                 .filter(server -> server.getValue().equals(before.machines.get(server.getKey())))

@@ -7,15 +7,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What came of one {@code kubectl drain}?
+ * The result of one {@code kubectl drain}.
  *
- * @param finished whether it evicted all that it had to
- * @param attempts how often it had to ask for the pod that was refused most often
+ * @param finished whether all pods were evicted
+ * @param attempts the highest number of eviction requests for one pod
  */
 record Drain(boolean finished, int attempts) {
     private static final Pattern REFUSED = Pattern.compile("error when evicting pods/\"([^\"]+)\"[^\n]*will retry");
     static final Duration SHORT = Duration.ofSeconds(60);
-    /** Others may have their turn first. */
+    /** The timeout for automatic drains, which may have to wait for other maintenances. */
     static final Duration LONG = Duration.ofMinutes(5);
 
     static Drain of(String machine, Duration atMost) {

@@ -13,17 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A NodeMaintenance as a person uses it: applied, waited for, deleted.
+ * Applies, awaits and deletes a NodeMaintenance as a user would.
  *
- * @param name of the resource
- * @param node that is to be serviced
+ * @param name the name of the resource
+ * @param node the Kubernetes Node to service
  */
 record Maintenance(KubernetesClient client, String name, String node) {
-    private static final Duration BOUND = Duration.ofMinutes(10);
-    /** What is refused for so long will not be allowed by waiting. */
-    private static final Duration REFUSED = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    /** A maintenance that is stalled for this long counts as refused. */
+    private static final Duration REFUSED_AFTER = Duration.ofSeconds(30);
 
-    /** @param evictPods what the field of that name says; empty leaves it out */
+    /** @param evictPods the value of {@code spec.evictPods}; empty omits the field */
     void apply(Optional<String> evictPods) {
         Cli.say(
                 "$ kubectl apply -f maintenance.yaml   # nodeName: %s%s",
@@ -40,30 +40,31 @@ record Maintenance(KubernetesClient client, String name, String node) {
     }
 
     /**
-     * @return how long it took
-     * @throws Refused when it is stalled, and stays so
+     * Waits for {@code Ready=True} and returns the time that it took.
+     *
+     * @throws Refused if the maintenance stays stalled
      */
     Duration awaitReady() {
-        Duration took = Waiting.untilNothing("Ready=True of " + name, BOUND, () -> {
-            condition(ConditionType.Stalled).filter(Maintenance::lasting).ifPresent(stalled -> {
+        Duration took = Waiting.untilNothing("Ready=True of " + name, TIMEOUT, () -> {
+            trueCondition(ConditionType.Stalled).filter(Maintenance::isPersistent).ifPresent(stalled -> {
                 throw new Refused(stalled.getReason() + ": " + stalled.getMessage());
             });
-            return condition(ConditionType.Ready).isPresent() ? Optional.empty() : Optional.of(told());
+            return trueCondition(ConditionType.Ready).isPresent() ? Optional.empty() : Optional.of(statusYaml());
         });
-        shown();
+        printStatus();
         return took;
     }
 
-    /** @return how long it took until all was put back */
+    /** Deletes the resource and returns the time until everything was restored. */
     Duration end() {
-        shown();
+        printStatus();
         Cli.say("$ kubectl delete -f maintenance.yaml");
         Kube.in("delete", Installation.DEFINITION, name, "--wait=false");
         return Waiting.untilNothing(
-                "the end of " + name, BOUND, () -> resource().isEmpty() ? Optional.empty() : Optional.of(told()));
+                "the end of " + name, TIMEOUT, () -> resource().isEmpty() ? Optional.empty() : Optional.of(statusYaml()));
     }
 
-    /** What a story that failed half-way has left; nothing is restored then, for its servers go. */
+    /** Deletes the maintenances that a failed scenario left behind. Nothing is restored, because the servers are deleted next. */
     static void endAll(KubernetesClient client) {
         List<NodeMaintenance> left = client.resources(NodeMaintenance.class)
                 .inNamespace(Kube.NAMESPACE)
@@ -90,8 +91,8 @@ record Maintenance(KubernetesClient client, String name, String node) {
                 .get());
     }
 
-    /** Where it is True. */
-    private Optional<Condition> condition(ConditionType type) {
+    /** Returns the condition if its status is True. */
+    private Optional<Condition> trueCondition(ConditionType type) {
         return resource()
                 .map(NodeMaintenance::getStatus)
                 .flatMap(status -> status.getConditions().stream()
@@ -99,20 +100,20 @@ record Maintenance(KubernetesClient client, String name, String node) {
                         .findFirst());
     }
 
-    private static boolean lasting(Condition condition) {
-        return Instant.parse(condition.getLastTransitionTime()).plus(REFUSED).isBefore(Instant.now());
+    private static boolean isPersistent(Condition condition) {
+        return Instant.parse(condition.getLastTransitionTime()).plus(REFUSED_AFTER).isBefore(Instant.now());
     }
 
-    private static void shown() {
+    private static void printStatus() {
         Cli.say("$ kubectl get rnm");
         Kube.in("get", Installation.DEFINITION).lines().forEach(line -> System.out.println("           " + line));
     }
 
-    private static String told() {
+    private static String statusYaml() {
         return Kube.in("get", Installation.DEFINITION, "-o", "yaml");
     }
 
-    /** The operator says that it cannot be done, and why. */
+    /** Carries the operator's reason for refusing the maintenance. */
     static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -8,15 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** No process of the operator runs when a drain begins: evictions have to wait, and to go on when the operator is back. */
+/** Starts a drain while no operator pod runs. Evictions must wait, and continue when the operator is back. */
 final class OperatorOutage {
-    private static final Duration LASTS = Duration.ofSeconds(15);
+    private static final Duration DURATION = Duration.ofSeconds(15);
     private static final String OPERATOR = "deployment/" + Chart.NAME;
 
     private OperatorOutage() {}
 
-    static <T> T during(ServerPods members, String machine, Supplier<T> drain) {
-        operator(0);
+    static <T> T during(ServerPods servers, String machine, Supplier<T> drain) {
+        scaleOperator(0);
         Kube.ctl(
                 "--namespace",
                 Installation.NAMESPACE,
@@ -26,11 +26,11 @@ final class OperatorOutage {
                 "--selector",
                 "app.kubernetes.io/name=" + Chart.NAME,
                 "--timeout=60s");
-        List<String> before = pods(members, machine);
+        List<String> before = podUids(servers, machine);
         CompletableFuture<T> drained = CompletableFuture.supplyAsync(drain);
-        LockSupport.parkNanos(LASTS.toNanos());
-        List<String> after = pods(members, machine);
-        operator(2);
+        LockSupport.parkNanos(DURATION.toNanos());
+        List<String> after = podUids(servers, machine);
+        scaleOperator(2);
         T result = drained.join();
         if (!before.equals(after)) {
             throw new IllegalStateException(
@@ -39,12 +39,12 @@ final class OperatorOutage {
         return result;
     }
 
-    private static void operator(int processes) {
+    private static void scaleOperator(int processes) {
         Kube.typed("--namespace", Installation.NAMESPACE, "scale", OPERATOR, "--replicas=" + processes);
     }
 
-    private static List<String> pods(ServerPods members, String machine) {
-        return members.on(machine).stream()
+    private static List<String> podUids(ServerPods servers, String machine) {
+        return servers.on(machine).stream()
                 .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
                 .map((Pod pod) -> pod.getMetadata().getUid())
                 .toList();

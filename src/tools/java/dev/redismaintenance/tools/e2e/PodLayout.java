@@ -1,14 +1,14 @@
 package dev.redismaintenance.tools.e2e;
 
-/** Where do the six pods of a cluster run whose machines are all serviced? */
+/** The placement of the six pods in the scenario that services every worker. */
 enum PodLayout {
-    /** {@code k8s/samples/servers/valkey-cluster.yaml}: two on each machine, and what is evicted is placed elsewhere. */
+    /** {@code k8s/samples/servers/valkey-cluster.yaml}: two pods on each worker, and evicted pods move to another one. */
     SAMPLE("sample: two pods on each machine"),
-    /** Nothing is said of where they run, and all run on one machine. */
+    /** The pods have no affinity rules, and all start on one worker. */
     TOGETHER("all pods on one machine"),
     /**
-     * Required anti-affinity: what is evicted fits on no other machine, and one pod may be missing. All machines are cordoned before the
-     * first is serviced.
+     * Required anti-affinity keeps evicted pods off the other workers, and the budget allows one missing pod. All workers are cordoned
+     * before the first is serviced.
      */
     APART("required anti-affinity, budget of one, all machines cordoned first");
 

@@ -3,11 +3,11 @@ package dev.redismaintenance.tools.e2e;
 import java.util.List;
 
 /**
- * All that came of a run.
+ * The results of one run.
  *
- * @param where on what it was measured, and of what code
- * @param rows  of one machine each
- * @param rolls of all machines
+ * @param where the environment and the code version
+ * @param rows the results of servicing one worker
+ * @param rolls the results of servicing every worker
  */
 record Results(String where, List<Row> rows, List<RollingResult> rolls) {
 

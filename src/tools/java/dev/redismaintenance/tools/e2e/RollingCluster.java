@@ -10,28 +10,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The cluster of servers whose machines are all serviced: made in its layout, removed. Its name is that of the sample. */
+/** Creates and deletes the cluster of a {@link RollingScenario}. The cluster has the same name as the sample. */
 final class RollingCluster {
     private static final Path SAMPLE = Path.of("k8s", "samples", "servers", "valkey-cluster.yaml");
     private static final Path BUDGET = Path.of("k8s", "samples", "servers", "drain-budget.yaml");
     private static final String NAME = "cache";
     private static final int PODS = 6;
-    private static final String ONE_OF_A_SET =
+    private static final String ANTI_AFFINITY =
             "affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: "
                     + "[{ topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { set: %s } } }] } }";
 
     private final PodLayout layout;
     private final List<String> machines;
-    private final ServerPods members;
+    private final ServerPods servers;
 
     RollingCluster(KubernetesClient client, PodLayout layout, List<String> machines) {
         this.layout = layout;
         this.machines = machines;
-        this.members = new ServerPods(client, NAME, PODS, "valkey", "");
+        this.servers = new ServerPods(client, NAME, PODS, "valkey", "");
     }
 
-    ServerPods members() {
-        return members;
+    ServerPods servers() {
+        return servers;
     }
 
     void create() {
@@ -40,19 +40,19 @@ final class RollingCluster {
             case TOGETHER -> together();
             case APART -> apart();
         }
-        members.settled();
+        servers.settled();
     }
 
-    /** As {@code docs/automatic-drains.md} has it. */
-    void asksForMaintenance() {
+    /** Enables automatic maintenance as {@code docs/automatic-drains.md} describes. */
+    void enableAutomaticMaintenance() {
         Kube.in("delete", "poddisruptionbudgets", "--all");
         Kube.apply(text(BUDGET).replace("namespace: cache", "namespace: " + Kube.NAMESPACE));
         Kube.in("annotate", "statefulsets", "--all", "redis-maintenance.dev/automatic=true");
     }
 
-    /** By names, for all pods get new addresses while it works. */
+    /** Returns a client that connects by DNS name, because all pods get new addresses during the run. */
     TrafficPod.Client client() {
-        String seeds = members.pods().stream()
+        String seeds = servers.pods().stream()
                 .map(pod -> pod.getMetadata().getName() + "." + NAME + "." + Kube.NAMESPACE + ".svc.cluster.local:6379")
                 .collect(Collectors.joining(","));
         return new TrafficPod.Client(NAME, seeds, false, machines);
@@ -81,23 +81,23 @@ final class RollingCluster {
         List<String> others = machines.subList(1, machines.size());
         others.forEach(machine -> Kube.ctl("cordon", machine));
         try {
-            set(NAME, PODS, "");
-            members.awaitContainers();
+            statefulSet(NAME, PODS, "");
+            servers.awaitContainers();
         } finally {
             others.forEach(machine -> Kube.ctl("uncordon", machine));
         }
-        List<Pod> pods = members.pods();
-        members.form(pods.subList(0, Cache.PRIMARIES), pods.subList(Cache.PRIMARIES, PODS));
+        List<Pod> pods = servers.pods();
+        servers.form(pods.subList(0, Cache.PRIMARIES), pods.subList(Cache.PRIMARIES, PODS));
     }
 
     private void apart() {
-        List.of("cache-a", "cache-b").forEach(set -> set(set, Cache.PRIMARIES, ONE_OF_A_SET.formatted(set)));
-        members.awaitContainers();
-        List<Pod> primaries = members.pods().subList(0, Cache.PRIMARIES);
-        members.form(primaries, Cache.apart(primaries, members.pods().subList(Cache.PRIMARIES, PODS)));
+        List.of("cache-a", "cache-b").forEach(statefulSet -> statefulSet(statefulSet, Cache.PRIMARIES, ANTI_AFFINITY.formatted(statefulSet)));
+        servers.awaitContainers();
+        List<Pod> primaries = servers.pods().subList(0, Cache.PRIMARIES);
+        servers.form(primaries, Cache.apart(primaries, servers.pods().subList(Cache.PRIMARIES, PODS)));
     }
 
-    private static void set(String name, int pods, String affinity) {
+    private static void statefulSet(String name, int pods, String affinity) {
         Kube.apply(Manifest.of("rolling", Map.of("SET", name, "PODS", String.valueOf(pods), "AFFINITY", affinity)));
     }
 }

@@ -2,31 +2,31 @@ package dev.redismaintenance.tools.e2e;
 
 import java.util.List;
 
-/** What came of servicing all machines? */
-record RollingResult(RollingTrial roll, List<Turn> turns, Told client, ClusterState before, ClusterState after) {
+/** The result of servicing every worker. */
+record RollingResult(RollingTrial trial, List<WorkerResult> turns, Told client, ClusterState before, ClusterState after) {
 
     /**
-     * What came of one machine?
+     * The result for one worker.
      *
-     * @param serviced whether it was emptied by a drain
-     * @param attempts of {@code kubectl drain}; 0 where it did not come to that
+     * @param serviced whether a drain emptied the worker
+     * @param attempts the attempts of {@code kubectl drain}; 0 if the maintenance was refused before the drain
      */
-    record Turn(String machine, boolean serviced, int attempts) {}
+    record WorkerResult(String machine, boolean serviced, int attempts) {}
 
     long serviced() {
-        return turns.stream().filter(Turn::serviced).count();
+        return turns.stream().filter(WorkerResult::serviced).count();
     }
 
     boolean restored() {
         return before.placement().equals(after.placement());
     }
 
-    /** Without us nothing is promised but what is counted. */
+    /** A plain drain is only measured, so it always passes. */
     boolean good() {
-        return roll.way() == Way.PLAIN_DRAIN
+        return trial.way() == Way.PLAIN_DRAIN
                 || (turns.stream()
                                 .allMatch(turn ->
-                                        turn.serviced() && (turn.attempts() == 1 || roll.way() == Way.AUTOMATIC))
+                                        turn.serviced() && (turn.attempts() == 1 || trial.way() == Way.AUTOMATIC))
                         && client.lost() == 0
                         && client.stale() == 0
                         && restored()

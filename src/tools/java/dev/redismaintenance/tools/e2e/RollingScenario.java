@@ -2,7 +2,7 @@ package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.ground.Waiting;
-import dev.redismaintenance.tools.e2e.RollingResult.Turn;
+import dev.redismaintenance.tools.e2e.RollingResult.WorkerResult;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -10,33 +10,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Every machine of a cluster is serviced, one after another, while a client works; with a NodeMaintenance for each, or by nothing but
- * {@code kubectl drain}.
- */
+/** Services every worker in turn under client traffic: with a NodeMaintenance for each, or with {@code kubectl drain} alone. */
 final class RollingScenario {
     private final KubernetesClient client;
     private final Options options;
-    private final RollingTrial roll;
+    private final RollingTrial trial;
     private final List<String> machines;
     private final RollingCluster cache;
 
-    RollingScenario(KubernetesClient client, Options options, RollingTrial roll) {
+    RollingScenario(KubernetesClient client, Options options, RollingTrial trial) {
         this.client = client;
         this.options = options;
-        this.roll = roll;
+        this.trial = trial;
         this.machines = machines(client);
-        this.cache = new RollingCluster(client, roll.layout(), machines);
+        this.cache = new RollingCluster(client, trial.layout(), machines);
     }
 
     RollingResult run() {
-        Cli.say("# %s", roll);
+        Cli.say("# %s", trial);
         try {
             cache.create();
-            if (roll.way() == Way.AUTOMATIC) {
-                cache.asksForMaintenance();
+            if (trial.way() == Way.AUTOMATIC) {
+                cache.enableAutomaticMaintenance();
             }
-            RollingResult row = serviced();
+            RollingResult row = serviceAll();
             Cli.say("# %s", RollingTable.line(row, Optional.empty()));
             row.client().errors().forEach(error -> Cli.say("#   %s", error));
             return row;
@@ -49,42 +46,42 @@ final class RollingScenario {
         }
     }
 
-    private RollingResult serviced() {
+    private RollingResult serviceAll() {
         TrafficPod traffic = TrafficPod.start(options, cache.client());
-        ClusterState before = ClusterState.of(cache.members());
+        ClusterState before = ClusterState.of(cache.servers());
         traffic.awaitWrites(500);
-        if (roll.layout() == PodLayout.APART) {
+        if (trial.layout() == PodLayout.APART) {
             machines.forEach(machine -> Kube.typed("cordon", machine));
         }
-        List<Turn> turns = new ArrayList<>();
+        List<WorkerResult> turns = new ArrayList<>();
         for (String machine : machines) {
-            turns.add(serviced(machine));
-            cache.members().awaitContainers();
-            cache.members().settled();
+            turns.add(service(machine));
+            cache.servers().awaitContainers();
+            cache.servers().settled();
             Installation.awaitReady();
         }
-        ClusterState after = ClusterState.of(cache.members());
+        ClusterState after = ClusterState.of(cache.servers());
         traffic.awaitWrites(500);
-        return new RollingResult(roll, turns, traffic.stop(), before, after);
+        return new RollingResult(trial, turns, traffic.stop(), before, after);
     }
 
-    private Turn serviced(String machine) {
-        return switch (roll.way()) {
-            case OURS -> maintained(machine);
-            case AUTOMATIC -> drainedAndRestored(machine);
-            case PLAIN_DRAIN -> drained(machine, Drain.SHORT);
+    private WorkerResult service(String machine) {
+        return switch (trial.way()) {
+            case OURS -> maintainAndDrain(machine);
+            case AUTOMATIC -> drainAutomatically(machine);
+            case PLAIN_DRAIN -> drainAndUncordon(machine, Drain.SHORT);
         };
     }
 
     /**
-     * Nobody makes a NodeMaintenance, and nobody deletes it. The first drain begins while no operator runs; where all machines are cordoned
-     * by then, none could be started again.
+     * Lets the operator create and delete the NodeMaintenance. The first drain begins during an operator outage, except when all workers
+     * are cordoned: the operator could not be scheduled again then.
      */
-    private Turn drainedAndRestored(String machine) {
-        boolean outage = machine.equals(machines.get(0)) && roll.layout() != PodLayout.APART;
-        Turn turn = outage
-                ? OperatorOutage.during(cache.members(), machine, () -> drained(machine, Drain.LONG))
-                : drained(machine, Drain.LONG);
+    private WorkerResult drainAutomatically(String machine) {
+        boolean outage = machine.equals(machines.get(0)) && trial.layout() != PodLayout.APART;
+        WorkerResult turn = outage
+                ? OperatorOutage.during(cache.servers(), machine, () -> drainAndUncordon(machine, Drain.LONG))
+                : drainAndUncordon(machine, Drain.LONG);
         Waiting.untilNothing(
                 "the end of the automatic maintenance",
                 Drain.LONG,
@@ -96,39 +93,39 @@ final class RollingScenario {
         return turn;
     }
 
-    private Turn maintained(String machine) {
+    private WorkerResult maintainAndDrain(String machine) {
         Maintenance maintenance = new Maintenance(client, "patch-" + machine, machine);
         maintenance.apply(evictPods());
         try {
             maintenance.awaitReady();
-            return drained(machine, Drain.SHORT);
+            return drainAndUncordon(machine, Drain.SHORT);
         } catch (Maintenance.Refused e) {
             Cli.say("# refused: %s", e.getMessage());
             Kube.typed("uncordon", machine);
-            return new Turn(machine, false, 0);
+            return new WorkerResult(machine, false, 0);
         } finally {
             maintenance.end();
         }
     }
 
-    private Turn drained(String machine, Duration atMost) {
+    private WorkerResult drainAndUncordon(String machine, Duration atMost) {
         try {
             Drain drain = Drain.of(machine, atMost);
             if (drain.finished()) {
-                options.power().ifPresent(program -> restarted(program, machine));
+                options.power().ifPresent(program -> powerCycle(program, machine));
             }
-            return new Turn(machine, drain.finished(), drain.attempts());
+            return new WorkerResult(machine, drain.finished(), drain.attempts());
         } finally {
             Kube.typed("uncordon", machine);
         }
     }
 
-    private static void restarted(String power, String machine) {
+    private static void powerCycle(String power, String machine) {
         Cli.say("# %s loses its power, and comes back", machine);
         List.of("stop", "start", "ready").forEach(command -> Cli.quiet(power, command, machine));
     }
 
-    /** Where the operator knows the field. */
+    /** Returns {@code Always} if the installed CRD has the field. */
     private Optional<String> evictPods() {
         boolean known = client.apiextensions()
                 .v1()
@@ -147,7 +144,7 @@ final class RollingScenario {
         return known ? Optional.of("Always") : Optional.empty();
     }
 
-    /** All that pods can be scheduled to; the client runs on another one. */
+    /** Returns the schedulable Nodes. The client runs on another Node. */
     private static List<String> machines(KubernetesClient client) {
         List<Node> nodes = client.nodes().list().getItems();
         List<String> machines = nodes.stream()

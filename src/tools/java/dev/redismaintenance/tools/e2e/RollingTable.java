@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The rows of those whose machines were all serviced, as Markdown. */
+/** Formats the results of servicing every worker as a Markdown table. */
 final class RollingTable {
     private static final String HEAD = """
             | pods | each machine goes by | machines serviced | lost writes | longest time without a write | errors | \
@@ -21,16 +21,16 @@ final class RollingTable {
                         .map(row -> line(
                                         row,
                                         rows.stream()
-                                                .filter(other -> row.roll().way() != Way.PLAIN_DRAIN
-                                                        && other.roll().way() == Way.PLAIN_DRAIN
-                                                        && other.roll().layout()
-                                                                == row.roll().layout())
+                                                .filter(other -> row.trial().way() != Way.PLAIN_DRAIN
+                                                        && other.trial().way() == Way.PLAIN_DRAIN
+                                                        && other.trial().layout()
+                                                                == row.trial().layout())
                                                 .findFirst())
                                 + "\n")
                         .collect(Collectors.joining());
     }
 
-    /** @param plain the same layout without us, for comparison */
+    /** @param plain the result of a plain drain with the same layout, for comparison */
     static String line(RollingResult row, Optional<RollingResult> plain) {
         Told client = row.client();
         String share = plain.map(other -> String.format(
@@ -42,8 +42,8 @@ final class RollingTable {
                 .map(turn -> turn.attempts() == 0 ? "refused" : turn.attempts() + (turn.serviced() ? "" : ", given up"))
                 .collect(Collectors.joining("; "));
         return Table.cells(
-                row.roll().layout().text(),
-                row.roll().way().text(),
+                row.trial().layout().text(),
+                row.trial().way().text(),
                 row.serviced() + " of " + row.turns().size(),
                 client.lost(),
                 Table.text(client.gap()) + share,

@@ -2,10 +2,10 @@ package dev.redismaintenance.tools.e2e;
 
 import java.util.List;
 
-/** All machines of a cluster in one layout, serviced in one way. */
+/** One combination of a pod layout and a way to service every worker. */
 record RollingTrial(PodLayout layout, Way way) {
 
-    /** Each layout first with us and then without. */
+    /** Returns each layout with each way, first with the operator and then without. */
     static List<RollingTrial> all(Options options) {
         return options.layouts().stream()
                 .flatMap(layout -> options.ways().stream().map(way -> new RollingTrial(layout, way)))

@@ -1,9 +1,9 @@
 package dev.redismaintenance.tools.e2e;
 
-/** Which kinds of stories are there? */
+/** The scenarios that {@code E2E_STORIES} selects. */
 enum ScenarioKind {
-    /** One machine is serviced, in each {@link Trial}. */
+    /** Services one worker in each {@link Trial}. */
     MACHINE,
-    /** All machines are, one after another, in each {@link RollingTrial}. */
+    /** Services every worker in turn in each {@link RollingTrial}. */
     ROLLING
 }

@@ -12,16 +12,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The servers of one cluster, in pods with the label {@code app}: formed by their own client, and asked how they are.
+ * Forms and inspects one cluster by running the servers' CLI in their pods.
  *
- * @param name    what the label says
- * @param count   how many there are
- * @param program what the names of the image's programs begin with
- * @param options what the servers' own client has to be told
+ * @param name the value of the pods' label {@code app}
+ * @param count the number of pods
+ * @param program the prefix of the image's programs: {@code redis} or {@code valkey}
+ * @param options additional options of the CLI
  */
 record ServerPods(KubernetesClient client, String name, int count, String program, String options) {
-    private static final Duration STARTED = Duration.ofMinutes(5);
-    private static final Duration SETTLED = Duration.ofMinutes(2);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration HEALTH_TIMEOUT = Duration.ofMinutes(2);
     private static final String NODES = "nodes:";
 
     List<Pod> pods() {
@@ -36,9 +36,9 @@ record ServerPods(KubernetesClient client, String name, int count, String progra
                 .toList();
     }
 
-    /** All are there and their containers ready; a pod in maintenance is not Ready where it has the readiness gate. */
+    /** Waits until all pods exist and their containers are ready. Ignores the Ready condition, which the readiness gate can hold back. */
     void awaitContainers() {
-        Waiting.untilNothing(count + " pods of " + name, STARTED, () -> {
+        Waiting.untilNothing(count + " pods of " + name, START_TIMEOUT, () -> {
             List<Pod> pods = pods();
             return pods.size() != count
                     ? Optional.of(pods.size() + " pods")
@@ -50,7 +50,7 @@ record ServerPods(KubernetesClient client, String name, int count, String progra
         });
     }
 
-    /** The slots go to the primaries, and each replica to the primary in its place. */
+    /** Assigns the slots to the primaries, and attaches each replica to the primary with the same index. */
     void form(List<Pod> primaries, List<Pod> replicas) {
         shell(
                 primaries.get(0),
@@ -91,7 +91,7 @@ record ServerPods(KubernetesClient client, String name, int count, String progra
     }
 
     private void awaitHealthy() {
-        Waiting.untilNothing("a healthy cluster", SETTLED, this::trouble);
+        Waiting.untilNothing("a healthy cluster", HEALTH_TIMEOUT, this::healthProblem);
     }
 
     private static boolean ready(Pod pod) {
@@ -100,19 +100,19 @@ record ServerPods(KubernetesClient client, String name, int count, String progra
                         c.getType().equals("ContainersReady") && c.getStatus().equals("True"));
     }
 
-    private Optional<String> trouble() {
+    private Optional<String> healthProblem() {
         List<Pod> pods = pods();
         List<Placement> placements = new ArrayList<>();
         for (Pod pod : pods) {
-            // one call for all, since each costs the API server as much as the servers' answer
-            String[] said = shell(
+            // One exec runs all commands, because an exec costs as much time as the commands themselves.
+            String[] output = shell(
                             pod,
                             cli("cluster info") + " && " + cli("info replication") + " && echo " + NODES + " && "
                                     + cli("cluster nodes"))
                     .split(NODES + "\n");
-            String nodes = said[1];
-            if (!said[0].contains("cluster_state:ok")
-                    || said[0].contains("master_link_status:down")
+            String nodes = output[1];
+            if (!output[0].contains("cluster_state:ok")
+                    || output[0].contains("master_link_status:down")
                     || nodes.contains("fail")
                     || nodes.contains("disconnected")
                     || nodes.contains("handshake")

@@ -41,7 +41,7 @@ class UnrelatedPodsIT {
     private OperatorRun run;
     private long bytesAlone;
 
-    /** What the operator did while unrelated pods changed. */
+    /** The operator's activity while unrelated pods changed. */
     private record Work(Map<String, Long> lists, long reconciliations, long serverRequests) {
         static final Work NONE = new Work(Map.of(), 0, 0);
     }

@@ -26,7 +26,7 @@ enum BenchPart {
                         "BENCH_PARTS: \"" + word + "\" is neither resources nor unrelated"));
     }
 
-    /** The page with this text in place of the part's old one. */
+    /** Returns the page with this part's section replaced by the text. */
     String replaced(String page, String text) {
         int border = page.contains(UNRELATED_HEADING) ? page.indexOf(UNRELATED_HEADING) : page.length();
         return this == RESOURCES ? text + page.substring(border) : page.substring(0, border) + text;

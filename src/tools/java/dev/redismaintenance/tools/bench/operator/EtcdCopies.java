@@ -30,7 +30,7 @@ final class EtcdCopies {
         this.etcd = etcd;
     }
 
-    /** @param copies for each copy, the texts that it has in place of the original's, in its key and in its value */
+    /** @param copies for each copy, the replacements to apply to the key and the value of the original */
     void copy(String key, List<Map<String, String>> copies) throws IOException, InterruptedException {
         JsonNode found = post("range", Map.of("key", encoded(key))).at("/kvs/0/value");
         if (found.isMissingNode()) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
-/** The heap of a running operator. The image has no jcmd, so Java is asked by a signal and answers in the log. */
+/** Measures the heap of a running operator. The image has no jcmd, so SIGQUIT makes the JVM print a histogram to its log. */
 final class Heap {
     /** The process must have been started with this option. It has no effect until the signal comes. */
     static final String OPTION = "-XX:+PrintClassHistogram";
@@ -20,7 +20,7 @@ final class Heap {
 
     private Heap() {}
 
-    /** MiB of the objects that survive a full collection. */
+    /** Returns the size in MiB of the objects that survive a full collection. */
     static double live(OperatorRun run) throws IOException, InterruptedException {
         int known = run.log().length();
         Program.run("", List.of("sh", "-c", "kill -QUIT " + run.pid()));

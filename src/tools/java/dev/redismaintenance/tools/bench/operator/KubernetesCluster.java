@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** A control plane of its own with three workers, six servers on them, and the operator installed in automatic mode. */
+/** A separate control plane with three workers, six servers, and the operator installed in automatic mode. */
 record KubernetesCluster(
         ControlPlane api,
         KubernetesClient client,
@@ -31,10 +31,10 @@ record KubernetesCluster(
     private static final String MAINTENANCE = "reboot";
 
     /**
-     * One maintenance of a worker, in and back.
+     * The cost of one maintenance of a worker, including its end.
      *
-     * @param requests of the operator
-     * @param bytes    that the API server has sent in lists
+     * @param requests the operator's requests to the API server
+     * @param bytes the size of the API server's list responses
      */
     record Maintenance(double seconds, int requests, long bytes) {}
 
@@ -79,7 +79,7 @@ record KubernetesCluster(
         return new Maintenances(client, NAMESPACE);
     }
 
-    /** The first worker has the primary {@code cache-0} and the replica {@code cache-5}. Returns when it is {@code Ready}. */
+    /** Starts a maintenance of the first worker (primary {@code cache-0}, replica {@code cache-5}) and waits for {@code Ready}. */
     void enter() {
         maintenances().on(MAINTENANCE, null, spec -> spec.setNodeName(UnrelatedNodes.name(0)));
         maintenances().awaitReady(MAINTENANCE, Reason.InMaintenance);

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 /** Metrics in the text format of Prometheus. */
 record PrometheusText(String text) {
 
-    /** The sum of a metric's samples that have all these labels, each as {@code name="value"}. A metric that is absent is an error. */
+    /** Sums a metric's samples that have all these labels, each given as {@code name="value"}. Throws if there is no such sample. */
     long sum(String metric, String... labels) {
         return (long) text.lines()
                 .filter(line ->

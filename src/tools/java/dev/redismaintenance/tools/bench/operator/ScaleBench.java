@@ -23,8 +23,8 @@ final class ScaleBench {
     static final int ROUNDS = 7;
     static final int SETTLE_SECONDS = 5;
     private static final int FEWEST_PODS = 30;
-    /** The bound lies far beyond the bar, so that a miss gets a figure too. */
-    private static final Duration START = Duration.ofMinutes(5);
+    /** The timeout is far above the required start time, so that a slow start is still measured. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     private final int pods;
     private final int rounds;
@@ -75,7 +75,7 @@ final class ScaleBench {
 
     private Start startAndEnd(KubernetesCluster cluster, UnrelatedPods unrelated, UnrelatedNodes nodes)
             throws Exception {
-        say(unrelated.count() + " pods are there");
+        log(unrelated.count() + " pods are there");
         long listed = cluster.listedBytes();
         try (OperatorRun run = cluster.operator().start()) {
             Start start = startedAmidChanges(cluster, run, listed, unrelated, nodes);
@@ -89,7 +89,7 @@ final class ScaleBench {
             throws Exception {
         try (UnrelatedChanges changes = changes(unrelated, nodes)) {
             Start start = started(cluster, run, listed, unrelated.count(), nodes.withWorkers());
-            say(changes.pods() + " pods were changed meanwhile");
+            log(changes.pods() + " pods were changed meanwhile");
             return start;
         }
     }
@@ -97,7 +97,7 @@ final class ScaleBench {
     /** @param listed the bytes of lists before the process began */
     private Start started(KubernetesCluster cluster, OperatorRun run, long listed, int unrelated, int nodes)
             throws Exception {
-        double ready = run.awaitReady(START).toNanos() / 1e9;
+        double ready = run.awaitReady(START_TIMEOUT).toNanos() / 1e9;
         double load = Machine.load();
         cluster.maintenances().on("fresh", "nobody-0");
         cluster.maintenances().awaitStalled("fresh", Reason.PodNotFound);
@@ -116,7 +116,7 @@ final class ScaleBench {
                 Heap.live(run),
                 run.peakResident(),
                 load);
-        say(start);
+        log(start);
         return start;
     }
 
@@ -129,10 +129,10 @@ final class ScaleBench {
             Maintenance alone = empty.maintain();
             long began = System.nanoTime();
             try (UnrelatedChanges changes = changes(unrelated, nodes)) {
-                Maintenance beside = large.maintain();
-                all.add(new Round(alone, beside, changes.pods() * 1e9 / (System.nanoTime() - began), Machine.load()));
+                Maintenance withUnrelated = large.maintain();
+                all.add(new Round(alone, withUnrelated, changes.pods() * 1e9 / (System.nanoTime() - began), Machine.load()));
             }
-            say(all.get(i));
+            log(all.get(i));
         }
         return all.subList(1, all.size());
     }
@@ -141,7 +141,7 @@ final class ScaleBench {
         return new UnrelatedChanges(unrelated, unrelated.count() > pods ? pods : 0, nodes);
     }
 
-    private void say(Object what) {
+    private void log(Object what) {
         System.out.println(Duration.between(begin, Instant.now()).toSeconds() + " s: " + what);
     }
 }

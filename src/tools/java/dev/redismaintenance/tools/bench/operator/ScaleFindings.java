@@ -9,13 +9,13 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * What was measured beside unrelated pods, and the demands on it.
+ * The measurements with unrelated pods, and the limits that they must meet.
  *
- * @param few          a start beside a tenth of the pods
- * @param many         a start beside all pods of other namespaces
- * @param most         a start beside those, and more in the servers' namespace
- * @param peakResident MiB of the process of {@code most}, after its maintenances
- * @param anonymous    MiB of that process at the end that are no pages of files
+ * @param few a start with a tenth of the unrelated pods
+ * @param many a start with all pods of other namespaces
+ * @param most a start with those, and with more pods in the servers' namespace
+ * @param peakResident the peak resident memory in MiB of the process of {@code most}, after its maintenances
+ * @param anonymous the memory in MiB of that process at the end that is not backed by files
  */
 record ScaleFindings(
         Setup setup,
@@ -52,7 +52,7 @@ record ScaleFindings(
             long peakResident,
             double load) {}
 
-    /** @param changes of unrelated pods in a second, during {@code beside} */
+    /** @param changes the changes of unrelated pods per second during {@code beside} */
     record Round(Maintenance alone, Maintenance beside, double changes, double load) {}
 
     List<Start> starts() {

@@ -15,14 +15,14 @@ final class UnrelatedChanges implements AutoCloseable {
     /** 2,000 kubelets that report every five minutes are near this rate. */
     static final int NODES_A_SECOND = PODS_A_SECOND / 2;
 
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicInteger turns = new AtomicInteger();
     private final Random random = new Random();
     private final ScheduledFuture<?> running;
 
-    /** @param newest every second change is of a pod from this number on, such as those in the servers' namespace */
+    /** @param newest every second change affects a pod with at least this number, such as those in the servers' namespace */
     UnrelatedChanges(UnrelatedPods pods, int newest, UnrelatedNodes nodes) {
-        running = clock.scheduleAtFixedRate(
+        running = timer.scheduleAtFixedRate(
                 () -> {
                     int turn = turns.getAndIncrement();
                     Change change = Change.values()[turn % Change.values().length];
@@ -35,16 +35,16 @@ final class UnrelatedChanges implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** How many pods it has changed. A busy machine does not reach the rate. */
+    /** Returns the number of changed pods. A busy machine does not reach the intended rate. */
     int pods() {
         return 2 * turns.get();
     }
 
-    /** Throws what made the changes stop early. */
+    /** Rethrows the error that stopped the changes early, if any. */
     @Override
     public void close() throws ExecutionException, InterruptedException {
-        clock.shutdown();
-        if (!clock.awaitTermination(1, TimeUnit.MINUTES)) {
+        timer.shutdown();
+        if (!timer.awaitTermination(1, TimeUnit.MINUTES)) {
             throw new IllegalStateException("a change of an unrelated pod does not end");
         }
         if (!running.isCancelled()) {

@@ -57,17 +57,17 @@ final class UnrelatedNodes {
         return Text.of("127.1.%d.%d", 100 + number / 150, 100 + number % 150);
     }
 
-    /** How many Kubernetes Nodes there are, with the workers. */
+    /** Returns the number of Kubernetes Nodes, including the workers. */
     int withWorkers() {
         return WORKERS + count;
     }
 
-    /** The size of one as the API server sends it. */
+    /** Returns the size of one Node as the API server sends it. */
     int bytes() {
         return client.raw("/api/v1/nodes/" + name(WORKERS)).length();
     }
 
-    /** One of them reports its status, as its kubelet does every few minutes. */
+    /** Updates the status of one Node, as its kubelet does every few minutes. */
     void heartbeat(int turn) {
         String patch = Text.of(
                 "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"lastHeartbeatTime\":\"%s\"}]}}",

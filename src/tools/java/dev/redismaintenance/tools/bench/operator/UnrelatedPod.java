@@ -20,12 +20,12 @@ public final class UnrelatedPod {
     private static final String IMAGE = "localhost/shop/web:4.12.0";
     private static final String STARTED = "2026-01-01T00:00:00Z";
     private static final int VARIABLES = 28;
-    /** A pod that never runs has no status to speak of, so more variables bring it to the same size. */
+    /** A pending pod has almost no status, so more variables bring it to the same size. */
     private static final int VARIABLES_WITHOUT_STATUS = 40;
 
     private UnrelatedPod() {}
 
-    /** One for a real cluster. No scheduler is responsible for it, and it has no owner whose absence would get it collected. */
+    /** Returns a pod for a real cluster. No scheduler handles it, and it has no owner, so it is not garbage collected. */
     public static Pod pending(String namespace, int number) {
         return manifest(namespace, number, VARIABLES_WITHOUT_STATUS)
                 .editSpec()
@@ -34,7 +34,7 @@ public final class UnrelatedPod {
                 .build();
     }
 
-    /** One of a ReplicaSet, bound to this Kubernetes Node. */
+    /** Returns a pod of a ReplicaSet that is bound to this Kubernetes Node. */
     static Pod bound(String namespace, int number, int node) {
         return manifest(namespace, number, VARIABLES)
                 .editMetadata()
@@ -52,7 +52,7 @@ public final class UnrelatedPod {
                 .build();
     }
 
-    /** What a kubelet reports of a running pod. */
+    /** Returns the status that a kubelet reports for a running pod. */
     static PodStatus running(int number, int node) {
         return new PodStatusBuilder()
                 .withPhase("Running")

@@ -19,7 +19,7 @@ import org.awaitility.Awaitility;
 final class UnrelatedPods {
     static final int IN_A_NAMESPACE = 300;
 
-    /** What happens to pods all the time. */
+    /** The routine changes of a pod. */
     enum Change {
         ANNOTATION,
         LABEL,
@@ -43,7 +43,7 @@ final class UnrelatedPods {
         return namespaces.size();
     }
 
-    /** The size of one as the API server sends it. */
+    /** Returns the size of one pod as the API server sends it. */
     int bytes() {
         return UnrelatedPod.bytes(client, namespaces.get(0), 0);
     }
