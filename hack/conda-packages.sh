@@ -1,14 +1,14 @@
 # shellcheck shell=bash
-# Takes programs from conda-forge where micromamba, mamba or conda is there. The scripts beside it source it, after common.sh.
+# Installs programs from conda-forge with micromamba, mamba or conda. Other scripts source this file after common.sh.
 
 conda_client() { type -P micromamba || type -P mamba || type -P conda; }
 
-# conda_advice : the first way to get what conda-forge has, as the beginning of a list.
+# conda_advice : prints how to get a package from conda-forge, as the first item of a list of fixes.
 conda_advice() {
   if conda_client >/dev/null; then echo "try again when conda-forge gives it"; else echo "install micromamba, mamba or conda"; fi
 }
 
-# conda_unpack DIR PACKAGE[=VERSION]... : the packages and all they depend on; programs are in DIR/bin. False where it cannot be done.
+# conda_unpack DIR PACKAGE[=VERSION]... : installs the packages and their dependencies, with programs in DIR/bin. False on failure.
 conda_unpack() {
   local dir=$1 client told
   shift

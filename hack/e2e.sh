@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tries the operator in a real Kubernetes cluster: that of KUBECONFIG, else one of its own (hack/cluster), which goes again at the end.
-# docs/development.md has the settings. For a cluster of its own the image is made, unless E2E_IMAGE_TAR has one that is there.
+# Tests the operator in a real Kubernetes cluster: that of KUBECONFIG, or else a temporary one (hack/cluster).
+# docs/development.md has the settings. For a temporary cluster the image is built, unless E2E_IMAGE_TAR names an existing file.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 mvn=${MVN:-mvn -B}
@@ -11,7 +11,7 @@ if [ -n "${KUBECONFIG:-}" ]; then
   CLASSPATH=target/test-classes:target/classes:$(cat target/e2e.classpath) exec "${e2e[@]}"
 fi
 
-# Before minutes are spent on an image.
+# Checks first, because building the image takes minutes.
 hack/cluster/cluster.sh check
 export E2E_OPERATOR_IMAGE=${E2E_OPERATOR_IMAGE:-localhost/redis-maintenance-operator:e2e}
 export E2E_SERVER_IMAGES=${E2E_SERVER_IMAGES:-valkey/valkey:8.1 valkey/valkey:9.1}
@@ -21,7 +21,7 @@ if [ -z "${E2E_IMAGE_TAR:-}" ]; then
   IMAGE_NAME=$E2E_OPERATOR_IMAGE IMAGE_TAR=$E2E_IMAGE_TAR hack/image.sh
 fi
 $mvn -q test-compile dependency:build-classpath -Dmdep.outputFile=target/e2e.classpath -Dmdep.includeScope=test
-# The sample cluster has servers of valkey 9.1, whatever else is tried.
+# The sample cluster always needs Valkey 9.1, whichever servers are tested.
 read -ra servers <<<"localhost/pause:1 valkey/valkey:9.1 $E2E_SERVER_IMAGES"
 CLUSTER_IMAGES="$(realpath "$E2E_IMAGE_TAR") $(hack/cluster/images.sh "${servers[@]}" | sort -u | tr '\n' ' ')"
 CLASSPATH=target/test-classes:target/classes:$(cat target/e2e.classpath)

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Runs shellcheck, Spotless and Error Prone on files that are newer than the first release.
-# Error Prone takes compiled classes (make test).
+# Error Prone needs compiled classes (make test).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 mvn=${MVN:-mvn -B}
 others=$(hack/newer-files.sh ':!*.java')
 
-# A script is known by its first line, since the kubectl plugin has no suffix.
+# A script is recognised by its first line, since the kubectl plugin has no suffix.
 scripts=(.ci/run)
 while IFS= read -r file; do
   if [ -f "$file" ] && grep -qE '^#!.*[/ ](ba)?sh$|^# shellcheck shell=' <(head -1 "$file"); then scripts+=("$file"); fi

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Puts what the REST API is tried with, of PyPI, into a virtual environment where SchemathesisIT and PublicClientIT look for it:
+# Installs the test tools of the REST API from PyPI into the virtual environment that SchemathesisIT and PublicClientIT use:
 #   ${REDIS_MAINTENANCE_CACHE:-~/.cache/redis-maintenance}/rest-tools/bin
 # schemathesis sends random requests; redis-enterprise is a client of Redis Enterprise's API.
-# Python is that of the PATH, else from conda-forge.
+# Python comes from the PATH, or else from conda-forge.
 set -euo pipefail
 here=$(dirname "${BASH_SOURCE[0]}")
 . "$here/common.sh"

@@ -1,4 +1,4 @@
-# What the cluster has from the start: rights for its DNS, and two classes of volumes that volumes.sh provides.
+# The initial objects: RBAC for the cluster DNS, and two storage classes that volumes.sh provisions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: coredns }
@@ -12,13 +12,13 @@ metadata: { name: coredns }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: coredns }
 subjects: [{ apiGroup: rbac.authorization.k8s.io, kind: User, name: "system:coredns" }]
 ---
-# For any Node, like a disk of the network.
+# Any Node can mount these volumes, like network storage.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata: { name: shared, annotations: { storageclass.kubernetes.io/is-default-class: "true" } }
 provisioner: redis-maintenance/shared
 ---
-# Tied to one Node, like its own disk.
+# These volumes are tied to one Node, like a local disk.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata: { name: local }

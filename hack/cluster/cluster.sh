@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # A real Kubernetes cluster on this machine: a control plane, and Nodes with kubelet, containerd and pods that are real containers.
-# All of it lives in network namespaces of its own, from which no way leads out. It takes root and Linux, and about 15 s to start.
-#   cluster.sh run COMMAND...    a cluster for as long as the command runs, with KUBECONFIG; it goes also when that fails or is interrupted.
-#                                CLUSTER_KEEP=true: it stays when the command has ended
-#   cluster.sh check             whether it can, with all programs that it takes
-#   cluster.sh up                starts one from nothing; what an earlier one has left goes
-#   cluster.sh exec COMMAND...   in its network and with its KUBECONFIG, such as kubectl get pods -A
-#   cluster.sh down              ends and forgets it; the logs stay until the next one starts
+# It runs in separate network namespaces without a route to the outside. It needs root and Linux, and starts in about 15 s.
+#   cluster.sh run COMMAND...    runs the command with the KUBECONFIG of a new cluster, and always removes the cluster afterwards.
+#                                CLUSTER_KEEP=true: keeps the cluster when the command has ended
+#   cluster.sh check             checks that this machine can run a cluster and has all programs
+#   cluster.sh up                removes the remains of an earlier cluster and starts a new one
+#   cluster.sh exec COMMAND...   runs the command in the cluster's network with its KUBECONFIG, such as kubectl get pods -A
+#   cluster.sh down              stops and removes the cluster; the logs stay until the next one starts
 # settings.sh has the settings, node.sh powers a Node off and on.
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
 
@@ -66,7 +66,7 @@ run() {
   trap 'stopped 130' INT
   trap 'stopped 143' TERM HUP
   up
-  # in the background, for bash serves a signal only when the command in front has ended
+  # Runs in the background, because bash handles a signal only after the foreground command has ended.
   "$here/cluster.sh" exec "$@" 9>&- &
   command=$!
   local status=0

@@ -29,7 +29,7 @@ launch kube-scheduler kube-scheduler --kubeconfig "$CLUSTER_STATE/conf/kube-sche
 kubectl apply -f "$here/base.yaml" >/dev/null
 launch volumes bash "$here/volumes.sh"
 
-# It answers for cluster.local only.
+# The DNS server answers only for cluster.local.
 cat >"$CLUSTER_STATE/conf/Corefile" <<C
 .:53 {
   bind $control_plane

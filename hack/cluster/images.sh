@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Makes images as tars, without a registry, of Debian's packages of the servers, and prints where they are:
-#   images.sh NAME...    such as valkey/valkey:9.1, and localhost/pause:1, which every Node takes
+# Builds image tars from Debian's server packages, without a registry, and prints their paths:
+#   images.sh NAME...    such as valkey/valkey:9.1, and localhost/pause:1, which every Node needs
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
 . "$here/../debian-packages.sh"
 images=$cache/cluster/images
 mkdir -p "$images"
 
-root_of() { # DIR : what every image has
+root_of() { # DIR : creates the files that every image has
   mkdir -p "$1"/usr/{bin,sbin,lib,lib64} "$1"/{etc,tmp,data,proc,sys,dev,run,root,var}
   chmod 1777 "$1/tmp" "$1/data"
   local link
@@ -16,7 +16,7 @@ root_of() { # DIR : what every image has
   cp "$CLUSTER_BIN/busybox" "$1/usr/bin/busybox"
 }
 
-# What is not of the servers' packages is busybox: a shell and the usual small programs.
+# Adds busybox, which provides a shell and the usual utilities.
 tools_of() { # DIR
   local tool
   for tool in $("$CLUSTER_BIN/busybox" --list); do [ -e "$1/usr/bin/$tool" ] || ln -s busybox "$1/usr/bin/$tool"; done

@@ -9,13 +9,13 @@ disk=$CLUSTER_STATE/node/$name
 group=$network-$name
 
 hostname "$name"
-# /sys of this network namespace, with the machine's cgroups
+# Mounts the /sys of this network namespace, with the host's cgroups.
 mkdir -p "$disk/cgroup"
 mount --rbind /sys/fs/cgroup "$disk/cgroup"
 mount -t sysfs sysfs /sys
 mount --rbind "$disk/cgroup" /sys/fs/cgroup
 umount -l "$disk/cgroup"
-# directories that each Node has for itself, and an empty /run as after a boot
+# Gives the Node its own directories, and an empty /run as after a boot.
 mount --bind "$disk/kubelet" /var/lib/kubelet
 mount --bind "$disk/cni-cache" /var/lib/cni
 mount --bind "$disk/log" /var/log
@@ -40,7 +40,7 @@ faked /proc/sys/kernel/keys/root_maxbytes 25000000
 if [ -e /etc/machine-id ]; then mount --bind "$disk/machine-id" /etc/machine-id; fi
 mount --make-rshared /
 echo 1 >/proc/sys/net/ipv4/ip_forward
-# A Service's address then leads back to pods of the same Node, too; where the kernel has no such setting it does without.
+# Lets a Service address reach pods of the same Node. Skipped if the kernel lacks the setting.
 if [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ]; then echo 1 >/proc/sys/net/bridge/bridge-nf-call-iptables; fi
 
 if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
@@ -73,7 +73,7 @@ disabled_plugins = [
 [plugins."io.containerd.cri.v1.images".pinned_images]
 sandbox = "localhost/pause:1"
 [plugins."io.containerd.cri.v1.runtime"]
-# works without CAP_SYS_RESOURCE
+# Lets containerd run without CAP_SYS_RESOURCE.
 restrict_oom_score_adj = true
 [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc]
 runtime_type = "io.containerd.runc.v2"
@@ -128,7 +128,7 @@ keep() { # COMMAND...
     sleep 1
   done
 }
-import() { # TAR : once for each that is new
+import() { # TAR : imports the image unless this version of the file was imported before
   local mark
   mark=$disk/imported.$(basename "$1").$(stat -c %Y "$1")
   [ -e "$mark" ] || { ctr -n k8s.io images import --local "$1" >/dev/null && touch "$mark"; }

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # One Node is a network namespace on the cluster's bridge, with pid, mount, uts and ipc namespaces.
 # containerd, kubelet and kube-proxy run in them.
-#   node.sh stop NODE           powers it off, as by its plug; its disk stays
+#   node.sh stop NODE           cuts its power; its disk is kept
 #   node.sh start NODE          powers it on
-#   node.sh ready NODE          waits until it is Ready since then
-#   node.sh exec NODE COMMAND   inside it, such as ctr -n k8s.io images ls
+#   node.sh ready NODE          waits until it has become Ready after its start
+#   node.sh exec NODE COMMAND   runs the command inside it, such as ctr -n k8s.io images ls
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
 [ $# -ge 2 ] || { sed -n '2,/^[^#]/{/^#/p}' "$0" >&2; exit 2; }
 in_network "$0" "$@"
@@ -14,7 +14,7 @@ shift 2
 namespace=$network-$name
 disk=$CLUSTER_STATE/node/$name
 
-# One in each hierarchy of cgroup v1, or the one of v2.
+# Prints the Node's cgroups: one for each hierarchy of cgroup v1, or the single one of v2.
 cgroups() {
   local top
   if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
@@ -26,7 +26,7 @@ cgroups() {
 
 network_down() {
   if [ -e "/run/netns/$namespace" ]; then ip netns del "$namespace"; fi
-  # goes with the namespace, only later
+  # The kernel deletes the link with the namespace, but only after a delay.
   ip link del "$name" 2>/dev/null || true
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Certificates and kubeconfigs of the control plane; pki.sh NODE adds those of a Node. Made once, for a cluster that lives for one run.
+# Creates the control plane's certificates and kubeconfigs, once for each cluster; pki.sh NODE adds those of a Node.
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
 umask 077
 cd "$pki"

@@ -4,7 +4,7 @@
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cache=${REDIS_MAINTENANCE_CACHE:-$HOME/.cache/redis-maintenance}
-CLUSTER_NAME=${CLUSTER_NAME:-e2e}                            # two clusters at a time take two names
+CLUSTER_NAME=${CLUSTER_NAME:-e2e}                            # concurrent clusters need different names
 CLUSTER_WORKERS=${CLUSTER_WORKERS:-3}                        # Nodes beside the control plane's
 CLUSTER_BIN=${CLUSTER_BIN:-$cache/cluster/bin}               # as hack/cluster-binaries.sh fills it
 CLUSTER_STATE=${CLUSTER_STATE:-$cache/cluster/$CLUSTER_NAME} # its data, certificates and logs
@@ -34,7 +34,7 @@ node_number() {
 node_address() { echo "10.88.0.$((10 + $1))"; }
 node_pods() { echo "10.88.$((64 + $1)).0/24"; }
 
-# in_network SCRIPT ARGUMENT... : goes on in the cluster's own network, so that nothing of it listens in that of this machine.
+# in_network SCRIPT ARGUMENT... : re-executes the script in the cluster's network namespace, so that nothing listens on the host.
 in_network() {
   [ -e "/run/netns/$network" ] || die "the cluster $CLUSTER_NAME does not run"
   [ "$(readlink /proc/self/ns/net)" = "net:[$(stat -L -c %i "/run/netns/$network")]" ] || exec nsenter "--net=/run/netns/$network" "$@"
@@ -42,7 +42,7 @@ in_network() {
 
 start_time() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | awk '$1 != "Z" { print $20 }'; }
 
-# A process is ours if its pid still has the start time that was written down.
+# Compares the recorded start time too, because another process may have reused the pid.
 alive() { # NAME
   local pid at
   [ -s "$CLUSTER_STATE/run/$1.pid" ] || return 1
@@ -51,7 +51,7 @@ alive() { # NAME
 }
 pid_of() { cut -d' ' -f1 "$CLUSTER_STATE/run/$1.pid"; }
 
-launch() { # NAME COMMAND... : as the head of a process group, which holds no lock of this one
+launch() { # NAME COMMAND... : starts a new process group that inherits none of this script's locks
   local name=$1 pid
   shift
   alive "$name" && return
@@ -60,7 +60,7 @@ launch() { # NAME COMMAND... : as the head of a process group, which holds no lo
   echo "$pid $(start_time $pid)" >"$CLUSTER_STATE/run/$name.pid"
 }
 
-end() { # NAME : its whole process group; nothing here has to be kept, so nobody is asked to end by himself
+end() { # NAME : kills its process group; no state has to be saved, so there is no graceful shutdown
   if alive "$1"; then
     kill -KILL -- "-$(pid_of "$1")"
     for _ in $(seq 100); do

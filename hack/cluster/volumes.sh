@@ -2,14 +2,14 @@
 # Provides volumes of the classes "shared" (any Node can mount them) and "local" (tied to the Node that the scheduler chose).
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
 
-watched() { # KIND... : each as a line of JSON, now and whenever it changes
+watched() { # KIND... : prints each object as a line of JSON, now and on every change
   while :; do
     kubectl get "$@" --watch -o json | jq --unbuffered -c . || true
     sleep 1
   done
 }
 
-volume() { # NAME PATH KEY VALUE : as a PersistentVolume for the claim that is read
+volume() { # NAME PATH KEY VALUE : prints a PersistentVolume for the claim on stdin
   jq --arg name "$1" --arg path "$2" --arg key "$3" --arg value "$4" '{
     apiVersion: "v1", kind: "PersistentVolume",
     metadata: {name: $name, annotations: {
@@ -22,7 +22,7 @@ volume() { # NAME PATH KEY VALUE : as a PersistentVolume for the claim that is r
       nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: $key, operator: "In", values: [$value]}]}]}}}}'
 }
 
-# A volume whose claim is gone goes with its directory.
+# Deletes a volume and its directory when its claim is gone.
 watched persistentvolumes | while read -r pv; do
   read -r name by phase path < <(jq -r '[.metadata.name, .metadata.annotations["pv.kubernetes.io/provisioned-by"] // "nobody",
     .status.phase, .spec.local.path] | join(" ")' <<<"$pv")
@@ -32,7 +32,7 @@ watched persistentvolumes | while read -r pv; do
 done &
 
 watched persistentvolumeclaims --all-namespaces | while read -r claim; do
-  # The controller manager names the provisioner when it is its turn: for the class local after the scheduler has chosen a Node.
+  # The controller manager names the provisioner when a volume is due: for the class local, after the scheduler has chosen a Node.
   read -r by phase name node < <(jq -r '.metadata.annotations as $a | [$a["volume.kubernetes.io/storage-provisioner"] // "nobody",
     .status.phase, "pvc-" + .metadata.uid, $a["volume.kubernetes.io/selected-node"] // ""] | join(" ")' <<<"$claim")
   [ "$phase" = Pending ] || continue
