@@ -17,50 +17,26 @@ import java.util.Set;
  */
 public enum Moment {
     /** Before a maintenance begins, and before each of its steps that changes the cluster. */
-    STEP(ClusterHealthy,
-            QuorumSafe,
-            RedundancyKept,
-            CapacityAvailable,
-            CommandsPermitted,
-            NoOtherOperation),
+    STEP(ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /** The slots of a node have no target yet. RedundancyKept is left out, because it would count the node as their only copy. */
-    SLOT_PLANNING(ClusterHealthy,
-            QuorumSafe,
-            CapacityAvailable,
-            CommandsPermitted,
-            NoOtherOperation),
+    SLOT_PLANNING(ClusterHealthy, QuorumSafe, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /** No replica can take over. RedundancyKept is left out, because the missing replica is the more useful reason to report. */
-    NO_ELIGIBLE_REPLICA(ClusterHealthy,
-            QuorumSafe,
-            CapacityAvailable,
-            CommandsPermitted,
-            NoOtherOperation),
+    NO_ELIGIBLE_REPLICA(ClusterHealthy, QuorumSafe, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /** A slot migration of this maintenance is unfinished. It continues without waiting for other maintenances. */
-    OWN_SLOTS_OPEN(ClusterHealthy,
-            QuorumSafe,
-            RedundancyKept,
-            CapacityAvailable,
-            CommandsPermitted),
+    OWN_SLOTS_OPEN(ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted),
     /** Before someone else's unfinished slot migration is completed, which makes the cluster healthy again. */
-    FOREIGN_SLOTS_OPEN(QuorumSafe,
-            CapacityAvailable,
-            CommandsPermitted,
-            NoOtherOperation),
+    FOREIGN_SLOTS_OPEN(QuorumSafe, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /** Before the node returns to service. Quorum and redundancy are checked before each later step. */
     OPENING(ClusterHealthy, CapacityAvailable, CommandsPermitted, NoOtherOperation),
     /** The node is in maintenance. Nothing is changed, so other operations do not matter. */
-    IN_MAINTENANCE(ClusterHealthy,
-            QuorumSafe,
-            RedundancyKept,
-            CapacityAvailable,
-            CommandsPermitted),
+    IN_MAINTENANCE(ClusterHealthy, QuorumSafe, RedundancyKept, CapacityAvailable, CommandsPermitted),
     /** Before a snapshot is taken in advance, which changes nothing. */
     ADVANCE_SNAPSHOT(ClusterHealthy, NoOtherOperation);
 
     @SuppressWarnings("ImmutableEnumChecker") // The set never leaves this class.
     private final Set<GateName> gates;
 
-    Moment( GateName first, GateName... others) {
+    Moment(GateName first, GateName... others) {
         this.gates = EnumSet.of(first, others);
     }
 

@@ -28,7 +28,8 @@ final class NoOtherOperation implements Gate {
                     + ". The maintenance waits until they have arrived");
         }
         if (!others.takeovers().isEmpty()) {
-            return Verdict.waiting(NoOtherOperation, others.takeovers().stream().map(t -> text(t)).distinct().collect(Collectors.joining("; ")));
+            return Verdict.waiting(NoOtherOperation,
+                    others.takeovers().stream().map(t -> text(t)).distinct().collect(Collectors.joining("; ")));
         }
         String busy = others.peers().stream().filter(peer -> goesFirst(peer, question.begun()))
                 .map(p -> "NodeMaintenance " + p.name() + " (pod " + p.podName() + ")").collect(Collectors.joining(", "));

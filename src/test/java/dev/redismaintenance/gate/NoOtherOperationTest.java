@@ -67,8 +67,8 @@ class NoOtherOperationTest {
 
     @Test
     void an_update_of_the_pods_that_is_under_way_refuses_and_says_whose_and_which() {
-        Rollout rollout = new Rollout("StatefulSet cache", Map.of("cache-5d9", List.of("cache-0", "cache-1"), "cache-7b4", List.of("cache-2")),
-                List.of("cache-1"), List.of());
+        Rollout rollout = new Rollout("StatefulSet cache",
+                Map.of("cache-5d9", List.of("cache-0", "cache-1"), "cache-7b4", List.of("cache-2")), List.of("cache-1"), List.of());
         Says.refuses(NoOtherOperation, asking.updated(rollout).answerOf(gate), "StatefulSet cache", "cache-5d9 on cache-0; cache-1", "cache-7b4 on cache-2",
                 "being replaced: cache-1", "Wait until");
         Says.waits(NoOtherOperation, asking.begun().updated(rollout).answerOf(gate), "StatefulSet cache");

@@ -97,7 +97,9 @@ public final class Scheduler {
 
     /** Returns a worker that could take the pod if its own were cordoned. */
     public Optional<String> elsewhere(String pod) {
-        return eligibleMachines(pod).filter(machine -> !machine.equals(pods.machineOf(pod))).findFirst();
+        return eligibleMachines(pod)
+                .filter(machine -> !machine.equals(pods.machineOf(pod)))
+                .findFirst();
     }
 
     public boolean isBound(String pod) {
@@ -127,7 +129,8 @@ public final class Scheduler {
         return all.stream()
                 .filter(machine -> !pods.cordoned(machine)
                         && bound.getOrDefault(pod, machine).equals(machine)
-                        && (podsOn(machine) < maxPodsPerMachine || (machine.equals(pods.machineOf(pod)) && !pending(pod))));
+                        && (podsOn(machine) < maxPodsPerMachine
+                                || (machine.equals(pods.machineOf(pod)) && !pending(pod))));
     }
 
     private long podsOn(String machine) {

@@ -47,7 +47,8 @@ public record DataFormat(String flavour, int release) {
 
     /** Returns whether this server can read keys that the writer migrates to it. */
     public boolean readsKeysOf(DataFormat writer) {
-        return formatRelease() >= writer.formatRelease() && (writer.formatRelease() <= COMMON || flavour.equals(writer.flavour));
+        return formatRelease() >= writer.formatRelease()
+                && (writer.formatRelease() <= COMMON || flavour.equals(writer.flavour));
     }
 
     /**

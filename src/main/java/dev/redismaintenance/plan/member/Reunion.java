@@ -74,7 +74,8 @@ public final class Reunion {
         this.s = s;
         this.members = s.recorded().filter(Recorded::thisActivation).map(r -> r.placement().positions().keySet()).orElseGet(() -> s.view()
                 .members().keySet());
-        this.here = s.view().all().stream().filter(m -> members.contains(m.id()) && m.reachable() && !m.isolated() && ip(m).isPresent()).toList();
+        this.here = s.view().all().stream().filter(m -> members.contains(m.id()) && m.reachable() && !m.isolated())
+                .filter(m -> ip(m).isPresent()).toList();
         this.byId = here.stream().collect(Collectors.toMap(Member::id, m -> m));
     }
 

@@ -93,7 +93,8 @@ final class DemotionPlanner {
                         .or(() -> Optional.of(
                                 way == Way.AWAIT_REPLICA
                                         ? await()
-                                        : new Decision.Refuse(Reason.NoEligibleReplica, noCandidateMessage(), verdicts)));
+                                        : new Decision.Refuse(
+                                                Reason.NoEligibleReplica, noCandidateMessage(), verdicts)));
             }
         };
     }
@@ -151,7 +152,8 @@ final class DemotionPlanner {
             return Way.SLOTS;
         }
         Optional<Member> replacement = replacement();
-        if (replacement.isPresent() && tooFewCopies(inSync(s.view()), replacement.get()).isEmpty()) {
+        if (replacement.isPresent()
+                && tooFewCopies(inSync(s.view()), replacement.get()).isEmpty()) {
             boolean copying = standIn.loading().isPresent()
                     || standIn.lent().filter(spare -> !spare.inSync()).isPresent();
             return copying && tooFewCopies(s.view(), replacement.get()).isPresent() ? Way.SPARE : Way.HANDOVER;
@@ -195,7 +197,8 @@ final class DemotionPlanner {
 
     /** Returns why the shard would have too few copies after a failover to this replica, or empty. */
     private Optional<String> tooFewCopies(ClusterView before, Member replacement) {
-        return Decisions.ask(s, before.afterHandover(target.id(), replacement.id()), outages.steps(), Set.of(target.id()))
+        return Decisions.ask(
+                        s, before.afterHandover(target.id(), replacement.id()), outages.steps(), Set.of(target.id()))
                 .stream()
                 .filter(v -> v.gate() == GateName.RedundancyKept && v.answer() == Verdict.Answer.Refused)
                 .map(Verdict::message)
@@ -206,7 +209,10 @@ final class DemotionPlanner {
         return Decisions.blocked(
                 Moment.STEP,
                 Decisions.ask(
-                        s, before.afterHandover(target.id(), replacement.id()), outages.admission(request.scope()), touched),
+                        s,
+                        before.afterHandover(target.id(), replacement.id()),
+                        outages.admission(request.scope()),
+                        touched),
                 Reason.GateRefused);
     }
 
@@ -236,8 +242,8 @@ final class DemotionPlanner {
     }
 
     private Decision handOver(Member to) {
-        String message = "failing over the shard of " + target.name() + " (slots " + target.slots() + ") to " + to.name()
-                + to.pod().map(PodFacts::besides).orElse("");
+        String message = "failing over the shard of " + target.name() + " (slots " + target.slots() + ") to "
+                + to.name() + to.pod().map(PodFacts::besides).orElse("");
         return Candidates.handOver(s, target, to, outages.steps(), target.id(), Reason.HandingOver, message);
     }
 

@@ -36,7 +36,9 @@ public final class ChainedReplicas {
         String what = replica.name() + " still replicates from "
                 + replica.primary().map(s.view()::nameOf).orElse("an unknown node") + ", which is no longer a primary";
         if (!replica.reachable()) {
-            return Decisions.wait(Reason.WaitingForReplica, what + ", and " + replica.noAnswer() + ". Run CLUSTER REPLICATE " + primary.id() + " on it");
+            return Decisions.wait(
+                    Reason.WaitingForReplica,
+                    what + ", and " + replica.noAnswer() + ". Run CLUSTER REPLICATE " + primary.id() + " on it");
         }
         String message = what + "; it becomes a replica of " + primary.name();
         return Decisions.replicate(s, replica.id(), primary.id(), away, Set.of(replica.id()), reason, message);

@@ -58,7 +58,8 @@ public final class MigratedReplicas {
         SlotRanges shard = placement.shardSlots(was.id());
         // In a large cluster, nearly all replicas are still in their shard.
         if (shard.isEmpty()
-                || currentPrimary.filter(h -> !h.slots().intersects(shard) && migratedByServers(was, h))
+                || currentPrimary
+                        .filter(h -> !h.slots().intersects(shard) && migratedByServers(was, h))
                         .isEmpty()) {
             return Optional.empty();
         }
@@ -75,14 +76,22 @@ public final class MigratedReplicas {
             return Optional.empty();
         }
         String what = replica.get().name() + " has moved from the shard of "
-                + originalPrimary.get().name() + " to that of " + currentPrimary.get().name();
+                + originalPrimary.get().name() + " to that of "
+                + currentPrimary.get().name();
         if (hadReplicas && own.stream().noneMatch(Member::receivesStream)) {
             return Optional.of(Decisions.wait(
                     Reason.WaitingForReplica,
                     what + " and returns when " + own.get(0).name() + " replicates again"));
         }
         Set<NodeId> touched = Set.of(was.id(), currentPrimary.get().id());
-        Decision back = Decisions.replicate(s, was.id(), originalPrimary.get().id(), s.awayWithoutTarget(), touched, Reason.RestoringShards, what + " and returns");
+        Decision back = Decisions.replicate(
+                s,
+                was.id(),
+                originalPrimary.get().id(),
+                s.awayWithoutTarget(),
+                touched,
+                Reason.RestoringShards,
+                what + " and returns");
         // A replica that its present shard needs stays there, and is reported as a difference.
         return back instanceof Decision.Refuse ? Optional.empty() : Optional.of(back);
     }
@@ -101,7 +110,8 @@ public final class MigratedReplicas {
 
     private long recordedNodes(SlotRanges shard) {
         return placement.positions().keySet().stream()
-                .filter(id -> belonged(id, shard)).count();
+                .filter(id -> belonged(id, shard))
+                .count();
     }
 
     private boolean belonged(NodeId id, SlotRanges shard) {

@@ -89,7 +89,8 @@ final class Spares {
                 .filter(r -> !r.id().equals(m.id()) && r.inSync() && !r.failing() && !gone.contains(r.id())).toList();
         Optional<Member> left = view.member(itsPrimary);
         boolean heir = others.stream()
-                .anyMatch(r -> TakeoverChecks.cannotWrite(r).isEmpty() && left.filter(p -> TakeoverChecks.promotionDisabled(r, p)).isEmpty());
+                .anyMatch(r -> TakeoverChecks.cannotWrite(r).isEmpty()
+                        && left.filter(p -> TakeoverChecks.promotionDisabled(r, p)).isEmpty());
         int demanded = left.flatMap(Member::report).flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE)).map(Integer::parseInt).orElse(0);
         return heir && others.size() >= demanded && left.flatMap(Room::cannotFork).isEmpty();
     }

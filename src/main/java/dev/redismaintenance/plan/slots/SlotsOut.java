@@ -80,8 +80,8 @@ public final class SlotsOut {
     public Optional<Decision> admit(UnavailableNodes away) {
         // what would refuse anyway does so before the servers are troubled with counting
         List<Verdict> before = Decisions.ask(s, emptied(), away, departure.touched());
-        Optional<Decision> uncounted = Decisions.blocked(Moment.SLOT_PLANNING, before, Reason.GateRefused).or(this::nobodyAble).or(this::count)
-                .or(this::librariesMissing);
+        Optional<Decision> uncounted = Decisions.blocked(Moment.SLOT_PLANNING, before, Reason.GateRefused).or(this::nobodyAble)
+                .or(this::count).or(this::librariesMissing);
         if (uncounted.isPresent()) {
             return uncounted;
         }

@@ -29,7 +29,8 @@ class DataFormatTest {
         "redis 8.0.6, valkey 9.1.2, false, false",
         "valkey unstable, valkey 9.1.2, true, true"
     })
-    void the_versions_decide_whether_a_server_reads_the_keys_and_the_stream_of_another(String reader, String writer, boolean reads, boolean canReplicate) {
+    void the_versions_decide_whether_a_server_reads_the_keys_and_the_stream_of_another(
+            String reader, String writer, boolean reads, boolean canReplicate) {
         assertEquals(reads, of(reader).readsKeysOf(of(writer)));
         assertEquals(canReplicate, of(reader).canReplicate(of(writer)));
     }

@@ -46,9 +46,11 @@ record Maintenance(KubernetesClient client, String name, String node) {
      */
     Duration awaitReady() {
         Duration took = Waiting.untilNothing("Ready=True of " + name, TIMEOUT, () -> {
-            trueCondition(ConditionType.Stalled).filter(Maintenance::isPersistent).ifPresent(stalled -> {
-                throw new Refused(stalled.getReason() + ": " + stalled.getMessage());
-            });
+            trueCondition(ConditionType.Stalled)
+                    .filter(Maintenance::isPersistent)
+                    .ifPresent(stalled -> {
+                        throw new Refused(stalled.getReason() + ": " + stalled.getMessage());
+                    });
             return trueCondition(ConditionType.Ready).isPresent() ? Optional.empty() : Optional.of(statusYaml());
         });
         printStatus();
@@ -61,7 +63,9 @@ record Maintenance(KubernetesClient client, String name, String node) {
         Cli.say("$ kubectl delete -f maintenance.yaml");
         Kube.in("delete", Installation.DEFINITION, name, "--wait=false");
         return Waiting.untilNothing(
-                "the end of " + name, TIMEOUT, () -> resource().isEmpty() ? Optional.empty() : Optional.of(statusYaml()));
+                "the end of " + name,
+                TIMEOUT,
+                () -> resource().isEmpty() ? Optional.empty() : Optional.of(statusYaml()));
     }
 
     /** Deletes the maintenances that a failed scenario left behind. Nothing is restored, because the servers are deleted next. */
@@ -101,7 +105,9 @@ record Maintenance(KubernetesClient client, String name, String node) {
     }
 
     private static boolean isPersistent(Condition condition) {
-        return Instant.parse(condition.getLastTransitionTime()).plus(REFUSED_AFTER).isBefore(Instant.now());
+        return Instant.parse(condition.getLastTransitionTime())
+                .plus(REFUSED_AFTER)
+                .isBefore(Instant.now());
     }
 
     private static void printStatus() {

@@ -91,7 +91,9 @@ final class RollingCluster {
     }
 
     private void apart() {
-        List.of("cache-a", "cache-b").forEach(statefulSet -> statefulSet(statefulSet, Cache.PRIMARIES, ANTI_AFFINITY.formatted(statefulSet)));
+        List.of("cache-a", "cache-b")
+                .forEach(
+                        statefulSet -> statefulSet(statefulSet, Cache.PRIMARIES, ANTI_AFFINITY.formatted(statefulSet)));
         servers.awaitContainers();
         List<Pod> primaries = servers.pods().subList(0, Cache.PRIMARIES);
         servers.form(primaries, Cache.apart(primaries, servers.pods().subList(Cache.PRIMARIES, PODS)));

@@ -3,7 +3,8 @@ package dev.redismaintenance.tools.e2e;
 import java.util.List;
 
 /** The result of servicing every worker. */
-record RollingResult(RollingTrial trial, List<WorkerResult> turns, Told client, ClusterState before, ClusterState after) {
+record RollingResult(
+        RollingTrial trial, List<WorkerResult> turns, Told client, ClusterState before, ClusterState after) {
 
     /**
      * The result for one worker.

@@ -15,7 +15,9 @@ enum BenchPart {
     static List<BenchPart> of(String words) {
         return words.isBlank()
                 ? List.of(values())
-                : Stream.of(words.strip().split("[\\s,]+")).map(BenchPart::named).toList();
+                : Stream.of(words.strip().split("[\\s,]+"))
+                        .map(BenchPart::named)
+                        .toList();
     }
 
     private static BenchPart named(String word) {

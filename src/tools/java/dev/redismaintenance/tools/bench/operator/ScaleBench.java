@@ -130,7 +130,8 @@ final class ScaleBench {
             long began = System.nanoTime();
             try (UnrelatedChanges changes = changes(unrelated, nodes)) {
                 Maintenance withUnrelated = large.maintain();
-                all.add(new Round(alone, withUnrelated, changes.pods() * 1e9 / (System.nanoTime() - began), Machine.load()));
+                all.add(new Round(
+                        alone, withUnrelated, changes.pods() * 1e9 / (System.nanoTime() - began), Machine.load()));
             }
             log(all.get(i));
         }
