@@ -6,6 +6,7 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.GossipState;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Optional;
 
@@ -48,6 +49,11 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
     public boolean available() {
         return reachable() && !failing && !isolated
                 && pod.filter(p -> p.ready() && !p.terminating() && !p.closed()).isPresent();
+    }
+
+    /** Returns the line about another node in this server's {@code CLUSTER NODES}. */
+    public Optional<NodeRow> row(NodeId other) {
+        return report.flatMap(r -> r.row(other));
     }
 
     /** Returns "does not answer" for a message, with the cause if it is known. */

@@ -35,13 +35,13 @@ public final class Membership {
         }
         Member member = node.get();
         List<Member> others = member.isolated() ? List.of() : recordedOthers(s, member);
-        boolean forgotten = others.stream().anyMatch(m -> !knows(m, id));
+        boolean forgotten = others.stream().anyMatch(m -> m.row(id).isEmpty());
         if (!member.isolated() && !forgotten && !tellsAnotherAddress(member)) {
             return Optional.empty();
         }
         String known = "not all nodes know " + member.name() + ". One of them runs CLUSTER MEET, and the others learn of it from that "
                 + "node. For a minute after a CLUSTER FORGET they ignore this";
-        if (forgotten && others.stream().anyMatch(m -> knows(m, id) || isMeeting(m, member))) {
+        if (forgotten && others.stream().anyMatch(m -> m.row(id).isPresent() || isMeeting(m, member))) {
             return Optional.of(Decisions.wait(Reason.WaitingForMember, known));
         }
         Optional<Member> via = (forgotten ? others : s.view().all()).stream()
@@ -74,12 +74,8 @@ public final class Membership {
             return List.of();
         }
         return s.view().all().stream().filter(m -> !m.id().equals(member.id()) && recorded.contains(m.id()))
-                .filter(m -> !m.isolated() && !m.failing() && knows(member, m.id()))
+                .filter(m -> !m.isolated() && !m.failing() && member.row(m.id()).isPresent())
                 .filter(m -> m.report().filter(r -> knowsAnother(r, recorded)).isPresent()).toList();
-    }
-
-    private static boolean knows(Member a, NodeId b) {
-        return a.report().flatMap(r -> r.row(b)).isPresent();
     }
 
     /** One that was reset and taken into another cluster has its id still. */

@@ -89,7 +89,7 @@ public final class Succession {
 
     /** Somebody, the cluster's own operator say, has joined it: it has the recorded shard, follows who has it, or has nothing yet. */
     private boolean isInPlace(Member newcomer) {
-        boolean known = others().stream().anyMatch(m -> !m.id().equals(newcomer.id()) && row(m, newcomer.id()).isPresent()
+        boolean known = others().stream().anyMatch(m -> !m.id().equals(newcomer.id()) && m.row(newcomer.id()).isPresent()
                 && recorded.placement().positions().containsKey(m.id()));
         return known && (isEmpty(newcomer)
                 || s.ownerOfAll(shard()).filter(o -> o.id().equals(newcomer.id()) || newcomer.replicaOf(o.id())).isPresent());
@@ -123,7 +123,7 @@ public final class Succession {
         if (s.view().member(id).filter(Member::reachable).isPresent()) {
             return Optional.of(s.view().nameOf(id) + " answers with the ID " + id.brief());
         }
-        return others().stream().flatMap(m -> row(m, id).flatMap(row -> alive(m, row)).stream()).findFirst();
+        return others().stream().flatMap(m -> m.row(id).flatMap(row -> alive(m, row)).stream()).findFirst();
     }
 
     private static Optional<String> alive(Member witness, NodeRow row) {
@@ -151,7 +151,7 @@ public final class Succession {
     }
 
     private Optional<Decision> forget(NodeId old) {
-        Set<NodeId> knowing = others().stream().filter(m -> row(m, old).isPresent()).map(Member::id).collect(Collectors.toSet());
+        Set<NodeId> knowing = others().stream().filter(m -> m.row(old).isPresent()).map(Member::id).collect(Collectors.toSet());
         if (knowing.isEmpty()) {
             return Optional.empty();
         }
@@ -166,9 +166,5 @@ public final class Succession {
     /** All members that answer; also the one that took the place, once it is a member. */
     private List<Member> others() {
         return s.view().all().stream().filter(m -> m.reachable() && !m.isolated()).toList();
-    }
-
-    private static Optional<NodeRow> row(Member m, NodeId id) {
-        return m.report().flatMap((NodeReport r) -> r.row(id));
     }
 }
