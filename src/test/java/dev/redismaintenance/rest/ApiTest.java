@@ -19,15 +19,15 @@ class ApiTest {
     private static final String OFF = "/v1/nodes/2/actions/maintenance_off";
     private static final String RESOURCE = "rladmin-cache-1";
 
-    private final Ground ground = new Ground();
+    private final RestFixture rest = new RestFixture();
 
     @Test
     void maintenance_is_switched_on_and_off_by_one_resource_and_the_result_stays_readable() {
-        JsonNode asked = Ground.json(ground.ask("POST", ON, "{\"overwrite_snapshot\": true}"));
+        JsonNode asked = RestFixture.json(rest.call("POST", ON, "{\"overwrite_snapshot\": true}"));
         assertEquals("queued", asked.path("status").asText());
         assertEquals(asked.path("task_id"), asked.path("action_uid"));
-        assertEquals("queued", ground.get(ON).path("status").asText());
-        JsonNode spec = ground.server.maintenance(RESOURCE).path("spec");
+        assertEquals("queued", rest.get(ON).path("status").asText());
+        JsonNode spec = rest.kubernetes.maintenance(RESOURCE).path("spec");
         assertEquals(
                 "cache-1 On true true",
                 String.join(
@@ -37,78 +37,78 @@ class ApiTest {
                         spec.path("overwriteSnapshot").asText(),
                         spec.path("giveUpWhenRefused").asText()));
 
-        ground.server.says(RESOURCE, "HandingOver", false, false);
+        rest.kubernetes.setStatus(RESOURCE, "HandingOver", false, false);
         assertEquals(
                 "running 50.0",
-                ground.get(ON).path("status").asText() + " " + ground.get(ON).path("progress"));
-        ground.server.says(RESOURCE, "InMaintenance", true, false);
+                rest.get(ON).path("status").asText() + " " + rest.get(ON).path("progress"));
+        rest.kubernetes.setStatus(RESOURCE, "InMaintenance", true, false);
         assertEquals(
                 "completed",
-                ground.get("/v1/actions/" + asked.path("task_id").asText())
+                rest.get("/v1/actions/" + asked.path("task_id").asText())
                         .path("status")
                         .asText());
 
-        assertEquals(200, ground.ask("POST", OFF, "").status());
-        assertEquals("Off", ground.server.maintenance(RESOURCE).at("/spec/mode").asText());
-        assertEquals("completed", ground.get(ON).path("status").asText());
-        assertEquals("queued", ground.get(OFF).path("status").asText());
-        assertEquals(2, ground.get("/v1/nodes/2/actions").path("actions").size());
-        assertEquals(List.of("completed", "queued"), ground.get("/v2/actions").findValuesAsText("status"));
+        assertEquals(200, rest.call("POST", OFF, "").status());
+        assertEquals("Off", rest.kubernetes.maintenance(RESOURCE).at("/spec/mode").asText());
+        assertEquals("completed", rest.get(ON).path("status").asText());
+        assertEquals("queued", rest.get(OFF).path("status").asText());
+        assertEquals(2, rest.get("/v1/nodes/2/actions").path("actions").size());
+        assertEquals(List.of("completed", "queued"), rest.get("/v2/actions").findValuesAsText("status"));
     }
 
     @Test
     void what_is_under_way_is_not_begun_again_and_after_its_end_it_is() {
-        ground.ask("POST", ON, "null");
-        List<String> writes = ground.server.writes();
-        assertEquals(409, ground.ask("POST", ON, "{}").status());
-        assertEquals(writes, ground.server.writes());
-        ground.server.says(RESOURCE, "GivenUp", false, true);
+        rest.call("POST", ON, "null");
+        List<String> writes = rest.kubernetes.writes();
+        assertEquals(409, rest.call("POST", ON, "{}").status());
+        assertEquals(writes, rest.kubernetes.writes());
+        rest.kubernetes.setStatus(RESOURCE, "GivenUp", false, true);
         long generation =
-                ground.server.maintenance(RESOURCE).at("/metadata/generation").asLong();
+                rest.kubernetes.maintenance(RESOURCE).at("/metadata/generation").asLong();
         assertEquals(
                 "failed internal_error because of GivenUp",
                 String.join(
                         " ",
-                        ground.get(ON).path("status").asText(),
-                        ground.get(ON).path("error_code").asText(),
-                        ground.get(ON).path("error_message").asText()));
-        assertEquals(200, ground.ask("POST", ON, "{}").status());
+                        rest.get(ON).path("status").asText(),
+                        rest.get(ON).path("error_code").asText(),
+                        rest.get(ON).path("error_message").asText()));
+        assertEquals(200, rest.call("POST", ON, "{}").status());
         assertTrue(
-                ground.server.maintenance(RESOURCE).at("/metadata/generation").asLong() > generation,
+                rest.kubernetes.maintenance(RESOURCE).at("/metadata/generation").asLong() > generation,
                 "else it would stay given up");
     }
 
     @Test
     void off_is_refused_while_somebody_else_has_the_node_in_maintenance() {
-        ground.server.foreign("reboot-worker-2", "cache-1");
-        List<String> writes = ground.server.writes();
-        Response answer = ground.ask("POST", OFF, "{}");
+        rest.kubernetes.addMaintenance("reboot-worker-2", "cache-1");
+        List<String> writes = rest.kubernetes.writes();
+        Response answer = rest.call("POST", OFF, "{}");
         assertEquals(409, answer.status());
         assertTrue(answer.body().contains("by the NodeMaintenance reboot-worker-2"), answer::body);
-        assertEquals(writes, ground.server.writes());
+        assertEquals(writes, rest.kubernetes.writes());
         assertEquals(
                 200,
-                ground.ask("POST", "/v1/nodes/3/actions/maintenance_off", "{}").status());
+                rest.call("POST", "/v1/nodes/3/actions/maintenance_off", "{}").status());
     }
 
     @Test
     void a_delete_cancels_what_goes_on_and_forgets_what_has_ended() {
-        assertEquals(404, ground.ask("DELETE", ON, "").status());
-        ground.ask("POST", ON, "");
-        ground.server.says(RESOURCE, "HandingOver", false, false);
-        assertEquals(200, ground.ask("DELETE", ON, "").status());
-        assertEquals("Off", ground.server.maintenance(RESOURCE).at("/spec/mode").asText());
-        assertEquals("cancelling", ground.get(ON).path("status").asText());
-        ground.server.says(RESOURCE, "Restored", true, false);
-        assertEquals("cancelled", ground.get(ON).path("status").asText());
-        assertEquals(200, ground.ask("DELETE", ON, "").status());
-        assertEquals(404, ground.ask("GET", ON, "").status());
+        assertEquals(404, rest.call("DELETE", ON, "").status());
+        rest.call("POST", ON, "");
+        rest.kubernetes.setStatus(RESOURCE, "HandingOver", false, false);
+        assertEquals(200, rest.call("DELETE", ON, "").status());
+        assertEquals("Off", rest.kubernetes.maintenance(RESOURCE).at("/spec/mode").asText());
+        assertEquals("cancelling", rest.get(ON).path("status").asText());
+        rest.kubernetes.setStatus(RESOURCE, "Restored", true, false);
+        assertEquals("cancelled", rest.get(ON).path("status").asText());
+        assertEquals(200, rest.call("DELETE", ON, "").status());
+        assertEquals(404, rest.call("GET", ON, "").status());
 
-        ground.ask("POST", ON, "");
-        ground.server.says(RESOURCE, "InMaintenance", true, false);
-        assertEquals(200, ground.ask("DELETE", ON, "").status());
-        assertEquals("On", ground.server.maintenance(RESOURCE).at("/spec/mode").asText());
-        assertEquals(404, ground.ask("GET", ON, "").status());
+        rest.call("POST", ON, "");
+        rest.kubernetes.setStatus(RESOURCE, "InMaintenance", true, false);
+        assertEquals(200, rest.call("DELETE", ON, "").status());
+        assertEquals("On", rest.kubernetes.maintenance(RESOURCE).at("/spec/mode").asText());
+        assertEquals(404, rest.call("GET", ON, "").status());
     }
 
     @ParameterizedTest
@@ -136,26 +136,26 @@ class ApiTest {
     void what_is_refused_changes_nothing_and_says_why(
             String token, String method, String path, int status, String body) {
         Response answer =
-                ground.ask(token, method, path, Optional.ofNullable(body).orElse(""));
+                rest.call(token, method, path, Optional.ofNullable(body).orElse(""));
         assertEquals(status, answer.status(), answer::body);
         assertTrue(
-                List.of("error_code", "message", "description").stream().allMatch(Ground.json(answer)::hasNonNull),
+                List.of("error_code", "message", "description").stream().allMatch(RestFixture.json(answer)::hasNonNull),
                 answer::body);
         assertEquals(401 == status, answer.headers().containsKey("WWW-Authenticate"));
         assertFalse(answer.body().contains("-token"), answer::body);
         // a right that is missing shows when the API server refuses the write
-        assertEquals(List.of(), ground.server.writes());
+        assertEquals(List.of(), rest.kubernetes.writes());
     }
 
     @Test
     void a_reader_sees_everything() {
-        for (Route route : ground.api.routes()) {
+        for (Route route : rest.api.routes()) {
             String path = route.template()
                     .replace("{uid}", "1")
                     .replace("{action}", "maintenance_on")
                     .replace("{action_uid}", "x");
             if (route.method().equals("GET")) {
-                int status = ground.ask(FakeApiServer.VIEWER, "GET", path, "").status();
+                int status = rest.call(FakeApiServer.VIEWER, "GET", path, "").status();
                 assertEquals(path.contains("maintenance_on") || path.endsWith("/x") ? 404 : 200, status, path);
             }
         }
@@ -163,7 +163,7 @@ class ApiTest {
 
     @Test
     void nodes_are_told_as_scripts_read_them() {
-        JsonNode node = ground.get("/v1/nodes").get(1);
+        JsonNode node = rest.get("/v1/nodes").get(1);
         assertEquals(
                 "2 active true 1 [2]",
                 String.join(
@@ -175,12 +175,12 @@ class ApiTest {
                         node.path("shard_list").toString()));
         assertEquals(
                 "[{\"uid\":1,\"name\":\"cache\"}]",
-                ground.get("/v1/bdbs?fields=uid,name").toString());
-        assertTrue(ground.get("/v1/cluster/check").path("cluster_test_result").asBoolean());
+                rest.get("/v1/bdbs?fields=uid,name").toString());
+        assertTrue(rest.get("/v1/cluster/check").path("cluster_test_result").asBoolean());
 
-        ground.ask("POST", ON, "");
-        ground.server.says(RESOURCE, "InMaintenance", true, false);
-        JsonNode status = ground.get("/v1/nodes/status").path("2");
+        rest.call("POST", ON, "");
+        rest.kubernetes.setStatus(RESOURCE, "InMaintenance", true, false);
+        JsonNode status = rest.get("/v1/nodes/status").path("2");
         assertEquals(
                 "cache-1 true 0",
                 String.join(
@@ -188,64 +188,64 @@ class ApiTest {
                         status.path("hostname").asText(),
                         status.path("in_maintenance").asText(),
                         status.path("master_shards").asText()));
-        assertFalse(ground.get("/v1/nodes/2").path("accept_servers").asBoolean());
+        assertFalse(rest.get("/v1/nodes/2").path("accept_servers").asBoolean());
 
-        ground.cluster.kill("cache-5");
-        JsonNode check = ground.get("/v1/cluster/check");
+        rest.cluster.kill("cache-5");
+        JsonNode check = rest.get("/v1/cluster/check");
         assertFalse(check.path("cluster_test_result").asBoolean());
         assertFalse(check.at("/nodes/5/result").asBoolean());
         assertFalse(check.at("/nodes/5/error").asText().isEmpty());
-        assertEquals(check.at("/nodes/5"), ground.get("/v1/nodes/check/6"));
+        assertEquals(check.at("/nodes/5"), rest.get("/v1/nodes/check/6"));
     }
 
     @Test
     void a_database_is_available_until_slots_are_not_served() {
-        assertEquals(200, ground.ask("GET", "/v1/bdbs/1/availability", "").status());
-        assertEquals(404, ground.ask("GET", "/v1/bdbs/2/availability", "").status());
-        ground.cluster.kill("cache-0");
-        ground.cluster.kill("cache-3");
-        assertEquals(503, ground.ask("GET", "/v1/bdbs/1/availability", "").status());
+        assertEquals(200, rest.call("GET", "/v1/bdbs/1/availability", "").status());
+        assertEquals(404, rest.call("GET", "/v1/bdbs/2/availability", "").status());
+        rest.cluster.kill("cache-0");
+        rest.cluster.kill("cache-3");
+        assertEquals(503, rest.call("GET", "/v1/bdbs/1/availability", "").status());
     }
 
     @Test
     void who_is_refused_is_told_to_repeat_the_call_and_not_to_change_a_resource() {
-        ground.ask("POST", ON, "{}");
-        ground.server.says(
+        rest.call("POST", ON, "{}");
+        rest.kubernetes.setStatus(
                 RESOURCE, "GivenUp. To try again, change this NodeMaintenance, for example its reason", false, true);
         assertEquals(
                 "because of GivenUp. To try again, repeat the call",
-                ground.get(ON).path("error_message").asText());
+                rest.get(ON).path("error_message").asText());
     }
 
     @Test
     void snapshots_have_names_of_the_node_and_that_of_a_maintenance_stays() {
-        ground.server.snapshot("maintenance-cache-1-0815", "maintenance", "cache-1");
+        rest.kubernetes.addSnapshot("maintenance-cache-1-0815", "maintenance", "cache-1");
         assertEquals(
                 "nightly_1",
-                Ground.json(ground.ask("POST", "/v1/nodes/2/snapshots/nightly_1", ""))
+                RestFixture.json(rest.call("POST", "/v1/nodes/2/snapshots/nightly_1", ""))
                         .path("name")
                         .asText());
         assertEquals(
-                409, ground.ask("POST", "/v1/nodes/2/snapshots/nightly_1", "").status());
+                409, rest.call("POST", "/v1/nodes/2/snapshots/nightly_1", "").status());
         assertEquals(
                 "[{\"name\":\"nightly_1\",\"node_uid\":\"2\",\"created_time\":\"2026-01-31 08:00:00\"}",
-                ground.get("/v1/nodes/2/snapshots").toString().replaceFirst(",\\{.*", ""));
+                rest.get("/v1/nodes/2/snapshots").toString().replaceFirst(",\\{.*", ""));
         assertEquals(
                 403,
-                ground.ask("DELETE", "/v1/nodes/2/snapshots/maintenance-cache-1-0815", "")
+                rest.call("DELETE", "/v1/nodes/2/snapshots/maintenance-cache-1-0815", "")
                         .status());
-        ground.ask("POST", ON, "");
-        ground.server.says(RESOURCE, "InMaintenance", true, false);
+        rest.call("POST", ON, "");
+        rest.kubernetes.setStatus(RESOURCE, "InMaintenance", true, false);
         assertEquals(
                 200,
-                ground.ask("POST", OFF, "{\"snapshot_name\":\"nightly_1\"}").status());
+                rest.call("POST", OFF, "{\"snapshot_name\":\"nightly_1\"}").status());
         assertEquals(
                 "cache-1.nightly.1",
-                ground.server.maintenance(RESOURCE).at("/spec/snapshotName").asText());
+                rest.kubernetes.maintenance(RESOURCE).at("/spec/snapshotName").asText());
         assertEquals(
-                200, ground.ask("DELETE", "/v1/nodes/2/snapshots/nightly_1", "").status());
+                200, rest.call("DELETE", "/v1/nodes/2/snapshots/nightly_1", "").status());
         assertEquals(
-                404, ground.ask("DELETE", "/v1/nodes/2/snapshots/nightly_1", "").status());
+                404, rest.call("DELETE", "/v1/nodes/2/snapshots/nightly_1", "").status());
     }
 
     @ParameterizedTest
@@ -297,14 +297,14 @@ class ApiTest {
 
     @Test
     void a_cluster_with_a_stateful_set_for_each_shard_is_put_into_maintenance_by_its_numbers() {
-        Ground sharded = Ground.of("api=redis/shard-a+shard-b", "shard-a-0", "shard-b-0");
+        RestFixture sharded = RestFixture.of("api=redis/shard-a+shard-b", "shard-a-0", "shard-b-0");
         assertEquals(
                 200,
-                sharded.ask("POST", "/v1/nodes/1001/actions/maintenance_on", "{\"evict_dbs\":[\"api\"]}")
+                sharded.call("POST", "/v1/nodes/1001/actions/maintenance_on", "{\"evict_dbs\":[\"api\"]}")
                         .status());
         assertEquals(
                 "shard-b-0",
-                sharded.server
+                sharded.kubernetes
                         .maintenance("rladmin-shard-b-0")
                         .at("/spec/podName")
                         .asText());
@@ -312,12 +312,12 @@ class ApiTest {
                 "1001", sharded.get("/v1/actions").at("/actions/0/node_uid").asText());
         assertEquals(
                 404,
-                sharded.ask("POST", "/v1/nodes/2/actions/maintenance_on", "{}").status());
+                sharded.call("POST", "/v1/nodes/2/actions/maintenance_on", "{}").status());
     }
 
     @Test
     void a_field_that_there_is_none_of_is_named() {
-        assertTrue(ground.ask("POST", ON, "{\"evict_ha_replicas\":false}")
+        assertTrue(rest.call("POST", ON, "{\"evict_ha_replicas\":false}")
                 .body()
                 .contains("has no field evict_ha_replicas"));
     }

@@ -14,7 +14,7 @@ public record Curl(int port, String token) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** What came back. */
-    public record Told(int status, String text) {
+    public record Reply(int status, String text) {
         public JsonNode json() {
             try {
                 return JSON.readTree(text);
@@ -24,16 +24,16 @@ public record Curl(int port, String token) {
         }
     }
 
-    public Told get(String path) {
+    public Reply get(String path) {
         return run("-X", "GET", path);
     }
 
-    public Told post(String path, String body) {
+    public Reply post(String path, String body) {
         return run("-X", "POST", "-H", "Content-Type: application/json", "-d", body, path);
     }
 
     /** @param words the last one is a path */
-    public Told run(String... words) {
+    public Reply run(String... words) {
         List<String> command = new ArrayList<>(List.of(
                 "curl",
                 "-s",
@@ -55,7 +55,7 @@ public record Curl(int port, String token) {
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             process.waitFor(1, TimeUnit.MINUTES);
             int end = output.lastIndexOf('\n');
-            return new Told(Integer.parseInt(output.substring(end + 1).strip()), output.substring(0, end));
+            return new Reply(Integer.parseInt(output.substring(end + 1).strip()), output.substring(0, end));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

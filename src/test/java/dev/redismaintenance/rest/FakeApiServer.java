@@ -47,7 +47,7 @@ final class FakeApiServer implements ApiServer {
     }
 
     /** What the operator would write into the status of the present generation. */
-    synchronized void says(String name, String reason, boolean ready, boolean stalled) {
+    synchronized void setStatus(String name, String reason, boolean ready, boolean stalled) {
         ObjectNode resource = maintenance(name);
         ObjectNode status = resource.putObject("status")
                 .put("observedGeneration", resource.at("/metadata/generation").asLong())
@@ -70,7 +70,7 @@ final class FakeApiServer implements ApiServer {
     }
 
     /** Made by somebody with kubectl. */
-    synchronized void foreign(String name, String pod) {
+    synchronized void addMaintenance(String name, String pod) {
         ObjectNode resource = Json.object()
                 .put("apiVersion", "redis-maintenance.dev/v1alpha1")
                 .put("kind", "NodeMaintenance");
@@ -81,7 +81,7 @@ final class FakeApiServer implements ApiServer {
         put(MAINTENANCES + "/" + name, resource);
     }
 
-    synchronized void snapshot(String name, String kind, String pod) {
+    synchronized void addSnapshot(String name, String kind, String pod) {
         ObjectNode map = Json.object();
         map.putObject("metadata")
                 .put("creationTimestamp", "2026-01-31T08:00:00Z")
@@ -92,7 +92,7 @@ final class FakeApiServer implements ApiServer {
     }
 
     /** From now on each call meets an error that nobody has thought of. */
-    synchronized void breakDown() {
+    synchronized void failEveryCall() {
         broken = true;
     }
 
@@ -164,8 +164,8 @@ final class FakeApiServer implements ApiServer {
         put(path, object);
         String wanted = object.at("/spec/takeSnapshot").asText();
         if (!wanted.isEmpty()) {
-            snapshot(wanted, "requested", object.at("/spec/podName").asText());
-            says(path.substring(path.lastIndexOf('/') + 1), "SnapshotRecorded", true, false);
+            addSnapshot(wanted, "requested", object.at("/spec/podName").asText());
+            setStatus(path.substring(path.lastIndexOf('/') + 1), "SnapshotRecorded", true, false);
         }
         return object;
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * Does the description that is served speak of the calls that there are? That answers are as it says is {@link SchemathesisIT}'s question.
  */
 class OpenApiTest {
-    private final Ground ground = new Ground();
+    private final RestFixture rest = new RestFixture();
 
     @Test
     void it_has_every_call_and_no_other() throws IOException {
@@ -27,7 +27,7 @@ class OpenApiTest {
                         .fieldNames()
                         .forEachRemaining(method -> calls.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
         assertEquals(
-                ground.api.routes().stream()
+                rest.api.routes().stream()
                         .map(r -> r.method() + " " + r.template())
                         .collect(Collectors.toCollection(TreeSet::new)),
                 calls);
@@ -35,9 +35,9 @@ class OpenApiTest {
 
     @Test
     void it_is_served_to_everybody() {
-        Response answer = ground.api.answer(
+        Response answer = rest.api.answer(
                 new Request("GET", Api.DESCRIPTION, "", "localhost", Optional.empty(), Optional.empty(), ""));
         assertEquals(200, answer.status());
-        assertEquals("3.0.3", Ground.json(answer).path("openapi").asText());
+        assertEquals("3.0.3", RestFixture.json(answer).path("openapi").asText());
     }
 }

@@ -29,16 +29,16 @@ class PublicClientIT {
     @Test
     void it_reads_nodes_and_databases_and_switches_maintenance_on(@TempDir Path files) throws Exception {
         Path python = ToolCache.optional("rest-tools/bin/python", "rest-tools");
-        Ground ground = new Ground();
+        RestFixture rest = new RestFixture();
         Vertx vertx = Vertx.vertx();
         try (RestServer server = new RestServer(
-                vertx, ground.api, new RestServer.Settings("", KeyPairFiles.in(files), "127.0.0.1", 0))) {
+                vertx, rest.api, new RestServer.Settings("", KeyPairFiles.in(files), "127.0.0.1", 0))) {
             String printed = Program.run(
                     STORY, List.of(python.toString(), "-", "https://127.0.0.1:" + server.port(), FakeApiServer.ADMIN));
             assertEquals("6 active cache\nqueued\nmaintenance_on\n", printed);
             assertEquals(
                     "Off",
-                    ground.server
+                    rest.kubernetes
                             .maintenance("rladmin-cache-0")
                             .at("/spec/mode")
                             .asText());

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The API over HTTPS on a loopback address, called by curl; Kubernetes and the cluster are in memory. */
 class RestServerIT {
-    private final Ground ground = new Ground();
+    private final RestFixture rest = new RestFixture();
     private final Vertx vertx = Vertx.vertx();
     private final Path directory;
     private final RestServer server;
@@ -37,7 +37,7 @@ class RestServerIT {
 
     RestServerIT(@TempDir Path directory) {
         this.directory = KeyPairFiles.in(directory);
-        this.server = new RestServer(vertx, ground.api, new RestServer.Settings("", directory, "127.0.0.1", 0));
+        this.server = new RestServer(vertx, rest.api, new RestServer.Settings("", directory, "127.0.0.1", 0));
         this.curl = new Curl(server.port(), FakeApiServer.ADMIN);
     }
 
@@ -62,7 +62,7 @@ class RestServerIT {
                         .json()
                         .path("name")
                         .asText());
-        ground.server.says("rladmin-cache-0", "InMaintenance", true, false);
+        rest.kubernetes.setStatus("rladmin-cache-0", "InMaintenance", true, false);
         assertEquals(
                 200,
                 curl.post("/v1/nodes/1/actions/maintenance_off", "{\"skip_shards_restore\": false}")
@@ -92,7 +92,7 @@ class RestServerIT {
                             .status(),
                     header);
         }
-        assertEquals(List.of(), ground.server.writes());
+        assertEquals(List.of(), rest.kubernetes.writes());
         assertEquals(200, curl.get("/v1/nodes").status());
     }
 
@@ -138,7 +138,7 @@ class RestServerIT {
             curl.get("/v1/nodes");
             curl.post("/v1/nodes/1/actions/maintenance_on", "{");
             new Curl(server.port(), "sesame-42").get("/v1/nodes");
-            ground.server.breakDown();
+            rest.kubernetes.failEveryCall();
             assertEquals(500, curl.get("/v1/nodes").status());
             assertTrue(
                     lines.stream().anyMatch(line -> line.contains("GET /v1/nodes could not be answered")),

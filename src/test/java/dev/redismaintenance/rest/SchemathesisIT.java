@@ -26,10 +26,10 @@ class SchemathesisIT {
         Path program = ToolCache.optional("rest-tools/bin/schemathesis", "rest-tools");
         Path description = Files.writeString(files.resolve("openapi.json"), Api.description());
         Path log = Files.createDirectories(Path.of("target")).resolve("schemathesis.log");
-        Ground ground = new Ground();
+        RestFixture rest = new RestFixture();
         Vertx vertx = Vertx.vertx();
         try (RestServer server = new RestServer(
-                vertx, ground.api, new RestServer.Settings("", KeyPairFiles.in(files), "127.0.0.1", 0))) {
+                vertx, rest.api, new RestServer.Settings("", KeyPairFiles.in(files), "127.0.0.1", 0))) {
             Process process = new ProcessBuilder(List.of(
                             program.toString(),
                             "run",

@@ -24,33 +24,33 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The API over a cluster and an API server in memory: three primaries, cache-0 to cache-2, and their replicas, cache-3 to cache-5. */
-final class Ground {
+final class RestFixture {
     static final String BEARER = "Bearer ";
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int PORT = 6379;
 
-    final FakeApiServer server;
+    final FakeApiServer kubernetes;
     private final Topology topology = Topology.of(3, 1, 0);
     final InMemoryCluster cluster = new InMemoryCluster(topology, Flavour.VALKEY_9, Timing.PROMPT);
     private final Pods pods = new Pods(topology, cluster);
     final Api api;
 
-    Ground() {
+    RestFixture() {
         this("cache=redis/cache", "cache-0", "cache-1", "cache-2", "cache-3", "cache-4", "cache-5");
     }
 
-    private Ground(String clusters, String... known) {
-        server = new FakeApiServer(known);
+    private RestFixture(String clusters, String... known) {
+        kubernetes = new FakeApiServer(known);
         api = new Api(
-                server,
+                kubernetes,
                 which -> seen(),
                 Cluster.read(clusters),
                 Clock.fixed(Instant.parse("2026-01-31T09:00:00Z"), ZoneOffset.UTC));
     }
 
-    /** With these clusters and pods in the API server; the servers stay as they are. */
-    static Ground of(String clusters, String... known) {
-        return new Ground(clusters, known);
+    /** With these clusters and pods in the API kubernetes; the servers stay as they are. */
+    static RestFixture of(String clusters, String... known) {
+        return new RestFixture(clusters, known);
     }
 
     private ClusterOverview.Seen seen() {
@@ -69,11 +69,11 @@ final class Ground {
     }
 
     /** As the administrator. */
-    Response ask(String method, String path, String body) {
-        return ask(FakeApiServer.ADMIN, method, path, body);
+    Response call(String method, String path, String body) {
+        return call(FakeApiServer.ADMIN, method, path, body);
     }
 
-    Response ask(String token, String method, String path, String body) {
+    Response call(String token, String method, String path, String body) {
         String[] parts = path.split("\\?", 2);
         return api.answer(new Request(
                 method,
@@ -86,7 +86,7 @@ final class Ground {
     }
 
     JsonNode get(String path) {
-        return json(ask("GET", path, ""));
+        return json(call("GET", path, ""));
     }
 
     static JsonNode json(Response answer) {
