@@ -5,10 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.redismaintenance.rest.RawConnection.Response;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,11 +24,20 @@ class ApiTest {
     private static final String OFF = "/v1/nodes/2/actions/maintenance_off";
     private static final String RESOURCE = "rladmin-cache-1";
 
-    private final RestFixture rest = new RestFixture();
+    @TempDir
+    static Path certificate;
+
+    @AutoClose
+    private final RestFixture rest = new RestFixture(certificate);
+
+    @BeforeAll
+    static void createCertificate() {
+        KeyPairFiles.in(certificate);
+    }
 
     @Test
     void maintenance_is_switched_on_and_off_by_one_resource_and_the_result_stays_readable() {
-        JsonNode asked = RestFixture.json(rest.call("POST", ON, "{\"overwrite_snapshot\": true}"));
+        JsonNode asked = rest.call("POST", ON, "{\"overwrite_snapshot\": true}").json();
         assertEquals("queued", asked.path("status").asText());
         assertEquals(asked.path("task_id"), asked.path("action_uid"));
         assertEquals("queued", rest.get(ON).path("status").asText());
@@ -139,7 +153,7 @@ class ApiTest {
                 rest.call(token, method, path, Optional.ofNullable(body).orElse(""));
         assertEquals(status, answer.status(), answer::body);
         assertTrue(
-                List.of("error_code", "message", "description").stream().allMatch(RestFixture.json(answer)::hasNonNull),
+                List.of("error_code", "message", "description").stream().allMatch(answer.json()::hasNonNull),
                 answer::body);
         assertEquals(401 == status, answer.headers().containsKey("WWW-Authenticate"));
         assertFalse(answer.body().contains("-token"), answer::body);
@@ -149,12 +163,12 @@ class ApiTest {
 
     @Test
     void a_reader_sees_everything() {
-        for (Route route : rest.api.routes()) {
-            String path = route.template()
+        for (String endpoint : rest.endpoints()) {
+            String path = endpoint.split(" ")[1]
                     .replace("{uid}", "1")
                     .replace("{action}", "maintenance_on")
                     .replace("{action_uid}", "x");
-            if (route.method().equals("GET")) {
+            if (endpoint.startsWith("GET ")) {
                 int status = rest.call(FakeApiServer.VIEWER, "GET", path, "").status();
                 assertEquals(path.contains("maintenance_on") || path.endsWith("/x") ? 404 : 200, status, path);
             }
@@ -222,7 +236,7 @@ class ApiTest {
         rest.kubernetes.addSnapshot("maintenance-cache-1-0815", "maintenance", "cache-1");
         assertEquals(
                 "nightly_1",
-                RestFixture.json(rest.call("POST", "/v1/nodes/2/snapshots/nightly_1", ""))
+                rest.call("POST", "/v1/nodes/2/snapshots/nightly_1", "").json()
                         .path("name")
                         .asText());
         assertEquals(
@@ -297,7 +311,7 @@ class ApiTest {
 
     @Test
     void a_cluster_with_a_stateful_set_for_each_shard_is_put_into_maintenance_by_its_numbers() {
-        RestFixture sharded = RestFixture.of("api=redis/shard-a+shard-b", "shard-a-0", "shard-b-0");
+        try (RestFixture sharded = new RestFixture(certificate, "api=redis/shard-a+shard-b", "shard-a-0", "shard-b-0")) {
         assertEquals(
                 200,
                 sharded.call("POST", "/v1/nodes/1001/actions/maintenance_on", "{\"evict_dbs\":[\"api\"]}")
@@ -313,6 +327,7 @@ class ApiTest {
         assertEquals(
                 404,
                 sharded.call("POST", "/v1/nodes/2/actions/maintenance_on", "{}").status());
+}
     }
 
     @Test

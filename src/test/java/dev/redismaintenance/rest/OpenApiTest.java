@@ -4,18 +4,30 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.redismaintenance.rest.RawConnection.Response;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Does the description that is served speak of the calls that there are? That answers are as it says is {@link SchemathesisIT}'s question.
  */
 class OpenApiTest {
-    private final RestFixture rest = new RestFixture();
+    @TempDir
+    static Path certificate;
+
+    @AutoClose
+    private final RestFixture rest = new RestFixture(certificate);
+
+    @BeforeAll
+    static void createCertificate() {
+        KeyPairFiles.in(certificate);
+    }
 
     @Test
     void it_has_every_call_and_no_other() throws IOException {
@@ -26,18 +38,13 @@ class OpenApiTest {
                 .forEach(path -> path.getValue()
                         .fieldNames()
                         .forEachRemaining(method -> calls.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
-        assertEquals(
-                rest.api.routes().stream()
-                        .map(r -> r.method() + " " + r.template())
-                        .collect(Collectors.toCollection(TreeSet::new)),
-                calls);
+        assertEquals(new TreeSet<>(rest.endpoints()), calls);
     }
 
     @Test
     void it_is_served_to_everybody() {
-        Response answer = rest.api.answer(
-                new Request("GET", Api.DESCRIPTION, "", "localhost", Optional.empty(), Optional.empty(), ""));
+        Response answer = rest.exchange(RestFixture.request("GET /v1/openapi.json", ""));
         assertEquals(200, answer.status());
-        assertEquals("3.0.3", RestFixture.json(answer).path("openapi").asText());
+        assertEquals("3.0.3", answer.json().path("openapi").asText());
     }
 }

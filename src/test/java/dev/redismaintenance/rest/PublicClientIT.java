@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.ground.Program;
 import dev.redismaintenance.ground.ToolCache;
-import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,12 +28,9 @@ class PublicClientIT {
     @Test
     void it_reads_nodes_and_databases_and_switches_maintenance_on(@TempDir Path files) throws Exception {
         Path python = ToolCache.optional("rest-tools/bin/python", "rest-tools");
-        RestFixture rest = new RestFixture();
-        Vertx vertx = Vertx.vertx();
-        try (RestServer server = new RestServer(
-                vertx, rest.api, new RestServer.Settings("", KeyPairFiles.in(files), "127.0.0.1", 0))) {
+        try (RestFixture rest = new RestFixture(KeyPairFiles.in(files))) {
             String printed = Program.run(
-                    STORY, List.of(python.toString(), "-", "https://127.0.0.1:" + server.port(), FakeApiServer.ADMIN));
+                    STORY, List.of(python.toString(), "-", "https://127.0.0.1:" + rest.server.port(), FakeApiServer.ADMIN));
             assertEquals("6 active cache\nqueued\nmaintenance_on\n", printed);
             assertEquals(
                     "Off",
@@ -42,8 +38,6 @@ class PublicClientIT {
                             .maintenance("rladmin-cache-0")
                             .at("/spec/mode")
                             .asText());
-        } finally {
-            vertx.close().toCompletionStage().toCompletableFuture().join();
         }
     }
 }

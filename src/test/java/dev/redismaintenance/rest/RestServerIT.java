@@ -1,50 +1,48 @@
 package dev.redismaintenance.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.vertx.core.Vertx;
+import dev.redismaintenance.rest.RawConnection.Response;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509TrustManager;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The API over HTTPS on a loopback address, called by curl; Kubernetes and the cluster are in memory. */
 class RestServerIT {
-    private final RestFixture rest = new RestFixture();
-    private final Vertx vertx = Vertx.vertx();
+    private static final String LOGIN = "Authorization: Bearer " + FakeApiServer.ADMIN;
+
     private final Path directory;
-    private final RestServer server;
     private final Curl curl;
+
+    @AutoClose
+    private final RestFixture rest;
 
     RestServerIT(@TempDir Path directory) {
         this.directory = KeyPairFiles.in(directory);
-        this.server = new RestServer(vertx, rest.api, new RestServer.Settings("", directory, "127.0.0.1", 0));
-        this.curl = new Curl(server.port(), FakeApiServer.ADMIN);
-    }
-
-    @AfterEach
-    void end() {
-        server.close();
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        this.rest = new RestFixture(directory);
+        this.curl = new Curl(rest.server.port(), FakeApiServer.ADMIN);
     }
 
     /** The bodies are those of the original's pages. */
@@ -98,14 +96,14 @@ class RestServerIT {
 
     @Test
     void a_certificate_that_was_renewed_is_shown_without_a_restart() throws Exception {
-        Certificate before = shown();
+        Certificate before = servedCertificate();
         KeyPairFiles.in(directory);
-        server.renewCertificate();
+        rest.server.renewCertificate();
         // on a machine that has much else to do a handshake may take longer than the server waits for it
         Awaitility.await("the new certificate")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptionsInstanceOf(SSLException.class)
-                .until(() -> !shown().equals(before));
+                .until(() -> !servedCertificate().equals(before));
     }
 
     @Test
@@ -137,7 +135,7 @@ class RestServerIT {
         try {
             curl.get("/v1/nodes");
             curl.post("/v1/nodes/1/actions/maintenance_on", "{");
-            new Curl(server.port(), "sesame-42").get("/v1/nodes");
+            new Curl(rest.server.port(), "sesame-42").get("/v1/nodes");
             rest.kubernetes.failEveryCall();
             assertEquals(500, curl.get("/v1/nodes").status());
             assertTrue(
@@ -154,32 +152,45 @@ class RestServerIT {
         }
     }
 
-    private Certificate shown() throws Exception {
-        SSLContext everybody = SSLContext.getInstance("TLS");
-        everybody.init(
-                null,
-                new TrustManager[] {
-                    new X509TrustManager() {
-                        @Override
-                        public void checkClientTrusted(java.security.cert.X509Certificate[] chain, String type) {
-                            // this test only looks
-                        }
+    @Test
+    void a_request_whose_body_does_not_arrive_loses_its_connection_and_a_complete_one_keeps_it() throws IOException {
+        String request = RestFixture.request("GET /v1/nodes", "{}", LOGIN);
+        try (RawConnection complete = rest.connect(); RawConnection incomplete = rest.connect()) {
+            complete.send(request);
+            assertEquals(200, complete.receive().status());
+            incomplete.send(request.substring(0, request.length() - 1));
+            assertThrows(EOFException.class, incomplete::receive);
+            complete.send(request);
+            assertEquals(200, complete.receive().status());
+        }
+    }
 
-                        @Override
-                        public void checkServerTrusted(java.security.cert.X509Certificate[] chain, String type) {
-                            // this test only looks
-                        }
+    @Test
+    void of_21_simultaneous_requests_one_is_told_to_try_again() throws Exception {
+        ExecutorService clients = Executors.newCachedThreadPool();
+        CompletionService<Response> responses = new ExecutorCompletionService<>(clients);
+        try {
+            // The fake's methods are synchronized, so its monitor blocks every worker.
+            synchronized (rest.kubernetes) {
+                for (int i = 0; i < 21; i++) {
+                    responses.submit(() -> rest.call("GET", "/v1/actions", ""));
+                }
+                Response refused = responses.take().get();
+                assertEquals(503, refused.status());
+                assertEquals("too_many_requests", refused.json().path("error_code").asText());
+                assertEquals("1", refused.headers().get("Retry-After"));
+            }
+            for (int i = 0; i < 20; i++) {
+                assertEquals(200, responses.take().get().status());
+            }
+        } finally {
+            clients.shutdownNow();
+        }
+    }
 
-                        @Override
-                        public java.security.cert.X509Certificate[] getAcceptedIssuers() {
-                            return new java.security.cert.X509Certificate[0];
-                        }
-                    }
-                },
-                null);
-        try (SSLSocket socket = (SSLSocket) everybody.getSocketFactory().createSocket("127.0.0.1", server.port())) {
-            socket.startHandshake();
-            return socket.getSession().getPeerCertificates()[0];
+    private Certificate servedCertificate() throws IOException {
+        try (RawConnection connection = rest.connect()) {
+            return connection.certificate();
         }
     }
 }

@@ -3,7 +3,6 @@ package dev.redismaintenance.rest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.ground.ToolCache;
-import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,16 +25,13 @@ class SchemathesisIT {
         Path program = ToolCache.optional("rest-tools/bin/schemathesis", "rest-tools");
         Path description = Files.writeString(files.resolve("openapi.json"), Api.description());
         Path log = Files.createDirectories(Path.of("target")).resolve("schemathesis.log");
-        RestFixture rest = new RestFixture();
-        Vertx vertx = Vertx.vertx();
-        try (RestServer server = new RestServer(
-                vertx, rest.api, new RestServer.Settings("", KeyPairFiles.in(files), "127.0.0.1", 0))) {
+        try (RestFixture rest = new RestFixture(KeyPairFiles.in(files))) {
             Process process = new ProcessBuilder(List.of(
                             program.toString(),
                             "run",
                             description.toString(),
                             "--url",
-                            "https://127.0.0.1:" + server.port(),
+                            "https://127.0.0.1:" + rest.server.port(),
                             "--tls-verify",
                             "false",
                             "--header",
@@ -61,8 +57,6 @@ class SchemathesisIT {
             } finally {
                 process.destroyForcibly();
             }
-        } finally {
-            vertx.close().toCompletionStage().toCompletableFuture().join();
         }
     }
 
