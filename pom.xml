@@ -80,6 +80,11 @@
       <artifactId>quarkus-logging-json</artifactId>
     </dependency>
     <dependency>
+      <!-- routes the REST API; Quarkus already ships it for health and metrics -->
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
+    </dependency>
+    <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
       <version>${jedis.version}</version>

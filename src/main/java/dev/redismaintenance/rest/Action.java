@@ -4,36 +4,34 @@ import dev.redismaintenance.api.Mode;
 import java.util.Arrays;
 import java.util.Map;
 
-/** What can be asked of a node. */
+/** An action that a client can request for a node. */
 enum Action {
-    /** Into maintenance. */
     MAINTENANCE_ON("maintenance_on", Mode.On),
-    /** Out of it. */
     MAINTENANCE_OFF("maintenance_off", Mode.Off);
 
-    /** What the original has as well, and what is done here in its place. */
-    private static final Map<String, String> ELSEWHERE = Map.of(
+    /** Other actions of Redis Enterprise, each with the message that says what to do instead. */
+    private static final Map<String, String> UNSUPPORTED = Map.of(
             "remove",
             "nodes are removed where the cluster is declared (its StatefulSet, chart or operator); put the node into "
                     + "maintenance first",
             "enslave_node",
             "there is no such action here: maintenance_on hands the node's shard over");
 
-    private final String word;
+    private final String apiName;
     private final Mode mode;
 
-    Action(String word, Mode mode) {
-        this.word = word;
+    Action(String apiName, Mode mode) {
+        this.apiName = apiName;
         this.mode = mode;
     }
 
-    /** As it is called in the paths. */
-    static Action called(String word) throws RestException {
-        if (ELSEWHERE.containsKey(word)) {
-            throw RestException.badRequest(ELSEWHERE.get(word));
+    /** Returns the action with this name in a path. */
+    static Action parse(String apiName) throws RestException {
+        if (UNSUPPORTED.containsKey(apiName)) {
+            throw RestException.badRequest(UNSUPPORTED.get(apiName));
         }
         return Arrays.stream(values())
-                .filter(a -> a.word.equals(word))
+                .filter(a -> a.apiName.equals(apiName))
                 .findFirst()
                 .orElseThrow(() -> RestException.notFound(
                         "action_not_exist", "there is no such action; there are maintenance_on and maintenance_off"));
@@ -43,16 +41,16 @@ enum Action {
         return mode == Mode.On ? MAINTENANCE_ON : MAINTENANCE_OFF;
     }
 
-    String word() {
-        return word;
+    String apiName() {
+        return apiName;
     }
 
     Mode mode() {
         return mode;
     }
 
-    /** Of a NodeMaintenance: what was asked for last by this API, and what became of it when the other action followed. */
+    /** Returns the key of the annotation that records the last request for this action (see {@link NodeAction}). */
     String annotation() {
-        return "redis-maintenance.dev/rest-" + word.replace('_', '-');
+        return "redis-maintenance.dev/rest-" + apiName.replace('_', '-');
     }
 }

@@ -10,12 +10,10 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 
-/** Maintenance on and off, and how far it is. */
+/** The endpoints that start, read and cancel maintenance_on and maintenance_off. */
 final class ActionCalls {
     private final Clock clock;
 
@@ -23,12 +21,12 @@ final class ActionCalls {
         this.clock = clock;
     }
 
-    JsonNode begin(Call call) throws RestException {
-        Action action = Action.called(call.parameter("action"));
-        Node node = Node.called(call);
+    JsonNode start(Call call) throws RestException {
+        Action action = Action.parse(call.parameter("action"));
+        Node node = Node.fromPath(call);
         Cluster cluster = call.cluster();
-        ObjectNode spec = ActionOptions.of(
-                action, call.body(), new TreeSet<>(List.of("1", "db:1", cluster.name(), cluster.database())));
+        ObjectNode spec =
+                ActionOptions.toSpec(action, call.body(), List.of("1", "db:1", cluster.name(), cluster.database()));
         JsonNode snapshot = call.body().path(ActionOptions.SNAPSHOT_NAME);
         if (snapshot.isTextual()) {
             spec.put(
@@ -40,181 +38,177 @@ final class ActionCalls {
         }
         if (action == Action.MAINTENANCE_OFF
                 && node.own().filter(NodeAction::holds).isEmpty()
-                && node.other().isPresent()) {
-            // there would be nothing to do for this one, and the node stay in maintenance
-            throw RestException.conflict(notMadeHere(node, node.other().get()));
+                && node.otherName().isPresent()) {
+            // The action would have nothing to do, and the other maintenance would still hold the node.
+            throw heldByOther(node, node.otherName().get());
         }
         Instant now = clock.instant();
         String id = UUID.randomUUID().toString();
-        // a change of the spec each time, so that a request which was given up is looked at again
-        spec.put("reason", action.word() + " by the REST API at " + TimeText.of(now) + ", task " + id);
-        ObjectNode notes = Json.object().put(action.annotation(), NodeAction.note(id, now));
+        // The reason changes the spec on every call, so that the operator retries a request that it gave up.
+        spec.put("reason", action.apiName() + " by the REST API at " + TimeText.of(now) + ", task " + id);
+        ObjectNode annotations = Json.object().put(action.annotation(), NodeAction.annotation(id, now));
         if (node.own().isEmpty()) {
-            call.desk().create(node.resource(), notes, spec.put("podName", node.pod()));
+            call.client().create(Node.resourceName(node.pod()), annotations, spec.put("podName", node.pod()));
         } else {
-            change(call, node, action, notes, spec);
+            update(call, node, action, annotations, spec);
         }
         return Json.object().put("status", "queued").put("task_id", id).put("action_uid", id);
     }
 
-    private static void change(Call call, Node node, Action action, ObjectNode notes, ObjectNode spec)
+    private static void update(Call call, Node node, Action action, ObjectNode annotations, ObjectNode spec)
             throws RestException {
         NodeMaintenance own = node.own().orElseThrow();
-        Optional<NodeAction> present = node.task(NodeAction.present(own));
+        Action current = NodeAction.currentAction(own);
         if (own.getMetadata().getDeletionTimestamp() != null) {
             throw RestException.conflict(
                     "the last action of node " + node.uid() + " is being cleared; repeat the call when it is gone");
         }
-        if (NodeAction.present(own) == action && !ActionState.of(own).ended()) {
-            throw RestException.conflict(action.word() + " is under way on node " + node.uid());
+        if (current == action && !ActionState.of(own).ended()) {
+            throw RestException.conflict(action.apiName() + " is under way on node " + node.uid());
         }
-        present.filter(task -> task.action() != action)
-                .ifPresent(task -> notes.put(task.action().annotation(), task.left()));
-        call.desk().change(own, notes, spec);
+        node.find(current).filter(task -> current != action).ifPresent(task -> {
+            ActionState result = task.state().ended() ? task.state() : ActionState.cancelled;
+            annotations.put(current.annotation(), task.finalAnnotation(result));
+        });
+        call.client().patch(own, annotations, spec);
     }
 
     JsonNode get(Call call) throws RestException {
-        Action action = Action.called(call.parameter("action"));
-        return json(Node.called(call).task(action).orElseThrow(() -> never(action)));
+        Action action = Action.parse(call.parameter("action"));
+        return toJson(Node.fromPath(call).find(action).orElseThrow(() -> notRequested(action)));
     }
 
-    /** Ends what is under way, and forgets what has ended; a node in maintenance stays there. */
-    JsonNode end(Call call) throws RestException {
-        Action action = Action.called(call.parameter("action"));
-        Node node = Node.called(call);
-        NodeAction task = node.task(action).orElseThrow(() -> never(action));
-        NodeMaintenance own = node.own()
-                .orElseThrow(() -> RestException.conflict(notMadeHere(
-                        node,
-                        node.other()
-                                .orElseGet(() ->
-                                        node.shown().orElseThrow().getMetadata().getName()))));
-        boolean present = NodeAction.present(own) == action;
-        boolean isOut = task.state() == ActionState.completed || task.reason().equals(Reason.HeldByOthers.name());
-        boolean nothingLeft = Reported.givenUp(own) || (action == Action.MAINTENANCE_OFF && isOut);
-        if (present && nothingLeft) {
-            call.desk().delete(own);
-        } else if (!present || task.state() == ActionState.completed) {
-            call.desk().change(own, Json.object().put(action.annotation(), ""), Json.object());
+    /** Cancels a running action, or clears one that has ended. A node whose maintenance_on has completed stays in maintenance. */
+    JsonNode cancelOrClear(Call call) throws RestException {
+        Action action = Action.parse(call.parameter("action"));
+        Node node = Node.fromPath(call);
+        NodeAction task = node.find(action).orElseThrow(() -> notRequested(action));
+        if (node.own().isEmpty()) {
+            String shown = node.shown().orElseThrow().getMetadata().getName();
+            throw heldByOther(node, node.otherName().orElse(shown));
+        }
+        NodeMaintenance own = node.own().get();
+        boolean isCurrent = NodeAction.currentAction(own) == action;
+        boolean released =
+                task.state() == ActionState.completed || task.reason().equals(Reason.HeldByOthers.name());
+        boolean deletable = Reported.givenUp(own) || (action == Action.MAINTENANCE_OFF && released);
+        if (isCurrent && deletable) {
+            call.client().delete(own);
+        } else if (!isCurrent || task.state() == ActionState.completed) {
+            call.client().patch(own, Json.object().put(action.annotation(), ""), Json.object());
         } else if (action == Action.MAINTENANCE_OFF) {
             throw RestException.conflict(
                     "leaving maintenance cannot be cancelled; to go back into it, ask for maintenance_on");
         } else {
-            // one that has failed half-way would go on as soon as it can
-            ObjectNode off = ActionOptions.of(Action.MAINTENANCE_OFF, Json.object(), Set.of());
-            call.desk().change(own, Json.object().put(action.annotation(), task.cancelled()), off);
+            // A maintenance_on that failed half-way is switched off too, because it would otherwise resume.
+            ObjectNode off = ActionOptions.toSpec(Action.MAINTENANCE_OFF, Json.object(), List.of());
+            String cancelled = task.finalAnnotation(ActionState.cancelled);
+            call.client().patch(own, Json.object().put(action.annotation(), cancelled), off);
         }
-        return json(task);
+        return toJson(task);
     }
 
-    private static String notMadeHere(Node node, String maintenance) {
-        return "node " + node.uid() + " is in maintenance by the NodeMaintenance " + maintenance
-                + ", which was not made here: delete that one";
+    private static RestException heldByOther(Node node, String maintenance) {
+        return RestException.conflict("node " + node.uid() + " is in maintenance by the NodeMaintenance " + maintenance
+                + ", which was not made here: delete that one");
     }
 
-    private static RestException never(Action action) {
+    private static RestException notRequested(Action action) {
         return RestException.notFound(
-                "action_not_exist", action.word() + " was not asked for on this node, or was cleared");
+                "action_not_exist", action.apiName() + " was not asked for on this node, or was cleared");
     }
 
     JsonNode ofNode(Call call) throws RestException {
-        return actions(Node.called(call).tasks());
+        return actions(Node.fromPath(call).actions(), ActionCalls::toJson);
     }
 
     JsonNode ofNodes(Call call) throws RestException {
-        return actions(all(call));
+        return actions(allActions(call), ActionCalls::toJson);
     }
 
-    private static JsonNode actions(List<NodeAction> tasks) {
-        return Json.object()
-                .set("actions", Json.list(tasks.stream().map(ActionCalls::json).toList()));
+    private static ObjectNode actions(List<NodeAction> tasks, Function<NodeAction, JsonNode> format) {
+        return Json.object().set("actions", Json.list(tasks.stream().map(format).toList()));
     }
 
-    JsonNode all1(Call call) throws RestException {
-        ObjectNode lists = Json.object();
-        lists.set(
-                "actions",
-                Json.list(all(call).stream().map(ActionCalls::listed1).toList()));
-        lists.set("state-machines", Json.list(List.of()));
-        return lists;
+    JsonNode listV1(Call call) throws RestException {
+        return actions(allActions(call), ActionCalls::toV1Json).set("state-machines", Json.list(List.of()));
     }
 
-    JsonNode one1(Call call) throws RestException {
-        return listed1(one(call));
+    JsonNode getV1(Call call) throws RestException {
+        return toV1Json(findById(call));
     }
 
-    JsonNode all2(Call call) throws RestException {
-        return Json.list(all(call).stream().map(ActionCalls::listed2).toList());
+    JsonNode listV2(Call call) throws RestException {
+        return Json.list(allActions(call).stream().map(ActionCalls::toV2Json).toList());
     }
 
-    JsonNode one2(Call call) throws RestException {
-        return listed2(one(call));
+    JsonNode getV2(Call call) throws RestException {
+        return toV2Json(findById(call));
     }
 
-    private static NodeAction one(Call call) throws RestException {
-        return all(call).stream()
-                .filter(t -> t.id().equals(call.parameter("action_uid")))
+    private static NodeAction findById(Call call) throws RestException {
+        return allActions(call).stream()
+                .filter(task -> task.id().equals(call.parameter("action_uid")))
                 .findFirst()
                 .orElseThrow(() ->
                         RestException.notFound("action_not_exist", "there is no action of this id, or it was cleared"));
     }
 
-    private static List<NodeAction> all(Call call) throws RestException {
-        List<NodeMaintenance> all = call.desk().maintenances();
-        TreeSet<String> pods = new TreeSet<>();
-        all.stream()
-                .filter(NodeAction::isOne)
+    private static List<NodeAction> allActions(Call call) throws RestException {
+        List<NodeMaintenance> all = call.client().maintenances();
+        return all.stream()
+                .filter(NodeAction::isPodMaintenance)
                 .map(m -> m.getSpec().getPodName())
+                .distinct()
                 .filter(pod -> call.cluster().uid(pod).isPresent())
-                .forEach(pods::add);
-        return pods.stream()
                 .map(pod -> Node.of(call.cluster().uid(pod).orElseThrow(), pod, all))
                 .sorted(Comparator.comparing(Node::uid))
-                .flatMap(node -> node.tasks().stream())
+                .flatMap(node -> node.actions().stream())
                 .toList();
     }
 
-    private static JsonNode json(NodeAction t) {
+    private static ObjectNode toJson(NodeAction task) {
         ObjectNode json = Json.object()
-                .put("name", t.action().word())
-                .put("node_uid", String.valueOf(t.node()))
-                .put("task_id", t.id())
-                .put("action_uid", t.id())
-                .put("status", t.state().name())
-                .put("progress", (double) t.percent());
-        t.errorCode().ifPresent(code -> json.put("error_code", code).put("error_message", t.message()));
-        if (t.state() == ActionState.completed && !t.message().isEmpty()) {
-            // what could not be restored as it was stands there
-            json.put("message", t.message());
+                .put("name", task.action().apiName())
+                .put("node_uid", String.valueOf(task.node()))
+                .put("task_id", task.id())
+                .put("action_uid", task.id())
+                .put("status", task.state().name())
+                .put("progress", (double) task.percent());
+        if (task.state() == ActionState.failed) {
+            json.put("error_code", task.errorCode()).put("error_message", task.message());
+        } else if (task.state() == ActionState.completed && !task.message().isEmpty()) {
+            // The message lists what could not be restored.
+            json.put("message", task.message());
         }
         return json;
     }
 
-    /** Numbers are texts in this list of the original. */
-    private static JsonNode listed1(NodeAction t) {
-        return ((ObjectNode) json(t)).put("progress", String.valueOf(t.percent()));
+    /** Gives the progress as a string, as /v1/actions of Redis Enterprise does. */
+    private static JsonNode toV1Json(NodeAction task) {
+        return toJson(task).put("progress", String.valueOf(task.percent()));
     }
 
-    private static JsonNode listed2(NodeAction t) {
+    private static JsonNode toV2Json(NodeAction task) {
         String status =
-                switch (t.state()) {
-                    case queued, running, completed, failed -> t.state().name();
+                switch (task.state()) {
+                    case queued, running, completed, failed -> task.state().name();
                     case cancelling -> ActionState.running.name();
                     case cancelled -> ActionState.failed.name();
                 };
         ObjectNode json = Json.object()
-                .put("action_uid", t.id())
+                .put("action_uid", task.id())
                 .put("action_type", "task")
-                .put("creation_time", t.asked().getEpochSecond())
-                .put("name", t.action().word())
-                .put("progress", (double) t.percent())
+                .put("creation_time", task.requestedAt().getEpochSecond())
+                .put("name", task.action().apiName())
+                .put("progress", (double) task.percent())
                 .put("status", status);
-        ObjectNode more = json.putObject("additional_info")
+        ObjectNode info = json.putObject("additional_info")
                 .put("object_type", "node")
-                .put("object_uid", String.valueOf(t.node()))
-                .put("description", t.message());
+                .put("object_uid", String.valueOf(task.node()))
+                .put("description", task.message());
         if (status.equals(ActionState.failed.name())) {
-            more.put("error", t.state() == ActionState.cancelled ? "cancelled" : t.message());
+            info.put("error", task.state() == ActionState.cancelled ? "cancelled" : task.message());
         }
         return json;
     }

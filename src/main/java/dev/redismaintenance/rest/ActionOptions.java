@@ -1,20 +1,21 @@
 package dev.redismaintenance.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * What the body of a POST asks for, as fields of the spec of a NodeMaintenance. Fields that mean nothing here are accepted and left out;
- * one that nobody knows may be a misspelt one that does, and is refused.
+ * Translates the body of a POST into spec fields of a NodeMaintenance. Fields of Redis Enterprise that have no meaning here are ignored.
+ * An unknown field is refused, because it may be a misspelling of one that matters.
  */
 final class ActionOptions {
     static final String SNAPSHOT_NAME = "snapshot_name";
-    private static final int MOST_MOVES = 1000;
-    private static final int LONGEST_NAME = 60;
-    private static final Set<String> ON = Set.of(
+    private static final int MAX_MOVES = 1000;
+    private static final int MAX_ECHOED_LENGTH = 60;
+    private static final Set<String> ON_FIELDS = Set.of(
             "overwrite_snapshot",
             "evict_ha_replica",
             "evict_active_active_replica",
@@ -22,31 +23,32 @@ final class ActionOptions {
             "keep_slave_shards",
             "demote_node",
             "max_concurrent_actions");
-    private static final Set<String> OFF = Set.of(SNAPSHOT_NAME, "skip_shards_restore", "max_concurrent_actions");
+    private static final Set<String> OFF_FIELDS =
+            Set.of(SNAPSHOT_NAME, "skip_shards_restore", "max_concurrent_actions");
 
     private ActionOptions() {}
 
-    /** @param databases by which the one database of the cluster may be called */
-    static ObjectNode of(Action action, JsonNode body, Set<String> databases) throws RestException {
+    /** @param databases the names by which a client may refer to the cluster's only database */
+    static ObjectNode toSpec(Action action, JsonNode body, List<String> databases) throws RestException {
         if (!(body.isMissingNode() || body.isNull() || body.isObject())) {
             throw RestException.badRequest("the body has to be a JSON object, such as {}");
         }
-        Set<String> known = action == Action.MAINTENANCE_ON ? ON : OFF;
-        for (Iterator<String> names = body.fieldNames(); names.hasNext(); ) {
-            String name = names.next();
+        Set<String> known = action == Action.MAINTENANCE_ON ? ON_FIELDS : OFF_FIELDS;
+        for (Map.Entry<String, JsonNode> field : body.properties()) {
+            String name = field.getKey();
             if (!known.contains(name)) {
-                throw RestException.badRequest(action.word() + " has no field " + shortened(name) + "; it has "
-                        + String.join(", ", known.stream().sorted().toList()));
+                throw RestException.badRequest(action.apiName() + " has no field " + shortened(name) + "; it has "
+                        + String.join(", ", new TreeSet<>(known)));
             }
         }
-        ObjectNode spec = action == Action.MAINTENANCE_ON ? on(body, databases) : off(body);
+        ObjectNode spec = action == Action.MAINTENANCE_ON ? onSpec(body, databases) : offSpec(body);
         JsonNode moves = body.path("max_concurrent_actions");
         if (!absent(moves)) {
             if (!moves.isIntegralNumber()
                     || !moves.canConvertToInt()
                     || moves.intValue() < 1
-                    || moves.intValue() > MOST_MOVES) {
-                throw RestException.badRequest("max_concurrent_actions has to be a number from 1 to " + MOST_MOVES);
+                    || moves.intValue() > MAX_MOVES) {
+                throw RestException.badRequest("max_concurrent_actions has to be a number from 1 to " + MAX_MOVES);
             }
             spec.put("maxConcurrentMoves", moves.intValue());
         }
@@ -54,26 +56,24 @@ final class ActionOptions {
     }
 
     private static String shortened(String name) {
-        return name.length() <= LONGEST_NAME ? name : name.substring(0, LONGEST_NAME) + "…";
+        return name.length() <= MAX_ECHOED_LENGTH ? name : name.substring(0, MAX_ECHOED_LENGTH) + "…";
     }
 
-    private static ObjectNode on(JsonNode body, Set<String> databases) throws RestException {
-        evictsAll(body.path("evict_dbs"), databases);
+    private static ObjectNode onSpec(JsonNode body, List<String> databases) throws RestException {
+        checkEvictDbs(body.path("evict_dbs"), databases);
         flag(body, "evict_active_active_replica", true);
-        // in the original it is about the master of the cluster manager, which is not there; here it would refuse a
-        // primary without a
-        // replica
+        // In Redis Enterprise, demote_node concerns the master of the cluster manager, which does not exist here.
+        // Passing it on as demoteNode would refuse a primary without a replica.
         flag(body, "demote_node", false);
         boolean evicts = flag(body, "evict_ha_replica", true) && !flag(body, "keep_slave_shards", false);
-        return spec(Action.MAINTENANCE_ON)
+        return commonSpec(Action.MAINTENANCE_ON)
                 .put("overwriteSnapshot", flag(body, "overwrite_snapshot", false))
                 .put("evictHaReplica", evicts)
                 .put("skipShardsRestore", false)
-                .put("snapshotName", "")
                 .put("giveUpWhenRefused", true);
     }
 
-    private static ObjectNode off(JsonNode body) throws RestException {
+    private static ObjectNode offSpec(JsonNode body) throws RestException {
         JsonNode name = body.path(SNAPSHOT_NAME);
         boolean skips = flag(body, "skip_shards_restore", false);
         if (!absent(name) && !name.isTextual()) {
@@ -84,18 +84,18 @@ final class ActionOptions {
                     "snapshot_name says what to restore and skip_shards_restore says to restore nothing: leave one "
                             + "of them out");
         }
-        return spec(Action.MAINTENANCE_OFF).put("skipShardsRestore", skips).put("snapshotName", "");
+        return commonSpec(Action.MAINTENANCE_OFF).put("skipShardsRestore", skips);
     }
 
-    private static ObjectNode spec(Action action) {
-        return JsonNodeFactory.instance
-                .objectNode()
+    private static ObjectNode commonSpec(Action action) {
+        return Json.object()
                 .put("mode", action.mode().name())
                 .put("dryRun", false)
-                .put("takeSnapshot", "");
+                .put("takeSnapshot", "")
+                .put("snapshotName", "");
     }
 
-    private static void evictsAll(JsonNode names, Set<String> databases) throws RestException {
+    private static void checkEvictDbs(JsonNode names, List<String> databases) throws RestException {
         if (absent(names)) {
             return;
         }
@@ -110,12 +110,12 @@ final class ActionOptions {
         }
     }
 
-    private static boolean flag(JsonNode body, String name, boolean otherwise) throws RestException {
+    private static boolean flag(JsonNode body, String name, boolean defaultValue) throws RestException {
         JsonNode value = body.path(name);
         if (!absent(value) && !value.isBoolean()) {
             throw RestException.badRequest(name + " has to be true or false");
         }
-        return absent(value) ? otherwise : value.booleanValue();
+        return absent(value) ? defaultValue : value.booleanValue();
     }
 
     private static boolean absent(JsonNode value) {

@@ -10,7 +10,7 @@ import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
 import java.util.Set;
 
-/** How far is an action, in the original's words? A client takes any word that it does not know for "still running". */
+/** The state of an action, as Redis Enterprise names it. Clients treat any other name as still running. */
 enum ActionState {
     queued,
     running,
@@ -21,7 +21,7 @@ enum ActionState {
 
     private static final Set<String> QUEUED = Set.of(Reason.WaitingForTurn.name(), Reason.WaitingForLease.name());
 
-    /** Of what the resource asks for now: completed only when its status says Ready of this very generation. */
+    /** Returns the state of the action in the current spec. Completed requires Ready=True for the current generation. */
     static ActionState of(NodeMaintenance m) {
         Optional<Condition> ready =
                 Reported.answered(m) ? ConditionList.find(m, ConditionType.Ready) : Optional.empty();
@@ -31,7 +31,7 @@ enum ActionState {
         if (ready.get().getStatus() == ConditionStatus.True) {
             return completed;
         }
-        // whoever else holds the node has to end that, or it never is what was asked for
+        // The action cannot complete until the other maintenance that holds the node is ended.
         if (Reported.is(m, ConditionType.Stalled) || ready.get().getReason().equals(Reason.HeldByOthers.name())) {
             return failed;
         }

@@ -1,189 +1,171 @@
 package dev.redismaintenance.rest;
 
+import static io.vertx.core.http.HttpMethod.DELETE;
+import static io.vertx.core.http.HttpMethod.GET;
+import static io.vertx.core.http.HttpMethod.POST;
+import static io.vertx.core.http.HttpMethod.PUT;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Which call is it, who calls, and what goes wrong? Everything that is answered goes through here. */
+/** The endpoints of the REST API, and the checks that a request passes before it reaches one. */
 final class Api {
-    /** What is served of itself, to everybody. */
-    static final String DESCRIPTION = "/v1/openapi.json";
-
-    private static final Logger LOG = LoggerFactory.getLogger(Api.class);
-    private static final int INTERNAL = 500;
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
+    private static final String OPENAPI_PATH = "/v1/openapi.json";
+    private static final String CALLER = "caller";
+    private static final String ALLOWED_METHODS = "allowedMethods";
 
     private final ApiServer server;
     private final List<Cluster> clusters;
-    private final List<Route> routes;
+    private final ActionCalls actions;
+    private final ClusterCalls nodes;
 
-    Api(ApiServer server, ClusterReader look, List<Cluster> clusters, Clock clock) {
+    @FunctionalInterface
+    private interface Endpoint {
+        JsonNode answer(Call call) throws RestException;
+    }
+
+    Api(ApiServer server, ClusterReader reader, List<Cluster> clusters, Clock clock) {
         this.server = server;
         this.clusters = List.copyOf(clusters);
-        ActionCalls actions = new ActionCalls(clock);
-        ClusterCalls cluster = new ClusterCalls(look);
-        SnapshotCalls snapshots = new SnapshotCalls();
-        // of two that match the first: words before names in braces
-        this.routes = List.of(
-                new Route("GET", "/v1/nodes", cluster::nodes),
-                new Route("GET", "/v1/nodes/status", cluster::statuses),
-                new Route("GET", "/v1/nodes/actions", actions::ofNodes),
-                new Route("GET", "/v1/nodes/check/{uid}", cluster::checkOf),
-                new Route("GET", "/v1/nodes/{uid}", cluster::node),
-                new Route("POST", "/v1/nodes/{uid}", call -> elsewhere()),
-                new Route("PUT", "/v1/nodes/{uid}", call -> elsewhere()),
-                new Route("GET", "/v1/nodes/{uid}/status", cluster::status),
-                new Route("GET", "/v1/nodes/{uid}/actions", actions::ofNode),
-                new Route("POST", "/v1/nodes/{uid}/actions", call -> elsewhere()),
-                new Route("GET", "/v1/nodes/{uid}/actions/{action}", actions::get),
-                new Route("POST", "/v1/nodes/{uid}/actions/{action}", actions::begin),
-                new Route("DELETE", "/v1/nodes/{uid}/actions/{action}", actions::end),
-                new Route("GET", "/v1/nodes/{uid}/snapshots", snapshots::list),
-                new Route("POST", "/v1/nodes/{uid}/snapshots/{name}", snapshots::create),
-                new Route("DELETE", "/v1/nodes/{uid}/snapshots/{name}", snapshots::delete),
-                new Route("GET", "/v1/cluster/check", cluster::check),
-                new Route("GET", "/v1/actions", actions::all1),
-                new Route("GET", "/v1/actions/{action_uid}", actions::one1),
-                new Route("GET", "/v2/actions", actions::all2),
-                new Route("GET", "/v2/actions/{action_uid}", actions::one2),
-                new Route("GET", "/v1/bdbs", cluster::databases),
-                new Route("GET", "/v1/bdbs/{uid}", cluster::databaseOf),
-                new Route("GET", "/v1/bdbs/{uid}/availability", cluster::availability));
+        this.actions = new ActionCalls(clock);
+        this.nodes = new ClusterCalls(reader);
     }
 
-    List<Route> routes() {
-        return routes;
+    /** Adds the routes, whose handlers block. The first match wins, so fixed path segments come before parameters. */
+    void addRoutes(Router router) {
+        router.get(OPENAPI_PATH).useNormalizedPath(false).handler(context -> Json.send(context, openApi()));
+        router.route().handler(Api::requireToken);
+        add(router, GET, "/v1/nodes", nodes::nodes);
+        add(router, GET, "/v1/nodes/status", nodes::statuses);
+        add(router, GET, "/v1/nodes/actions", actions::ofNodes);
+        add(router, GET, "/v1/nodes/check/:uid", nodes::checkNode);
+        add(router, GET, "/v1/nodes/:uid", nodes::node);
+        add(router, POST, "/v1/nodes/:uid", Api::refuseNodeUpdate);
+        add(router, PUT, "/v1/nodes/:uid", Api::refuseNodeUpdate);
+        add(router, GET, "/v1/nodes/:uid/status", nodes::status);
+        add(router, GET, "/v1/nodes/:uid/actions", actions::ofNode);
+        add(router, POST, "/v1/nodes/:uid/actions", Api::refuseNodeUpdate);
+        add(router, GET, "/v1/nodes/:uid/actions/:action", actions::get);
+        add(router, POST, "/v1/nodes/:uid/actions/:action", actions::start);
+        add(router, DELETE, "/v1/nodes/:uid/actions/:action", actions::cancelOrClear);
+        add(router, GET, "/v1/nodes/:uid/snapshots", SnapshotCalls::list);
+        add(router, POST, "/v1/nodes/:uid/snapshots/:name", SnapshotCalls::create);
+        add(router, DELETE, "/v1/nodes/:uid/snapshots/:name", SnapshotCalls::delete);
+        add(router, GET, "/v1/cluster/check", nodes::checkCluster);
+        add(router, GET, "/v1/actions", actions::listV1);
+        add(router, GET, "/v1/actions/:action_uid", actions::getV1);
+        add(router, GET, "/v2/actions", actions::listV2);
+        add(router, GET, "/v2/actions/:action_uid", actions::getV2);
+        add(router, GET, "/v1/bdbs", nodes::databases);
+        add(router, GET, "/v1/bdbs/:uid", nodes::database);
+        add(router, GET, "/v1/bdbs/:uid/availability", nodes::availability);
+        router.route().handler(Api::refuseUnmatched);
     }
 
-    /** Forms that older pages of the original show. */
-    private static JsonNode elsewhere() throws RestException {
+    /** Matches the path as it was sent. With normalisation, a {@code ..} in a script's variable could select another node. */
+    private void add(Router router, HttpMethod method, String path, Endpoint endpoint) {
+        router.route(method, path).useNormalizedPath(false).handler(context -> answer(context, endpoint));
+        // The router's own 405 has no JSON body, and it does not pass the allowed methods to an error handler.
+        router.route(path).useNormalizedPath(false).handler(context -> {
+            context.<Set<String>>get(ALLOWED_METHODS).add(method.name());
+            context.next();
+        });
+    }
+
+    private static void requireToken(RoutingContext context) {
+        Caller.of(header(context, HttpHeaders.AUTHORIZATION))
+                .ifPresentOrElse(
+                        caller -> context.put(CALLER, caller)
+                                .put(ALLOWED_METHODS, new TreeSet<String>())
+                                .next(),
+                        () -> RestException.unauthorized().send(context));
+    }
+
+    private static void refuseUnmatched(RoutingContext context) {
+        String allowed = String.join(", ", context.<Set<String>>get(ALLOWED_METHODS));
+        if (allowed.isEmpty()) {
+            RestException.notFound("not_found", "there is no such call; " + OPENAPI_PATH + " has all")
+                    .send(context);
+        } else {
+            context.response().putHeader(HttpHeaders.ALLOW, allowed);
+            new RestException(RestException.METHOD_NOT_ALLOWED, "method_not_allowed", "this call has " + allowed)
+                    .send(context);
+        }
+    }
+
+    /** Answers the calls that older documentation of Redis Enterprise shows for maintenance. */
+    private static JsonNode refuseNodeUpdate(Call call) throws RestException {
         throw RestException.badRequest(
                 "for maintenance, POST to /v1/nodes/{uid}/actions/maintenance_on or .../maintenance_off; "
                         + "nothing else of a node can be changed here");
     }
 
-    Response answer(Request request) {
+    private void answer(RoutingContext context, Endpoint endpoint) {
         try {
-            return request.method().equals("GET") && request.path().equals(DESCRIPTION)
-                    ? new Response(200, Map.of(), description())
-                    : Response.of(routed(request));
+            JsonNode answer = endpoint.answer(parse(context));
+            context.queryParam("fields").stream().findFirst().ifPresent(fields -> retainFields(answer, fields));
+            Json.send(context, answer.toString());
         } catch (RestException e) {
-            return Response.of(e, headers(request, e));
-        } catch (RuntimeException e) {
-            // not the request as a whole: who calls is nobody's business
-            LOG.error("{} could not be answered", request, e);
-            return Response.of(
-                    new RestException(
-                            INTERNAL, "internal_error", "the operator met an error of its own; its log has more"),
-                    Map.of());
+            e.send(context);
         }
     }
 
-    /** Who sends no login before being asked for one is asked (Ansible's uri, browsers). */
-    private Map<String, String> headers(Request request, RestException refusal) {
-        return switch (refusal.status()) {
-            case RestException.UNAUTHORIZED ->
-                Map.of("WWW-Authenticate", "Basic realm=\"Kubernetes token as password\"");
-            case RestException.METHOD_NOT_ALLOWED -> Map.of("Allow", String.join(", ", methods(request)));
-            default -> Map.of();
-        };
-    }
-
-    private JsonNode routed(Request request) throws RestException {
-        Caller caller = Caller.of(request.authorization()).orElseThrow(RestException::unauthorized);
-        Set<String> methods = methods(request);
-        if (methods.isEmpty()) {
-            throw RestException.notFound("not_found", "there is no such call; " + DESCRIPTION + " has all");
-        }
-        if (!methods.contains(request.method())) {
-            throw new RestException(
-                    RestException.METHOD_NOT_ALLOWED,
-                    "method_not_allowed",
-                    "this call has " + String.join(", ", methods));
-        }
-        if (request.accept()
-                .map(a -> a.toLowerCase(Locale.ROOT))
-                .filter(a -> !a.isBlank() && !a.contains("json") && !a.contains("*/*") && !a.contains("application/*"))
-                .isPresent()) {
+    private Call parse(RoutingContext context) throws RestException {
+        String accept = header(context, HttpHeaders.ACCEPT).toLowerCase(Locale.ROOT);
+        if (!accept.isBlank()
+                && !accept.contains("json")
+                && !accept.contains("*/*")
+                && !accept.contains("application/*")) {
             throw new RestException(RestException.NOT_ACCEPTABLE, "not_acceptable", "answers are application/json");
         }
-        if (Arrays.stream(request.query().split("&")).anyMatch(q -> q.startsWith("dry_run"))) {
+        if (context.queryParams().names().stream().anyMatch(name -> name.startsWith("dry_run"))) {
             throw RestException.badRequest(
                     "dry_run is not offered here; a NodeMaintenance with dryRun: true shows what would be done");
         }
-        Cluster cluster = Cluster.called(clusters, request.host())
+        Cluster cluster = Cluster.forHost(clusters, header(context, HttpHeaders.HOST))
                 .orElseThrow(() -> RestException.notFound(
                         "cluster_not_exist", "call the Service of the cluster: its name says which is meant"));
-        for (Route route : routes) {
-            Optional<Map<String, String>> parameters =
-                    route.method().equals(request.method()) ? route.match(request.path()) : Optional.empty();
-            if (parameters.isPresent()) {
-                JsonNode all = route.handler()
-                        .answer(new Call(
-                                cluster, new CallerClient(server, caller, cluster), parameters.get(), body(request)));
-                return chosen(all, request.query());
-            }
-        }
-        throw new IllegalStateException("no route for " + request);
+        CallerClient client = new CallerClient(server, context.get(CALLER), cluster.namespace());
+        return new Call(cluster, client, context.pathParams(), body(context));
     }
 
-    private Set<String> methods(Request request) {
-        Set<String> methods = new TreeSet<>();
-        for (Route route : routes) {
-            if (route.match(request.path()).isPresent()) {
-                methods.add(route.method());
-            }
-        }
-        return methods;
+    private static String header(RoutingContext context, CharSequence name) {
+        return Objects.requireNonNullElse(context.request().getHeader(name), "");
     }
 
-    private static JsonNode body(Request request) throws RestException {
+    private static JsonNode body(RoutingContext context) throws RestException {
         try {
-            return request.body().isBlank() ? MissingNode.getInstance() : JSON.readTree(request.body());
+            return Json.parse(Objects.requireNonNullElse(context.body().asString("UTF-8"), ""));
         } catch (JsonProcessingException e) {
             throw RestException.badRequest("the body is no JSON");
         }
     }
 
-    /** {@code ?fields=uid,name}: of each object in the answer only these. */
-    private static JsonNode chosen(JsonNode all, String query) {
-        Optional<Set<String>> fields = Arrays.stream(query.split("&"))
-                .filter(q -> q.startsWith("fields="))
-                .findFirst()
-                .map(q -> new TreeSet<>(List.of(q.substring("fields=".length())
-                        .replace("%2C", ",")
-                        .replace("%2c", ",")
-                        .split(","))));
-        fields.filter(f -> !f.equals(Set.of("")))
-                .ifPresent(f -> (all.isArray() ? all : Json.list(List.of(all))).forEach(one -> {
-                    if (one instanceof ObjectNode object) {
-                        object.retain(f);
-                    }
-                }));
-        return all;
+    /** Applies {@code ?fields=uid,name} to an object, or to each object of a list. */
+    private static void retainFields(JsonNode answer, String fields) {
+        if (answer.isArray()) {
+            answer.forEach(item -> retainFields(item, fields));
+        } else if (answer instanceof ObjectNode object && !fields.isEmpty()) {
+            object.retain(fields.split(","));
+        }
     }
 
-    /** As it is in the repository. */
-    static String description() {
+    static String openApi() {
         try (InputStream file = Api.class.getResourceAsStream("/rest/openapi.json")) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -2,12 +2,12 @@ package dev.redismaintenance.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** The Kubernetes API as a caller may use it, by that caller's own token and by no other. */
+/** The Kubernetes API, called only with the token of the caller. */
 interface ApiServer {
 
     /**
-     * @param body JSON, of a PATCH a merge patch; a missing node where there is none
-     * @throws Refusal what the API server refuses, with its own words
+     * @param body a merge patch for PATCH, and a missing node for no body
+     * @throws RestException if the API server refuses the request or does not answer
      */
     JsonNode call(Caller caller, String method, String path, JsonNode body) throws RestException;
 }

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
 /**
- * One request, understood.
+ * A parsed request.
  *
- * @param parameters what stands in the path in place of the names in braces
- * @param body       a missing node where there is none
+ * @param parameters the decoded path parameters
+ * @param body       a missing node if the request has no body
  */
-record Call(Cluster cluster, CallerClient desk, Map<String, String> parameters, JsonNode body) {
+record Call(Cluster cluster, CallerClient client, Map<String, String> parameters, JsonNode body) {
     String parameter(String name) {
         return parameters.get(name);
     }

@@ -6,9 +6,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Who calls: known by a Kubernetes token alone, which is passed on to the API server and shown nowhere else. */
+/** A client of the REST API, identified only by its Kubernetes token. The token goes to the API server and nowhere else. */
 final class Caller {
-    /** What may stand in a header after Bearer (RFC 6750). Whatever else were sent on could become a header of its own. */
+    /** The syntax of a Bearer token (RFC 6750). Other characters could inject a header into the request to the API server. */
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]{1,16000}=*");
 
     private final String token;
@@ -17,23 +17,19 @@ final class Caller {
         this.token = token;
     }
 
-    /** Of {@code Authorization: Bearer TOKEN}, or of {@code Basic}, where the token is the password and the user's name means nothing. */
-    static Optional<Caller> of(Optional<String> authorization) {
-        return authorization
-                .flatMap(header -> {
-                    String[] words = header.strip().split(" +", 2);
-                    String scheme = words[0].toLowerCase(Locale.ROOT);
-                    if (words.length < 2) {
-                        return Optional.empty();
-                    }
-                    return switch (scheme) {
-                        case "bearer" -> Optional.of(words[1]);
-                        case "basic" -> password(words[1]);
-                        default -> Optional.<String>empty();
-                    };
-                })
-                .filter(token -> TOKEN.matcher(token).matches())
-                .map(Caller::new);
+    /** Parses {@code Bearer TOKEN}, or {@code Basic} with the token as the password and any user name. */
+    static Optional<Caller> of(String authorization) {
+        String[] words = authorization.strip().split(" +", 2);
+        if (words.length < 2) {
+            return Optional.empty();
+        }
+        Optional<String> token =
+                switch (words[0].toLowerCase(Locale.ROOT)) {
+                    case "bearer" -> Optional.of(words[1]);
+                    case "basic" -> password(words[1]);
+                    default -> Optional.empty();
+                };
+        return token.filter(TOKEN.asMatchPredicate()).map(Caller::new);
     }
 
     private static Optional<String> password(String encoded) {
@@ -46,7 +42,7 @@ final class Caller {
         }
     }
 
-    /** For the API server's ears only. */
+    /** Returns the Authorization header for the API server. It contains the token, so never log it. */
     String authorization() {
         return "Bearer " + token;
     }

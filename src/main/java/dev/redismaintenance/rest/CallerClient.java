@@ -1,85 +1,85 @@
 package dev.redismaintenance.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.StreamSupport;
 
-/** What one caller sees and does in the namespace of one cluster. */
+/** Reads and writes Kubernetes resources in one namespace with the caller's token. */
 final class CallerClient {
-    private static final String KIND = "/apis/redis-maintenance.dev/v1alpha1/namespaces/%s/nodemaintenances";
+    private static final String API_VERSION = "redis-maintenance.dev/v1alpha1";
+    private static final String FIELD_MANAGER = "?fieldManager=redis-maintenance-rest";
     private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
 
     private final ApiServer server;
     private final Caller caller;
-    private final Cluster cluster;
+    private final String namespace;
+    private final String maintenancesPath;
 
-    CallerClient(ApiServer server, Caller caller, Cluster cluster) {
+    CallerClient(ApiServer server, Caller caller, String namespace) {
         this.server = server;
         this.caller = caller;
-        this.cluster = cluster;
+        this.namespace = namespace;
+        this.maintenancesPath = "/apis/" + API_VERSION + "/namespaces/" + namespace + "/nodemaintenances";
     }
 
     List<NodeMaintenance> maintenances() throws RestException {
-        return items(server.call(caller, "GET", maintenancesPath(), none())).stream()
+        return items(get(maintenancesPath)).stream()
                 .map(item -> Serialization.unmarshal(item.toString(), NodeMaintenance.class))
                 .toList();
     }
 
     NodeMaintenance maintenance(String name) throws RestException {
-        return Serialization.unmarshal(
-                server.call(caller, "GET", maintenancesPath() + "/" + name, none())
-                        .toString(),
-                NodeMaintenance.class);
+        return Serialization.unmarshal(get(maintenancesPath + "/" + name).toString(), NodeMaintenance.class);
     }
 
     void create(String name, ObjectNode annotations, ObjectNode spec) throws RestException {
-        ObjectNode resource =
-                object().put("apiVersion", "redis-maintenance.dev/v1alpha1").put("kind", "NodeMaintenance");
+        ObjectNode resource = Json.object().put("apiVersion", API_VERSION).put("kind", "NodeMaintenance");
         resource.putObject("metadata").put("name", name).set("annotations", annotations);
         resource.set("spec", spec);
-        server.call(caller, "POST", maintenancesPath() + "?fieldManager=redis-maintenance-rest", resource);
+        server.call(caller, "POST", maintenancesPath + FIELD_MANAGER, resource);
     }
 
-    /** Only as it was seen: what somebody else has written since is not undone. */
-    void change(NodeMaintenance seen, ObjectNode annotations, ObjectNode spec) throws RestException {
-        ObjectNode patch = object();
+    /** Patches the resource only if it is unchanged since it was read, so that no other client's write is undone. */
+    void patch(NodeMaintenance current, ObjectNode annotations, ObjectNode spec) throws RestException {
+        ObjectNode patch = Json.object();
         patch.putObject("metadata")
-                .put("resourceVersion", seen.getMetadata().getResourceVersion())
+                .put("resourceVersion", current.getMetadata().getResourceVersion())
                 .set("annotations", annotations);
         patch.set("spec", spec);
-        server.call(
-                caller,
-                "PATCH",
-                maintenancesPath() + "/" + seen.getMetadata().getName() + "?fieldManager=redis-maintenance-rest",
-                patch);
+        server.call(caller, "PATCH", path(current) + FIELD_MANAGER, patch);
     }
 
-    /** Of several with one name only the one that was seen. */
-    void delete(NodeMaintenance seen) throws RestException {
-        ObjectNode options = object().put("apiVersion", "v1").put("kind", "DeleteOptions");
-        options.putObject("preconditions").put("uid", seen.getMetadata().getUid());
-        server.call(
-                caller, "DELETE", maintenancesPath() + "/" + seen.getMetadata().getName(), options);
+    /** Deletes the resource only if its UID matches, so that a newer one with the same name stays. */
+    void delete(NodeMaintenance current) throws RestException {
+        ObjectNode options = Json.object().put("apiVersion", "v1").put("kind", "DeleteOptions");
+        options.putObject("preconditions").put("uid", current.getMetadata().getUid());
+        server.call(caller, "DELETE", path(current), options);
     }
 
     boolean hasPod(String name) throws RestException {
-        return found(core("pods") + "/" + name).isPresent();
+        try {
+            get(corePath("pods") + "/" + name);
+            return true;
+        } catch (RestException e) {
+            if (e.status() == RestException.NOT_FOUND) {
+                return false;
+            }
+            throw e;
+        }
     }
 
-    /** May the caller see what the operator is about to look at? */
-    void mustSeePods() throws RestException {
+    /** Throws a 403 unless the caller may list the pods, which the operator then reads with its own permissions. */
+    void requireListPods() throws RestException {
         ObjectNode review =
-                object().put("apiVersion", "authorization.k8s.io/v1").put("kind", "SelfSubjectAccessReview");
+                Json.object().put("apiVersion", "authorization.k8s.io/v1").put("kind", "SelfSubjectAccessReview");
         review.putObject("spec")
                 .putObject("resourceAttributes")
-                .put("namespace", cluster.namespace())
+                .put("namespace", namespace)
                 .put("verb", "list")
                 .put("resource", "pods");
         if (!server.call(caller, "POST", REVIEWS, review)
@@ -87,54 +87,33 @@ final class CallerClient {
                 .path("allowed")
                 .asBoolean()) {
             throw new RestException(
-                    RestException.FORBIDDEN,
-                    "forbidden",
-                    "you may not list the pods of namespace " + cluster.namespace());
+                    RestException.FORBIDDEN, "forbidden", "you may not list the pods of namespace " + namespace);
         }
     }
 
-    /** ConfigMaps that hold snapshots of a pod. */
+    /** Returns the ConfigMaps that hold snapshots of the pod. */
     List<JsonNode> snapshots(String pod) throws RestException {
-        return items(server.call(
-                caller,
-                "GET",
-                core("configmaps") + "?labelSelector=" + SnapshotMap.LABEL + "," + SnapshotMap.POD_LABEL + "="
-                        + SnapshotMap.podLabel(pod),
-                none()));
+        return items(get(corePath("configmaps") + "?labelSelector=" + SnapshotMap.LABEL + "," + SnapshotMap.POD_LABEL
+                + "=" + SnapshotMap.podLabel(pod)));
     }
 
     void deleteSnapshot(String name) throws RestException {
-        server.call(caller, "DELETE", core("configmaps") + "/" + name, none());
+        server.call(caller, "DELETE", corePath("configmaps") + "/" + name, MissingNode.getInstance());
     }
 
-    private Optional<JsonNode> found(String path) throws RestException {
-        try {
-            return Optional.of(server.call(caller, "GET", path, none()));
-        } catch (RestException e) {
-            if (e.status() == RestException.NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+    private JsonNode get(String path) throws RestException {
+        return server.call(caller, "GET", path, MissingNode.getInstance());
     }
 
-    private String maintenancesPath() {
-        return KIND.formatted(cluster.namespace());
+    private String path(NodeMaintenance m) {
+        return maintenancesPath + "/" + m.getMetadata().getName();
     }
 
-    private String core(String kind) {
-        return "/api/v1/namespaces/" + cluster.namespace() + "/" + kind;
+    private String corePath(String kind) {
+        return "/api/v1/namespaces/" + namespace + "/" + kind;
     }
 
     private static List<JsonNode> items(JsonNode list) {
         return StreamSupport.stream(list.path("items").spliterator(), false).toList();
-    }
-
-    private static ObjectNode object() {
-        return JsonNodeFactory.instance.objectNode();
-    }
-
-    private static JsonNode none() {
-        return MissingNode.getInstance();
     }
 }

@@ -8,30 +8,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A Redis or Valkey cluster that can be called: the original has a host name for each cluster, and nothing in its paths names one.
+ * A Redis or Valkey cluster that the API serves. As in Redis Enterprise, the host name selects the cluster, and no path names it.
  *
- * @param name         of its Service
- * @param statefulSets of its pods, which are numbered in each: often one, or one for each shard. Their order is part of the nodes' numbers
+ * @param name         the name of its Service
+ * @param statefulSets the StatefulSets of its pods, often one, or one for each shard. Their order determines the uids of the nodes
  */
 record Cluster(String name, String namespace, List<String> statefulSets) {
-    private static final Pattern ONE = Pattern.compile(
+    private static final Pattern ENTRY = Pattern.compile(
             "([a-z0-9][-a-z0-9]*)=([a-z0-9][-a-z0-9]*)/([a-z0-9][-.a-z0-9]*(?:\\+[a-z0-9][-.a-z0-9]*)*)");
     private static final Pattern UID = Pattern.compile("[1-9][0-9]{0,5}");
     private static final Pattern ORDINAL = Pattern.compile("0|[1-9][0-9]{0,4}");
-    /** Numbers that each StatefulSet has for its pods, where there are several. */
-    private static final int EACH = 1000;
+    /** The number of uids reserved for each StatefulSet if there are several. */
+    private static final int UIDS_PER_SET = 1000;
 
-    /** @param setting {@code NAME=NAMESPACE/STATEFULSET}, with commas between them; several StatefulSets have a plus between them */
-    static List<Cluster> read(String setting) {
+    /** Parses {@code NAME=NAMESPACE/STATEFULSET} entries, separated by commas. A plus separates several StatefulSets. */
+    static List<Cluster> parseAll(String setting) {
         return Arrays.stream(setting.split(","))
                 .map(String::strip)
-                .filter(one -> !one.isEmpty())
-                .map(Cluster::one)
+                .filter(entry -> !entry.isEmpty())
+                .map(Cluster::parse)
                 .toList();
     }
 
-    private static Cluster one(String text) {
-        Matcher m = ONE.matcher(text);
+    private static Cluster parse(String text) {
+        Matcher m = ENTRY.matcher(text);
         if (!m.matches()) {
             throw new IllegalArgumentException("redis-maintenance.rest.clusters has '" + text
                     + "', which is not NAME=NAMESPACE/STATEFULSET or NAME=NAMESPACE/STATEFULSET+STATEFULSET");
@@ -39,34 +39,34 @@ record Cluster(String name, String namespace, List<String> statefulSets) {
         return new Cluster(m.group(1), m.group(2), List.of(m.group(3).split("\\+")));
     }
 
-    /** The only one whatever the host is called, as through a tunnel; of several the one whose Service was called. */
-    static Optional<Cluster> called(List<Cluster> all, String host) {
-        String first = host.replaceFirst("[.:].*", "");
+    /** Returns the cluster whose Service the host names. A single cluster matches any host, as needed for a port-forward. */
+    static Optional<Cluster> forHost(List<Cluster> all, String host) {
+        String service = host.replaceFirst("[.:].*", "");
         return all.stream()
-                .filter(c -> all.size() == 1 || c.name().equals(first))
+                .filter(c -> all.size() == 1 || c.name().equals(service))
                 .findFirst();
     }
 
-    /** What its one database is called. */
+    /** Returns the name of the cluster's only database. */
     String database() {
         return statefulSets.size() == 1 ? statefulSets.get(0) : name;
     }
 
-    /** @param id a node's number, or its pod's name */
+    /** Returns the pod name for a node's uid or pod name. */
     Optional<String> pod(String id) {
         if (!UID.matcher(id).matches()) {
             return Optional.of(id).filter(pod -> uid(pod).isPresent());
         }
         int number = Integer.parseInt(id) - 1;
-        int set = statefulSets.size() == 1 ? 0 : number / EACH;
+        int set = statefulSets.size() == 1 ? 0 : number / UIDS_PER_SET;
         return set < statefulSets.size()
-                ? Optional.of(statefulSets.get(set) + "-" + (number - set * EACH))
+                ? Optional.of(statefulSets.get(set) + "-" + (number - set * UIDS_PER_SET))
                 : Optional.empty();
     }
 
     /**
-     * Positive, as clients want it; the same for as long as the pod has its name: its ordinal and one, and in the second StatefulSet a
-     * thousand more.
+     * Returns the node's uid: the pod's ordinal plus one, plus 1000 for each earlier StatefulSet. Clients require a positive number. The
+     * uid is stable because it depends only on the pod's name.
      */
     OptionalInt uid(String pod) {
         int dash = pod.lastIndexOf('-');
@@ -75,8 +75,8 @@ record Cluster(String name, String namespace, List<String> statefulSets) {
             return OptionalInt.empty();
         }
         int ordinal = Integer.parseInt(pod.substring(dash + 1));
-        return statefulSets.size() == 1 || ordinal < EACH
-                ? OptionalInt.of(set * EACH + ordinal + 1)
+        return statefulSets.size() == 1 || ordinal < UIDS_PER_SET
+                ? OptionalInt.of(set * UIDS_PER_SET + ordinal + 1)
                 : OptionalInt.empty();
     }
 }

@@ -2,41 +2,32 @@ package dev.redismaintenance.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.redismaintenance.api.ConditionStatus;
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.ClusterOverview;
-import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Reported;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Nodes, their cluster and its one database, as scripts ask for them before and after a maintenance. */
+/** The endpoints for nodes, the cluster and its only database. Scripts read them before and after a maintenance. */
 final class ClusterCalls {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCalls.class);
-    private static final int DATABASE = 1;
+    private static final int DATABASE_UID = 1;
 
-    private final ClusterReader look;
+    private final ClusterReader reader;
 
-    /** One pod, with what the servers say of it and the maintenance that has it. */
-    private record Seen(int uid, PodFacts pod, Optional<Member> member, Optional<NodeMaintenance> maintenance) {
-        /** Its machine can go down at any moment. */
+    /** A pod, its member of the cluster, and the maintenance that holds it. */
+    private record NodeView(int uid, PodFacts pod, Optional<Member> member, Optional<NodeMaintenance> maintenance) {
+        /** Returns whether the maintenance is Ready, so that the worker may go down. */
         boolean released() {
-            return maintenance
-                    .filter(Reported::answered)
-                    .flatMap(m -> ConditionList.find(m, ConditionType.Ready))
-                    .filter(c -> c.getStatus() == ConditionStatus.True)
-                    .isPresent();
+            return maintenance.filter(Reported::settled).isPresent();
         }
 
         boolean up() {
@@ -44,25 +35,17 @@ final class ClusterCalls {
         }
 
         boolean holdsAShard() {
-            return !released()
-                    && member.filter(m -> m.voter() || m.role() == Role.REPLICA).isPresent();
+            return !released() && (member.filter(Member::voter).isPresent() || hasRole(Role.REPLICA));
         }
 
-        Optional<String> trouble() {
-            if (up()) {
-                return Optional.empty();
-            }
-            return Optional.of(member.flatMap(Member::problem)
-                    .orElse(
-                            pod.running()
-                                    ? "its server does not answer as a member of the cluster"
-                                    : "its pod is not running"));
+        boolean hasRole(Role role) {
+            return member.filter(m -> m.role() == role).isPresent();
         }
     }
 
-    private record Whole(List<Seen> nodes, ClusterOverview.Seen overview) {
-        boolean inOrder() {
-            // slots stay with a primary that is gone and has no replica
+    private record ClusterState(List<NodeView> nodes, ClusterOverview.Seen overview) {
+        boolean healthy() {
+            // A failed primary without a replica keeps its slots, so covered slots alone prove nothing.
             return overview.problem().isEmpty()
                     && overview.view().agreed()
                     && overview.view().uncovered().isEmpty()
@@ -70,83 +53,81 @@ final class ClusterCalls {
         }
     }
 
-    ClusterCalls(ClusterReader look) {
-        this.look = look;
+    ClusterCalls(ClusterReader reader) {
+        this.reader = reader;
     }
 
-    /** The caller's rights are asked for before the operator uses its own. */
-    private Whole see(Call call) throws RestException {
-        List<NodeMaintenance> all = call.desk().maintenances();
-        call.desk().mustSeePods();
+    /** Checks the caller's permissions, then reads the cluster with those of the operator. */
+    private ClusterState observe(Call call) throws RestException {
+        List<NodeMaintenance> all = call.client().maintenances();
+        call.client().requireListPods();
         try {
-            ClusterOverview.Seen seen = look.at(call.cluster());
-            return new Whole(
-                    seen.pods().stream()
-                            .map(pod -> new Seen(
-                                    call.cluster().uid(pod.name()).orElseThrow(),
-                                    pod,
-                                    seen.view().ofPod(pod.name()),
-                                    all.stream()
-                                            .filter(m -> NodeAction.holds(m)
-                                                    && m.getSpec().getPodName().equals(pod.name()))
-                                            .findFirst()))
-                            .sorted(Comparator.comparing(Seen::uid))
-                            .toList(),
-                    seen);
+            ClusterOverview.Seen overview = reader.read(call.cluster());
+            List<NodeView> nodes = overview.pods().stream()
+                    .map(pod -> new NodeView(
+                            call.cluster().uid(pod.name()).orElseThrow(),
+                            pod,
+                            overview.view().ofPod(pod.name()),
+                            holder(all, pod)))
+                    .sorted(Comparator.comparing(NodeView::uid))
+                    .toList();
+            return new ClusterState(nodes, overview);
         } catch (KubernetesException e) {
             LOG.warn("the cluster {} could not be looked at: {}", call.cluster().name(), e.getMessage());
-            throw new RestException(
-                    RestException.UNAVAILABLE,
-                    "unavailable",
-                    "the operator could not look at the cluster: " + e.getMessage());
+            throw RestException.unavailable("the operator could not look at the cluster: " + e.getMessage());
         }
     }
 
+    private static Optional<NodeMaintenance> holder(List<NodeMaintenance> all, PodFacts pod) {
+        return all.stream()
+                .filter(m -> NodeAction.holds(m) && m.getSpec().getPodName().equals(pod.name()))
+                .findFirst();
+    }
+
     JsonNode nodes(Call call) throws RestException {
-        return Json.list(see(call).nodes().stream().map(ClusterCalls::node).toList());
+        return Json.list(
+                observe(call).nodes().stream().map(ClusterCalls::nodeJson).toList());
     }
 
     JsonNode node(Call call) throws RestException {
-        return one(call, ClusterCalls::node);
+        return nodeJson(findNode(call));
     }
 
     JsonNode statuses(Call call) throws RestException {
         ObjectNode all = Json.object();
-        see(call).nodes().forEach(n -> all.set(String.valueOf(n.uid()), status(n)));
+        observe(call).nodes().forEach(n -> all.set(String.valueOf(n.uid()), statusJson(n)));
         return all;
     }
 
     JsonNode status(Call call) throws RestException {
-        return one(call, ClusterCalls::status);
+        return statusJson(findNode(call));
     }
 
-    private JsonNode one(Call call, Function<Seen, JsonNode> told) throws RestException {
-        Whole cluster = see(call);
+    private NodeView findNode(Call call) throws RestException {
         Optional<String> pod = call.cluster().pod(call.parameter("uid"));
-        return cluster.nodes().stream()
+        return observe(call).nodes().stream()
                 .filter(n -> pod.filter(n.pod().name()::equals).isPresent())
                 .findFirst()
-                .map(told)
                 .orElseThrow(() -> RestException.notFound(
                         "node_not_exist", "there is no such node, or its pod is away; /v1/nodes has their uids"));
     }
 
-    private static JsonNode node(Seen n) {
+    private static JsonNode nodeJson(NodeView n) {
         ObjectNode json = Json.object()
                 .put("uid", n.uid())
                 .put("addr", n.pod().ip().orElse(""))
                 .put("status", n.up() ? "active" : "down")
-                .put("accept_servers", accepts(n))
-                .put("max_redis_servers", accepts(n) ? 1 : 0)
-                .put("max_listeners", accepts(n) ? 1 : 0)
+                .put("accept_servers", acceptsServers(n))
+                .put("max_redis_servers", acceptsServers(n) ? 1 : 0)
+                .put("max_listeners", acceptsServers(n) ? 1 : 0)
                 .put("shard_count", n.holdsAShard() ? 1 : 0)
-                .put("total_memory", memory(n));
+                .put("total_memory", memoryLimit(n));
         json.set("shard_list", n.holdsAShard() ? Json.list(List.of(json.numberNode(n.uid()))) : Json.list(List.of()));
-        return about(n, json);
+        return withSharedFields(n, json);
     }
 
-    private static JsonNode status(Seen n) {
-        boolean primary = n.member().filter(m -> m.role() == Role.PRIMARY).isPresent();
+    private static JsonNode statusJson(NodeView n) {
+        boolean primary = n.hasRole(Role.PRIMARY);
         long used =
                 n.member().flatMap(Member::report).map(r -> r.memory().used()).orElse(0L);
         ObjectNode json = Json.object()
@@ -155,79 +136,73 @@ final class ClusterCalls {
                 .put("node_status", n.up() ? "active" : "down")
                 .put("master_shards", primary && n.holdsAShard() ? 1 : 0)
                 .put("slave_shards", !primary && n.holdsAShard() ? 1 : 0)
-                .put("total_memory", memory(n))
-                .put("free_ram", Math.max(0, memory(n) - used));
+                .put("total_memory", memoryLimit(n))
+                .put("free_ram", Math.max(0, memoryLimit(n) - used));
         n.maintenance()
                 .flatMap(Reported::restoresFrom)
-                .ifPresent(s -> json.set("maintenance_snapshot", snapshot(n, s)));
-        return about(n, json);
+                .map(s -> SnapshotCalls.toJson(n.uid(), s.getName(), Objects.requireNonNullElse(s.getTakenAt(), "")))
+                .ifPresent(snapshot -> json.set("maintenance_snapshot", snapshot));
+        return withSharedFields(n, json);
     }
 
-    private static JsonNode snapshot(Seen n, SnapshotStatus s) {
-        return Json.object()
-                .put("name", s.getName())
-                .put("node_uid", String.valueOf(n.uid()))
-                .put(
-                        "created_time",
-                        SnapshotCalls.time(Optional.ofNullable(s.getTakenAt()).orElse("")));
-    }
-
-    /** The version only where the server tells it; in maintenance in words, and not by a colour. */
-    private static ObjectNode about(Seen n, ObjectNode json) {
+    /** Adds the fields that a node and its status share. The version is omitted if the server did not answer. */
+    private static ObjectNode withSharedFields(NodeView n, ObjectNode json) {
         n.member().flatMap(Member::report).ifPresent(r -> json.put("software_version", r.version()));
         n.pod().zone().or(n.pod()::kubernetesNode).ifPresent(place -> json.put("rack_id", place));
         return json.put("in_maintenance", n.released());
     }
 
-    private static boolean accepts(Seen n) {
+    private static boolean acceptsServers(NodeView n) {
         return n.up() && n.maintenance().isEmpty() && !n.pod().closed();
     }
 
-    /** What the server may use; 0 where nothing limits it. */
-    private static long memory(Seen n) {
-        long own = n.member()
-                .flatMap(Member::report)
-                .map(r -> r.memory())
-                .map(Memory::limit)
-                .orElse(0L);
-        return own > 0 ? own : n.pod().memoryLimit();
+    /** Returns the server's memory limit, else that of the pod, or 0 if there is none. */
+    private static long memoryLimit(NodeView n) {
+        long serverLimit =
+                n.member().flatMap(Member::report).map(r -> r.memory().limit()).orElse(0L);
+        return serverLimit > 0 ? serverLimit : n.pod().memoryLimit();
     }
 
-    JsonNode check(Call call) throws RestException {
-        Whole cluster = see(call);
+    JsonNode checkCluster(Call call) throws RestException {
+        ClusterState cluster = observe(call);
         List<JsonNode> nodes =
-                cluster.nodes().stream().map(ClusterCalls::checked).toList();
-        boolean allUp = !nodes.isEmpty() && cluster.nodes().stream().allMatch(Seen::up);
-        ObjectNode json = Json.object().put("cluster_test_result", cluster.inOrder() && allUp);
-        json.set("nodes", Json.list(nodes));
-        return json;
+                cluster.nodes().stream().map(ClusterCalls::checkJson).toList();
+        boolean allUp = !nodes.isEmpty() && cluster.nodes().stream().allMatch(NodeView::up);
+        return Json.object()
+                .put("cluster_test_result", cluster.healthy() && allUp)
+                .set("nodes", Json.list(nodes));
     }
 
-    JsonNode checkOf(Call call) throws RestException {
-        return one(call, ClusterCalls::checked);
+    JsonNode checkNode(Call call) throws RestException {
+        return checkJson(findNode(call));
     }
 
-    private static JsonNode checked(Seen n) {
+    private static JsonNode checkJson(NodeView n) {
         ObjectNode json = Json.object().put("node_uid", n.uid()).put("result", n.up());
-        n.trouble().ifPresent(why -> json.put("error", why));
+        if (!n.up()) {
+            String fallback = n.pod().running()
+                    ? "its server does not answer as a member of the cluster"
+                    : "its pod is not running";
+            json.put("error", n.member().flatMap(Member::problem).orElse(fallback));
+        }
         return json;
     }
 
     JsonNode databases(Call call) throws RestException {
-        return Json.list(List.of(database(call)));
+        return Json.list(List.of(databaseJson(call)));
     }
 
-    JsonNode databaseOf(Call call) throws RestException {
-        JsonNode only = database(call);
-        if (!call.parameter("uid").equals(String.valueOf(DATABASE))) {
+    JsonNode database(Call call) throws RestException {
+        JsonNode json = databaseJson(call);
+        if (!call.parameter("uid").equals(String.valueOf(DATABASE_UID))) {
             throw RestException.notFound("db_not_exist", "there is one database, 1");
         }
-        return only;
+        return json;
     }
 
-    /** Told by the status code alone, as load balancers and scripts read it. */
+    /** Reports the result by the status code alone, which load balancers and scripts read. */
     JsonNode availability(Call call) throws RestException {
-        if (!databaseOf(call).path("status").asText().equals("active")) {
+        if (!database(call).path("status").asText().equals("active")) {
             throw new RestException(
                     RestException.UNAVAILABLE,
                     "db_unavailable",
@@ -236,18 +211,17 @@ final class ClusterCalls {
         return Json.object();
     }
 
-    private JsonNode database(Call call) throws RestException {
-        Whole cluster = see(call);
+    private JsonNode databaseJson(Call call) throws RestException {
+        ClusterState cluster = observe(call);
         long shards = cluster.overview().view().voters().count();
-        boolean copies = cluster.nodes().stream()
-                .anyMatch(n -> n.member().filter(m -> m.role() == Role.REPLICA).isPresent());
+        boolean replicated = cluster.nodes().stream().anyMatch(n -> n.hasRole(Role.REPLICA));
         return Json.object()
-                .put("uid", DATABASE)
+                .put("uid", DATABASE_UID)
                 .put("name", call.cluster().database())
                 .put("type", "redis")
-                .put("status", cluster.inOrder() ? "active" : "recovery")
+                .put("status", cluster.healthy() ? "active" : "recovery")
                 .put("shards_count", shards)
                 .put("sharding", true)
-                .put("replication", copies);
+                .put("replication", replicated);
     }
 }

@@ -3,8 +3,8 @@ package dev.redismaintenance.rest;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 
-/** How a cluster stands, seen by the operator. Only for callers who may see its pods themselves. */
+/** Reads a cluster with the operator's permissions. Check first that the caller may list its pods. */
 @FunctionalInterface
 interface ClusterReader {
-    ClusterOverview.Seen at(Cluster cluster) throws KubernetesException;
+    ClusterOverview.Seen read(Cluster cluster) throws KubernetesException;
 }

@@ -1,6 +1,9 @@
 package dev.redismaintenance.rest;
 
-/** A call ends with a status that is no success, and a sentence that says what to do. */
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vertx.ext.web.RoutingContext;
+
+/** An error response: an HTTP status, an error code and a message that says what to do. */
 final class RestException extends Exception {
     static final int BAD_REQUEST = 400;
     static final int UNAUTHORIZED = 401;
@@ -10,12 +13,13 @@ final class RestException extends Exception {
     static final int NOT_ACCEPTABLE = 406;
     static final int CONFLICT = 409;
     static final int TOO_LARGE = 413;
+    static final int INTERNAL_ERROR = 500;
     static final int UNAVAILABLE = 503;
 
     private final int status;
     private final String code;
 
-    /** @param code for programs, in the original's style */
+    /** @param code the {@code error_code} for programs, in the style of Redis Enterprise */
     RestException(int status, String code, String message) {
         super(message, null, false, false);
         this.status = status;
@@ -34,6 +38,10 @@ final class RestException extends Exception {
         return new RestException(CONFLICT, "action_in_progress", message);
     }
 
+    static RestException unavailable(String message) {
+        return new RestException(UNAVAILABLE, "unavailable", message);
+    }
+
     static RestException unauthorized() {
         return new RestException(
                 UNAUTHORIZED,
@@ -45,7 +53,21 @@ final class RestException extends Exception {
         return status;
     }
 
-    String code() {
-        return code;
+    /** Sends this error, unless the request already has a response or its connection is closed. */
+    void send(RoutingContext context) {
+        if (context.response().ended() || context.response().closed()) {
+            return;
+        }
+        if (status == UNAUTHORIZED) {
+            // Browsers and Ansible's uri module send a login only after this challenge.
+            context.response().putHeader("WWW-Authenticate", "Basic realm=\"Kubernetes token as password\"");
+        }
+        context.response().setStatusCode(status);
+        // Some clients of Redis Enterprise read message, others read description.
+        JsonNode body = Json.object()
+                .put("error_code", code)
+                .put("message", getMessage())
+                .put("description", getMessage());
+        Json.send(context, body.toString());
     }
 }

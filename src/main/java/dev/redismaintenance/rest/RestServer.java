@@ -3,21 +3,21 @@ package dev.redismaintenance.rest;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.client.Config;
-import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.SSLOptions;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.BodyHandler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -29,42 +29,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * HTTPS for the REST API, on a port of its own. Bounded in all that strangers can make it hold: connections, the size of a request, how
- * long it takes to come, and how many are worked on.
+ * Serves the REST API over HTTPS on its own port. Limits what an unauthenticated client can occupy: connections, the size of a request,
+ * the time to send its body, and worker threads.
  */
 public final class RestServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestServer.class);
-    private static final int CONNECTIONS = 64;
-    private static final int BODY = 64 * 1024;
-    private static final int HEADERS = 32 * 1024;
-    private static final int LINE = 4096;
-    private static final int AT_A_TIME = 4;
-    private static final int WAITING = 16;
+    private static final int MAX_CONNECTIONS = 64;
+    private static final int MAX_BODY_BYTES = 64 * 1024;
+    private static final int MAX_HEADER_BYTES = 32 * 1024;
+    private static final int MAX_REQUEST_LINE_BYTES = 4096;
+    private static final int WORKER_THREADS = 4;
+    private static final int MAX_QUEUED_REQUESTS = 16;
     private static final int IDLE_SECONDS = 60;
-    private static final long ARRIVES_WITHIN = 10_000;
-    private static final long LOOK_AT_CERTIFICATE = 60_000;
+    private static final long BODY_TIMEOUT_MILLIS = 10_000;
+    private static final long CERTIFICATE_CHECK_MILLIS = 60_000;
     private static final String CERTIFICATE = "tls.crt";
     private static final String KEY = "tls.key";
 
     private final Vertx vertx;
-    private final Api api;
-    private final Path certificate;
+    private final Path directory;
     private final HttpServer server;
-    private final long timer;
+    private final long certificateTimer;
     private final AtomicInteger connections = new AtomicInteger();
     private final ExecutorService workers = workers();
-    private volatile Optional<Buffer> shown;
+    private volatile Optional<Buffer> servedCertificate;
 
     /**
-     * Where it listens and what it serves.
+     * The address of the server and the clusters that it serves.
      *
-     * @param clusters    {@code NAME=NAMESPACE/STATEFULSET}, with commas between them ({@link Cluster#read})
+     * @param clusters    {@code NAME=NAMESPACE/STATEFULSET}, separated by commas ({@link Cluster#parseAll})
      * @param certificate directory with {@code tls.crt} and {@code tls.key}, as a Secret of that type is mounted
-     * @param port        0: any that is free
+     * @param port        0 selects a free port
      */
     public record Settings(String clusters, Path certificate, String host, int port) {}
 
-    /** Returns when it listens. */
+    /** Starts the server and waits until it listens. */
     public RestServer(Vertx vertx, Config kubernetes, ClusterOverview overview, Settings settings) {
         this(
                 vertx,
@@ -73,152 +72,139 @@ public final class RestServer implements AutoCloseable {
                         cluster -> overview.look(
                                 cluster.namespace(),
                                 pod -> cluster.uid(pod.name()).isPresent()),
-                        Cluster.read(settings.clusters()),
+                        Cluster.parseAll(settings.clusters()),
                         Clock.systemUTC()),
                 settings);
     }
 
     RestServer(Vertx vertx, Api api, Settings settings) {
         this.vertx = vertx;
-        this.api = api;
-        this.certificate = settings.certificate();
-        this.shown = content();
+        this.directory = settings.certificate();
+        this.servedCertificate = readCertificate();
         HttpServerOptions options = new HttpServerOptions()
                 .setHost(settings.host())
                 .setPort(settings.port())
                 .setSsl(true)
-                .setKeyCertOptions(pair())
-                .setMaxInitialLineLength(LINE)
-                .setMaxHeaderSize(HEADERS)
+                .setKeyCertOptions(keyPair())
+                .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
+                .setMaxHeaderSize(MAX_HEADER_BYTES)
                 .setIdleTimeout(IDLE_SECONDS)
                 .setHandle100ContinueAutomatically(true);
+        Router router = router(api);
         this.server = vertx.createHttpServer(options)
-                .requestHandler(this::receive)
+                .requestHandler(request -> receive(request, router))
                 .connectionHandler(connection -> {
                     connection.closeHandler(closed -> connections.decrementAndGet());
-                    if (connections.incrementAndGet() > CONNECTIONS) {
+                    if (connections.incrementAndGet() > MAX_CONNECTIONS) {
                         connection.close();
                     }
                 });
         server.listen().toCompletionStage().toCompletableFuture().join();
-        this.timer = vertx.setPeriodic(LOOK_AT_CERTIFICATE, tick -> renewCertificate());
+        this.certificateTimer = vertx.setPeriodic(CERTIFICATE_CHECK_MILLIS, tick -> renewCertificate());
         LOG.info("the REST API is served at port {}", port());
     }
 
     private static ExecutorService workers() {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                AT_A_TIME,
-                AT_A_TIME,
+                WORKER_THREADS,
+                WORKER_THREADS,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(WAITING),
+                new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS),
                 DaemonThreads.named("rest"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
 
-    /** Where it listens. */
+    /** Returns the port on which the server listens. */
     public int port() {
         return server.actualPort();
     }
 
-    private PemKeyCertOptions pair() {
+    private PemKeyCertOptions keyPair() {
         return new PemKeyCertOptions()
-                .setCertPath(certificate.resolve(CERTIFICATE).toString())
-                .setKeyPath(certificate.resolve(KEY).toString());
+                .setCertPath(directory.resolve(CERTIFICATE).toString())
+                .setKeyPath(directory.resolve(KEY).toString());
     }
 
-    /** Of the certificate, which is new when the key is. */
-    private Optional<Buffer> content() {
+    /** Reads only the certificate, because a new key always comes with a new certificate. */
+    private Optional<Buffer> readCertificate() {
         try {
-            return Optional.of(Buffer.buffer(Files.readAllBytes(certificate.resolve(CERTIFICATE))));
+            return Optional.of(Buffer.buffer(Files.readAllBytes(directory.resolve(CERTIFICATE))));
         } catch (IOException e) {
             return Optional.empty();
         }
     }
 
-    /** A certificate runs out sooner than the process ends. Connections that are open stay so. */
+    /** Loads a changed certificate, because certificates expire while the process runs. Open connections stay open. */
     void renewCertificate() {
-        Optional<Buffer> present = content();
-        if (present.isPresent() && !present.equals(shown)) {
-            // by force: the same file names count as no change
-            server.updateSSLOptions(new SSLOptions().setKeyCertOptions(pair()), true)
-                    .onSuccess(done -> shown = present)
+        Optional<Buffer> onDisk = readCertificate();
+        if (onDisk.isPresent() && !onDisk.equals(servedCertificate)) {
+            // Forces the update, because Vert.x takes equal file names for no change.
+            server.updateSSLOptions(new SSLOptions().setKeyCertOptions(keyPair()), true)
+                    .onSuccess(done -> servedCertificate = onDisk)
                     .onFailure(e -> LOG.warn(
                             "the new certificate of the REST API cannot be used, so the one before stays: {}",
                             e.toString()));
         }
     }
 
-    private void receive(HttpServerRequest request) {
-        Buffer body = Buffer.buffer();
-        long late = vertx.setTimer(ARRIVES_WITHIN, id -> request.connection().close());
-        request.exceptionHandler(e -> vertx.cancelTimer(late));
-        request.handler(chunk -> {
-            if (body.length() <= BODY) {
-                body.appendBuffer(chunk);
-            }
-            if (body.length() > BODY && !request.response().ended()) {
-                // what is still to come is not waited for
-                send(
-                        request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE),
-                        Response.of(
-                                new RestException(
-                                        RestException.TOO_LARGE,
-                                        "too_large",
-                                        "a request has at most " + BODY + " bytes"),
-                                Map.of()));
-            }
-        });
-        request.endHandler(end -> {
-            vertx.cancelTimer(late);
-            if (!request.response().ended()) {
-                work(request, body);
-            }
-        });
+    private Router router(Api api) {
+        Router router = Router.router(vertx);
+        // The argument false turns file uploads off, because the container is read-only.
+        router.route().handler(BodyHandler.create(false).setBodyLimit(MAX_BODY_BYTES));
+        router.route().handler(this::continueOnWorker).failureHandler(RestServer::sendFailure);
+        api.addRoutes(router);
+        // A path that cannot be decoded skips the failure handler.
+        return router.errorHandler(RestException.BAD_REQUEST, RestServer::sendMalformed);
     }
 
-    private void work(HttpServerRequest request, Buffer body) {
-        Context context = vertx.getOrCreateContext();
-        Request asked = new Request(
-                request.method().name(),
-                Optional.ofNullable(request.path()).orElse("/"),
-                Optional.ofNullable(request.query()).orElse(""),
-                Optional.ofNullable(request.getHeader(HttpHeaders.HOST)).orElse(""),
-                Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION)),
-                Optional.ofNullable(request.getHeader(HttpHeaders.ACCEPT)),
-                body.toString());
+    private void receive(HttpServerRequest request, Router router) {
+        long deadline =
+                vertx.setTimer(BODY_TIMEOUT_MILLIS, id -> request.connection().close());
+        request.end().onComplete(received -> vertx.cancelTimer(deadline));
+        // Every body is JSON, but curl -d sends a form content type, which BodyHandler would decode.
+        // The server has already answered Expect, and BodyHandler would answer it again.
+        request.headers().remove(HttpHeaders.CONTENT_TYPE).remove(HttpHeaders.EXPECT);
+        router.handle(request);
+    }
+
+    /** Runs the remaining handlers on a worker thread. The router's {@code blockingHandler} has no limit for its queue. */
+    private void continueOnWorker(RoutingContext context) {
         try {
-            workers.execute(() -> {
-                Response answer = api.answer(asked);
-                context.runOnContext(back -> send(request.response(), answer));
-            });
+            workers.execute(context::next);
         } catch (RejectedExecutionException e) {
-            send(
-                    request.response(),
-                    Response.of(
-                            new RestException(
-                                    RestException.UNAVAILABLE,
-                                    "too_many_requests",
-                                    "too many requests at a time; try again"),
-                            Map.of("Retry-After", "1")));
+            context.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
+            new RestException(RestException.UNAVAILABLE, "too_many_requests", "too many requests at a time; try again")
+                    .send(context);
         }
     }
 
-    private static void send(HttpServerResponse response, Response answer) {
-        if (response.closed() || response.ended()) {
-            return;
+    private static void sendFailure(RoutingContext context) {
+        HttpServerRequest request = context.request();
+        if (context.statusCode() == RestException.TOO_LARGE) {
+            // The client need not send the rest of the body.
+            context.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+            String message = "a request has at most " + MAX_BODY_BYTES + " bytes";
+            new RestException(RestException.TOO_LARGE, "too_large", message).send(context);
+        } else if (context.statusCode() == RestException.INTERNAL_ERROR) {
+            // Headers are not logged, because they contain the token.
+            LOG.error("{} {} could not be answered", request.method(), request.path(), context.failure());
+            String message = "the operator met an error of its own; its log has more";
+            new RestException(RestException.INTERNAL_ERROR, "internal_error", message).send(context);
+        } else {
+            sendMalformed(context);
         }
-        answer.headers().forEach(response::putHeader);
-        response.setStatusCode(answer.status())
-                .putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
-                .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
-                .end(answer.body());
+    }
+
+    private static void sendMalformed(RoutingContext context) {
+        RestException.badRequest("the path, query, Host header or body is not valid HTTP")
+                .send(context);
     }
 
     @Override
     public void close() {
-        vertx.cancelTimer(timer);
+        vertx.cancelTimer(certificateTimer);
         server.close().toCompletionStage().toCompletableFuture().join();
         workers.shutdownNow();
     }

@@ -15,30 +15,32 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * Snapshots of a node. Their names are a node's own in the original and a namespace's here, where no name has an underscore: nightly_1 of
- * pod cache-0 is the ConfigMap cache-0.nightly.1, for the command line as well.
+ * The endpoints for snapshots of a node. A snapshot name is unique per node in Redis Enterprise. A ConfigMap name is unique per namespace
+ * and has no underscore. So nightly_1 of pod cache-0 is stored as cache-0.nightly.1, as the rladmin plugin does too.
  */
 final class SnapshotCalls {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9_-]{0,98}[A-Za-z0-9])?");
     private static final Pattern DNS_NAME =
             Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** @param configMap the name that it has in Kubernetes */
+    /** @param configMap the name of the ConfigMap that stores the snapshot */
     record Snapshot(String name, String configMap, String created, boolean ofMaintenance) {}
 
-    JsonNode list(Call call) throws RestException {
-        Node node = Node.called(call);
-        return Json.list(all(call, node).stream().map(s -> json(node, s)).toList());
+    private SnapshotCalls() {}
+
+    static JsonNode list(Call call) throws RestException {
+        Node node = Node.fromPath(call);
+        return Json.list(all(call, node).stream().map(s -> toJson(node, s)).toList());
     }
 
-    /** Recorded by a NodeMaintenance that does nothing else and goes again. */
-    JsonNode create(Call call) throws RestException {
-        Node node = Node.called(call);
+    /** Takes the snapshot through a temporary NodeMaintenance that does nothing else. */
+    static JsonNode create(Call call) throws RestException {
+        Node node = Node.fromPath(call);
         String name = call.parameter("name");
-        String map = node.pod() + "." + name.toLowerCase(Locale.ROOT).replace('_', '.');
-        if (!NAME.matcher(name).matches() || !DNS_NAME.matcher(map).matches()) {
+        String configMap = configMapName(node, name);
+        if (!NAME.matcher(name).matches() || !DNS_NAME.matcher(configMap).matches()) {
             throw RestException.badRequest(
                     "a snapshot's name has letters, digits, _ and -, with a letter or digit at both ends");
         }
@@ -49,46 +51,40 @@ final class SnapshotCalls {
                     "node " + node.uid() + " has a snapshot of this name, and none is overwritten");
         }
         String resource = "rladmin-snapshot-" + UUID.randomUUID();
-        call.desk()
-                .create(
-                        resource,
-                        Json.object(),
-                        Json.object()
-                                .put("podName", node.pod())
-                                .put("mode", "Off")
-                                .put("takeSnapshot", map));
-        NodeMaintenance seen = call.desk().maintenance(resource);
+        ObjectNode spec =
+                Json.object().put("podName", node.pod()).put("mode", "Off").put("takeSnapshot", configMap);
+        call.client().create(resource, Json.object(), spec);
+        NodeMaintenance request = call.client().maintenance(resource);
         try {
-            seen = recorded(call, resource);
+            request = awaitResult(call, resource);
         } finally {
-            call.desk().delete(seen);
+            call.client().delete(request);
         }
-        Optional<Condition> ready = ConditionList.find(seen, ConditionType.Ready);
-        return json(
-                node,
-                find(call, node, name)
-                        .orElseThrow(() -> RestException.conflict("no snapshot was made: "
-                                + ready.map(Condition::getMessage)
-                                        .orElse("the operator has not looked at the request"))));
+        String why = ConditionList.find(request, ConditionType.Ready)
+                .map(Condition::getMessage)
+                .orElse("the operator has not looked at the request");
+        Snapshot snapshot =
+                find(call, node, name).orElseThrow(() -> RestException.conflict("no snapshot was made: " + why));
+        return toJson(node, snapshot);
     }
 
-    private static NodeMaintenance recorded(Call call, String resource) throws RestException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        NodeMaintenance seen = call.desk().maintenance(resource);
-        while (!ActionState.of(seen).ended() && System.nanoTime() < end) {
+    private static NodeMaintenance awaitResult(Call call, String resource) throws RestException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        NodeMaintenance request = call.client().maintenance(resource);
+        while (!ActionState.of(request).ended() && System.nanoTime() < deadline) {
             try {
-                Thread.sleep(PAUSE.toMillis());
+                Thread.sleep(POLL_INTERVAL.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                return seen;
+                return request;
             }
-            seen = call.desk().maintenance(resource);
+            request = call.client().maintenance(resource);
         }
-        return seen;
+        return request;
     }
 
-    JsonNode delete(Call call) throws RestException {
-        Node node = Node.called(call);
+    static JsonNode delete(Call call) throws RestException {
+        Node node = Node.fromPath(call);
         Snapshot snapshot = find(call, node, call.parameter("name"))
                 .orElseThrow(() -> RestException.notFound(
                         "snapshot_not_exist", "node " + node.uid() + " has no snapshot of this name"));
@@ -98,46 +94,48 @@ final class SnapshotCalls {
                     "maintenance_snapshot",
                     "a maintenance needs this snapshot to put everything back, and deletes it then");
         }
-        call.desk().deleteSnapshot(snapshot.configMap());
-        return json(node, snapshot);
+        call.client().deleteSnapshot(snapshot.configMap());
+        return toJson(node, snapshot);
     }
 
-    /** By the name that it has in either world. */
+    /** Finds a snapshot by its name in this API or by the name of its ConfigMap. */
     static Optional<Snapshot> find(Call call, Node node, String name) throws RestException {
-        String map = node.pod() + "." + name.toLowerCase(Locale.ROOT).replace('_', '.');
+        String configMap = configMapName(node, name);
         return all(call, node).stream()
-                .filter(s -> s.configMap().equals(map) || s.configMap().equals(name))
+                .filter(s -> s.configMap().equals(configMap) || s.configMap().equals(name))
                 .findFirst();
     }
 
+    private static String configMapName(Node node, String name) {
+        return node.pod() + "." + name.toLowerCase(Locale.ROOT).replace('_', '.');
+    }
+
     private static List<Snapshot> all(Call call, Node node) throws RestException {
-        return call.desk().snapshots(node.pod()).stream()
-                .map(map -> {
-                    JsonNode metadata = map.path("metadata");
-                    String name = metadata.path("name").asText();
-                    String prefix = node.pod() + ".";
-                    return new Snapshot(
-                            name.startsWith(prefix)
-                                    ? name.substring(prefix.length()).replace('.', '_')
-                                    : name,
-                            name,
-                            time(metadata.path("creationTimestamp").asText()),
-                            SnapshotMap.MAINTENANCE.equals(metadata.path("labels")
-                                    .path(SnapshotMap.LABEL)
-                                    .asText()));
-                })
+        return call.client().snapshots(node.pod()).stream()
+                .map(item -> parse(node, item.path("metadata")))
                 .toList();
     }
 
-    /** As the original writes it. */
-    static String time(String rfc3339) {
-        return rfc3339.replace('T', ' ').replace("Z", "");
+    private static Snapshot parse(Node node, JsonNode metadata) {
+        String configMap = metadata.path("name").asText();
+        String prefix = node.pod() + ".";
+        String name = configMap.startsWith(prefix)
+                ? configMap.substring(prefix.length()).replace('.', '_')
+                : configMap;
+        String kind = metadata.path("labels").path(SnapshotMap.LABEL).asText();
+        return new Snapshot(
+                name, configMap, metadata.path("creationTimestamp").asText(), SnapshotMap.MAINTENANCE.equals(kind));
     }
 
-    private static ObjectNode json(Node node, Snapshot s) {
+    private static JsonNode toJson(Node node, Snapshot s) {
+        return toJson(node.uid(), s.name(), s.created());
+    }
+
+    /** Returns a snapshot as Redis Enterprise describes it, with the RFC 3339 time in that API's format. */
+    static JsonNode toJson(int uid, String name, String created) {
         return Json.object()
-                .put("name", s.name())
-                .put("node_uid", String.valueOf(node.uid()))
-                .put("created_time", s.created());
+                .put("name", name)
+                .put("node_uid", String.valueOf(uid))
+                .put("created_time", created.replace('T', ' ').replace("Z", ""));
     }
 }

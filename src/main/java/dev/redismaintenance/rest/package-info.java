@@ -1,5 +1,5 @@
 /**
- * The REST API of Redis Enterprise as a view of NodeMaintenances: no state, no planner, no rights of its own. Callers act with their own
- * tokens. Nothing here is loaded where the API is not switched on.
+ * The REST API of Redis Enterprise as a view of NodeMaintenances. It has no state, planner or permissions of its own: callers act with
+ * their own tokens. No class of this package is loaded while the API is off.
  */
 package dev.redismaintenance.rest;

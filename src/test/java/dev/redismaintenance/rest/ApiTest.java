@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What does each call answer, and what does it change? */
+/** Checks the response of each endpoint and what it writes to Kubernetes. */
 class ApiTest {
     private static final String ON = "/v1/nodes/2/actions/maintenance_on";
     private static final String OFF = "/v1/nodes/2/actions/maintenance_off";
@@ -37,9 +37,10 @@ class ApiTest {
 
     @Test
     void maintenance_is_switched_on_and_off_by_one_resource_and_the_result_stays_readable() {
-        JsonNode asked = rest.call("POST", ON, "{\"overwrite_snapshot\": true}").json();
-        assertEquals("queued", asked.path("status").asText());
-        assertEquals(asked.path("task_id"), asked.path("action_uid"));
+        JsonNode started =
+                rest.call("POST", ON, "{\"overwrite_snapshot\": true}").json();
+        assertEquals("queued", started.path("status").asText());
+        assertEquals(started.path("task_id"), started.path("action_uid"));
         assertEquals("queued", rest.get(ON).path("status").asText());
         JsonNode spec = rest.kubernetes.maintenance(RESOURCE).path("spec");
         assertEquals(
@@ -58,12 +59,13 @@ class ApiTest {
         rest.kubernetes.setStatus(RESOURCE, "InMaintenance", true, false);
         assertEquals(
                 "completed",
-                rest.get("/v1/actions/" + asked.path("task_id").asText())
+                rest.get("/v1/actions/" + started.path("task_id").asText())
                         .path("status")
                         .asText());
 
         assertEquals(200, rest.call("POST", OFF, "").status());
-        assertEquals("Off", rest.kubernetes.maintenance(RESOURCE).at("/spec/mode").asText());
+        assertEquals(
+                "Off", rest.kubernetes.maintenance(RESOURCE).at("/spec/mode").asText());
         assertEquals("completed", rest.get(ON).path("status").asText());
         assertEquals("queued", rest.get(OFF).path("status").asText());
         assertEquals(2, rest.get("/v1/nodes/2/actions").path("actions").size());
@@ -71,7 +73,7 @@ class ApiTest {
     }
 
     @Test
-    void what_is_under_way_is_not_begun_again_and_after_its_end_it_is() {
+    void an_action_can_be_repeated_only_after_it_has_ended() {
         rest.call("POST", ON, "null");
         List<String> writes = rest.kubernetes.writes();
         assertEquals(409, rest.call("POST", ON, "{}").status());
@@ -93,7 +95,7 @@ class ApiTest {
     }
 
     @Test
-    void off_is_refused_while_somebody_else_has_the_node_in_maintenance() {
+    void off_is_refused_while_another_maintenance_holds_the_node() {
         rest.kubernetes.addMaintenance("reboot-worker-2", "cache-1");
         List<String> writes = rest.kubernetes.writes();
         Response answer = rest.call("POST", OFF, "{}");
@@ -106,12 +108,13 @@ class ApiTest {
     }
 
     @Test
-    void a_delete_cancels_what_goes_on_and_forgets_what_has_ended() {
+    void a_delete_cancels_a_running_action_and_clears_one_that_has_ended() {
         assertEquals(404, rest.call("DELETE", ON, "").status());
         rest.call("POST", ON, "");
         rest.kubernetes.setStatus(RESOURCE, "HandingOver", false, false);
         assertEquals(200, rest.call("DELETE", ON, "").status());
-        assertEquals("Off", rest.kubernetes.maintenance(RESOURCE).at("/spec/mode").asText());
+        assertEquals(
+                "Off", rest.kubernetes.maintenance(RESOURCE).at("/spec/mode").asText());
         assertEquals("cancelling", rest.get(ON).path("status").asText());
         rest.kubernetes.setStatus(RESOURCE, "Restored", true, false);
         assertEquals("cancelled", rest.get(ON).path("status").asText());
@@ -121,7 +124,8 @@ class ApiTest {
         rest.call("POST", ON, "");
         rest.kubernetes.setStatus(RESOURCE, "InMaintenance", true, false);
         assertEquals(200, rest.call("DELETE", ON, "").status());
-        assertEquals("On", rest.kubernetes.maintenance(RESOURCE).at("/spec/mode").asText());
+        assertEquals(
+                "On", rest.kubernetes.maintenance(RESOURCE).at("/spec/mode").asText());
         assertEquals(404, rest.call("GET", ON, "").status());
     }
 
@@ -147,7 +151,7 @@ class ApiTest {
                 "wrong-token|GET|/v1/nodes|401|",
                 "wrong-token|POST|/v1/nodes/2/actions/maintenance_on|401|{}"
             })
-    void what_is_refused_changes_nothing_and_says_why(
+    void a_refused_request_changes_nothing_and_gets_the_reason(
             String token, String method, String path, int status, String body) {
         Response answer =
                 rest.call(token, method, path, Optional.ofNullable(body).orElse(""));
@@ -157,12 +161,12 @@ class ApiTest {
                 answer::body);
         assertEquals(401 == status, answer.headers().containsKey("WWW-Authenticate"));
         assertFalse(answer.body().contains("-token"), answer::body);
-        // a right that is missing shows when the API server refuses the write
+        // A missing permission shows only when the API server refuses the write.
         assertEquals(List.of(), rest.kubernetes.writes());
     }
 
     @Test
-    void a_reader_sees_everything() {
+    void a_viewer_may_call_every_get_endpoint() {
         for (String endpoint : rest.endpoints()) {
             String path = endpoint.split(" ")[1]
                     .replace("{uid}", "1")
@@ -176,7 +180,7 @@ class ApiTest {
     }
 
     @Test
-    void nodes_are_told_as_scripts_read_them() {
+    void nodes_have_the_fields_that_scripts_read() {
         JsonNode node = rest.get("/v1/nodes").get(1);
         assertEquals(
                 "2 active true 1 [2]",
@@ -222,7 +226,7 @@ class ApiTest {
     }
 
     @Test
-    void who_is_refused_is_told_to_repeat_the_call_and_not_to_change_a_resource() {
+    void a_failed_action_advises_to_repeat_the_call_and_not_to_change_a_resource() {
         rest.call("POST", ON, "{}");
         rest.kubernetes.setStatus(
                 RESOURCE, "GivenUp. To try again, change this NodeMaintenance, for example its reason", false, true);
@@ -232,11 +236,12 @@ class ApiTest {
     }
 
     @Test
-    void snapshots_have_names_of_the_node_and_that_of_a_maintenance_stays() {
+    void snapshots_are_named_per_node_and_that_of_a_maintenance_cannot_be_deleted() {
         rest.kubernetes.addSnapshot("maintenance-cache-1-0815", "maintenance", "cache-1");
         assertEquals(
                 "nightly_1",
-                rest.call("POST", "/v1/nodes/2/snapshots/nightly_1", "").json()
+                rest.call("POST", "/v1/nodes/2/snapshots/nightly_1", "")
+                        .json()
                         .path("name")
                         .asText());
         assertEquals(
@@ -251,8 +256,7 @@ class ApiTest {
         rest.call("POST", ON, "");
         rest.kubernetes.setStatus(RESOURCE, "InMaintenance", true, false);
         assertEquals(
-                200,
-                rest.call("POST", OFF, "{\"snapshot_name\":\"nightly_1\"}").status());
+                200, rest.call("POST", OFF, "{\"snapshot_name\":\"nightly_1\"}").status());
         assertEquals(
                 "cache-1.nightly.1",
                 rest.kubernetes.maintenance(RESOURCE).at("/spec/snapshotName").asText());
@@ -266,8 +270,7 @@ class ApiTest {
     @ValueSource(strings = {"Basic YW55OmFkbWluLXRva2Vu", "bearer admin-token", "Bearer  admin-token"})
     void a_token_comes_as_the_password_of_any_user_or_as_bearer(String authorization) {
         assertEquals(
-                "Bearer admin-token",
-                Caller.of(Optional.of(authorization)).orElseThrow().authorization());
+                "Bearer admin-token", Caller.of(authorization).orElseThrow().authorization());
     }
 
     @ParameterizedTest
@@ -282,8 +285,8 @@ class ApiTest {
                 "Bearer a\r\nX: y",
                 "Digest admin-token"
             })
-    void what_is_no_token_is_not_passed_on(String authorization) {
-        assertTrue(Caller.of(Optional.of(authorization)).isEmpty());
+    void a_malformed_authorization_is_not_passed_on(String authorization) {
+        assertTrue(Caller.of(authorization).isEmpty());
     }
 
     @ParameterizedTest
@@ -295,7 +298,7 @@ class ApiTest {
     })
     void each_pod_has_a_number_of_its_own_also_where_a_cluster_has_several_stateful_sets(
             String sets, int uid, String pod) {
-        Cluster cluster = Cluster.read("api=redis/" + sets).get(0);
+        Cluster cluster = Cluster.parseAll("api=redis/" + sets).get(0);
         assertEquals(Optional.of(pod), cluster.pod(String.valueOf(uid)));
         assertEquals(Optional.of(pod), cluster.pod(pod));
         assertEquals(OptionalInt.of(uid), cluster.uid(pod));
@@ -303,49 +306,51 @@ class ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"2001", "0", "shard-c-0", "shard-a-1000", "shard-a-01", "shard-a", "shard"})
-    void what_is_no_pod_of_the_stateful_sets_is_no_node(String id) {
+    void an_id_outside_the_stateful_sets_is_no_node(String id) {
         assertEquals(
                 Optional.empty(),
-                Cluster.read("api=redis/shard-a+shard-b").get(0).pod(id));
+                Cluster.parseAll("api=redis/shard-a+shard-b").get(0).pod(id));
     }
 
     @Test
     void a_cluster_with_a_stateful_set_for_each_shard_is_put_into_maintenance_by_its_numbers() {
-        try (RestFixture sharded = new RestFixture(certificate, "api=redis/shard-a+shard-b", "shard-a-0", "shard-b-0")) {
-        assertEquals(
-                200,
-                sharded.call("POST", "/v1/nodes/1001/actions/maintenance_on", "{\"evict_dbs\":[\"api\"]}")
-                        .status());
-        assertEquals(
-                "shard-b-0",
-                sharded.kubernetes
-                        .maintenance("rladmin-shard-b-0")
-                        .at("/spec/podName")
-                        .asText());
-        assertEquals(
-                "1001", sharded.get("/v1/actions").at("/actions/0/node_uid").asText());
-        assertEquals(
-                404,
-                sharded.call("POST", "/v1/nodes/2/actions/maintenance_on", "{}").status());
-}
+        try (RestFixture sharded =
+                new RestFixture(certificate, "api=redis/shard-a+shard-b", "shard-a-0", "shard-b-0")) {
+            assertEquals(
+                    200,
+                    sharded.call("POST", "/v1/nodes/1001/actions/maintenance_on", "{\"evict_dbs\":[\"api\"]}")
+                            .status());
+            assertEquals(
+                    "shard-b-0",
+                    sharded.kubernetes
+                            .maintenance("rladmin-shard-b-0")
+                            .at("/spec/podName")
+                            .asText());
+            assertEquals(
+                    "1001", sharded.get("/v1/actions").at("/actions/0/node_uid").asText());
+            assertEquals(
+                    404,
+                    sharded.call("POST", "/v1/nodes/2/actions/maintenance_on", "{}")
+                            .status());
+        }
     }
 
     @Test
-    void a_field_that_there_is_none_of_is_named() {
+    void the_error_names_an_unknown_field() {
         assertTrue(rest.call("POST", ON, "{\"evict_ha_replicas\":false}")
                 .body()
                 .contains("has no field evict_ha_replicas"));
     }
 
     @Test
-    void of_several_clusters_the_one_is_meant_whose_service_is_called() {
-        List<Cluster> all = Cluster.read("cache=redis/cache, orders=shop/orders-valkey");
+    void the_host_name_selects_one_of_several_clusters() {
+        List<Cluster> all = Cluster.parseAll("cache=redis/cache, orders=shop/orders-valkey");
         assertEquals(
                 Optional.of("shop"),
-                Cluster.called(all, "orders.redis-maintenance.svc:9443").map(Cluster::namespace));
-        assertEquals(Optional.empty(), Cluster.called(all, "localhost:9443"));
+                Cluster.forHost(all, "orders.redis-maintenance.svc:9443").map(Cluster::namespace));
+        assertEquals(Optional.empty(), Cluster.forHost(all, "localhost:9443"));
         assertEquals(
                 Optional.of("redis"),
-                Cluster.called(all.subList(0, 1), "localhost:9443").map(Cluster::namespace));
+                Cluster.forHost(all.subList(0, 1), "localhost:9443").map(Cluster::namespace));
     }
 }

@@ -14,9 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Does the description that is served speak of the calls that there are? That answers are as it says is {@link SchemathesisIT}'s question.
- */
+/** Checks that openapi.json lists the endpoints that exist. {@link SchemathesisIT} checks the responses against it. */
 class OpenApiTest {
     @TempDir
     static Path certificate;
@@ -30,8 +28,8 @@ class OpenApiTest {
     }
 
     @Test
-    void it_has_every_call_and_no_other() throws IOException {
-        JsonNode described = new ObjectMapper().readTree(Api.description()).path("paths");
+    void the_description_has_every_endpoint_and_no_other() throws IOException {
+        JsonNode described = new ObjectMapper().readTree(Api.openApi()).path("paths");
         TreeSet<String> calls = new TreeSet<>();
         described
                 .properties()
@@ -42,7 +40,7 @@ class OpenApiTest {
     }
 
     @Test
-    void it_is_served_to_everybody() {
+    void the_description_is_served_without_a_token() {
         Response answer = rest.exchange(RestFixture.request("GET /v1/openapi.json", ""));
         assertEquals(200, answer.status());
         assertEquals("3.0.3", answer.json().path("openapi").asText());

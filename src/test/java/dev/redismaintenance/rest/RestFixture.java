@@ -16,6 +16,7 @@ import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ final class RestFixture implements AutoCloseable {
         api = new Api(
                 kubernetes,
                 anyCluster -> overview(),
-                Cluster.read(clusters),
+                Cluster.parseAll(clusters),
                 Clock.fixed(Instant.parse("2026-01-31T09:00:00Z"), ZoneOffset.UTC));
         server = new RestServer(vertx, api, new RestServer.Settings(clusters, certificate, "127.0.0.1", 0));
     }
@@ -77,7 +78,13 @@ final class RestFixture implements AutoCloseable {
 
     /** Returns each endpoint in the notation of OpenAPI, such as {@code GET /v1/nodes/{uid}}. */
     List<String> endpoints() {
-        return api.routes().stream().map(r -> r.method() + " " + r.template()).toList();
+        Router router = Router.router(vertx);
+        api.addRoutes(router);
+        return router.getRoutes().stream()
+                .filter(route -> route.methods() != null && !route.getPath().equals("/v1/openapi.json"))
+                .flatMap(route -> route.methods().stream().map(method -> method + " " + route.getPath()))
+                .map(endpoint -> endpoint.replaceAll(":(\\w+)", "{$1}"))
+                .toList();
     }
 
     RawConnection connect() throws IOException {

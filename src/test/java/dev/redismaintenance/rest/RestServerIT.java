@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The API over HTTPS on a loopback address, called by curl; Kubernetes and the cluster are in memory. */
+/** Calls the API over HTTPS on a loopback address, mostly with curl. Kubernetes and the cluster are in memory. */
 class RestServerIT {
     private static final String LOGIN = "Authorization: Bearer " + FakeApiServer.ADMIN;
 
@@ -45,7 +45,7 @@ class RestServerIT {
         this.curl = new Curl(rest.server.port(), FakeApiServer.ADMIN);
     }
 
-    /** The bodies are those of the original's pages. */
+    /** The bodies are those in the documentation of Redis Enterprise. */
     @Test
     void the_documented_calls_work_unchanged() {
         assertEquals(
@@ -95,11 +95,11 @@ class RestServerIT {
     }
 
     @Test
-    void a_certificate_that_was_renewed_is_shown_without_a_restart() throws Exception {
+    void a_certificate_that_was_renewed_is_served_without_a_restart() throws Exception {
         Certificate before = servedCertificate();
         KeyPairFiles.in(directory);
         rest.server.renewCertificate();
-        // on a machine that has much else to do a handshake may take longer than the server waits for it
+        // On a busy machine, a handshake may take longer than the server waits for it.
         Awaitility.await("the new certificate")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptionsInstanceOf(SSLException.class)
@@ -107,17 +107,21 @@ class RestServerIT {
     }
 
     @Test
-    void no_token_is_logged() throws IOException {
+    void no_token_is_logged_and_only_internal_errors_are_logged_as_errors() throws IOException {
         List<String> lines = new CopyOnWriteArrayList<>();
-        Handler tape = new Handler() {
+        List<String> errors = new CopyOnWriteArrayList<>();
+        Handler recorder = new Handler() {
             @Override
             public void publish(LogRecord entry) {
                 lines.add(new SimpleFormatter().format(entry));
+                if (entry.getLevel().intValue() >= Level.WARNING.intValue()) {
+                    errors.add(entry.getMessage());
+                }
             }
 
             @Override
             public void flush() {
-                // nothing is held back
+                // nothing is buffered
             }
 
             @Override
@@ -130,12 +134,22 @@ class RestServerIT {
                 .toList();
         loggers.forEach(logger -> {
             logger.setLevel(Level.ALL);
-            logger.addHandler(tape);
+            logger.addHandler(recorder);
         });
         try {
             curl.get("/v1/nodes");
             curl.post("/v1/nodes/1/actions/maintenance_on", "{");
             new Curl(rest.server.port(), "sesame-42").get("/v1/nodes");
+            String withBody = RestFixture.request("GET /v1/nodes", "{}", LOGIN);
+            try (RawConnection aborted = rest.connect()) {
+                aborted.send(withBody.replace("{}", "{"));
+            }
+            assertEquals(
+                    400, rest.exchange(withBody.replace("localhost", "a b")).status());
+            assertEquals(400, curl.get("/v1/nodes/%zz").status());
+            assertEquals(404, curl.get("/v1/license").status());
+            assertEquals(413, rest.call("GET", "/v1/nodes", " ".repeat(65_537)).status());
+            assertEquals(List.of(), errors);
             rest.kubernetes.failEveryCall();
             assertEquals(500, curl.get("/v1/nodes").status());
             assertTrue(
@@ -146,7 +160,7 @@ class RestServerIT {
                     lines::toString);
         } finally {
             loggers.forEach(logger -> {
-                logger.removeHandler(tape);
+                logger.removeHandler(recorder);
                 logger.setLevel(null);
             });
         }
@@ -155,7 +169,8 @@ class RestServerIT {
     @Test
     void a_request_whose_body_does_not_arrive_loses_its_connection_and_a_complete_one_keeps_it() throws IOException {
         String request = RestFixture.request("GET /v1/nodes", "{}", LOGIN);
-        try (RawConnection complete = rest.connect(); RawConnection incomplete = rest.connect()) {
+        try (RawConnection complete = rest.connect();
+                RawConnection incomplete = rest.connect()) {
             complete.send(request);
             assertEquals(200, complete.receive().status());
             incomplete.send(request.substring(0, request.length() - 1));
@@ -177,7 +192,8 @@ class RestServerIT {
                 }
                 Response refused = responses.take().get();
                 assertEquals(503, refused.status());
-                assertEquals("too_many_requests", refused.json().path("error_code").asText());
+                assertEquals(
+                        "too_many_requests", refused.json().path("error_code").asText());
                 assertEquals("1", refused.headers().get("Retry-After"));
             }
             for (int i = 0; i < 20; i++) {

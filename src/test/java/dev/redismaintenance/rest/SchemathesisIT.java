@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random requests made of the API's own description, the same ones each time ({@code make rest-tools} gets the program; without it this is
- * skipped): no answer is an error of the server, and all are as described.
+ * Sends random requests that Schemathesis generates from openapi.json with a fixed seed. No response may be a server error or differ from
+ * the description. The test is skipped unless {@code make rest-tools} has installed the program.
  */
 class SchemathesisIT {
     private static final long MINUTES = 5;
@@ -23,7 +23,7 @@ class SchemathesisIT {
     void random_requests_get_no_server_error_and_answers_are_as_described(@TempDir Path files)
             throws IOException, InterruptedException {
         Path program = ToolCache.optional("rest-tools/bin/schemathesis", "rest-tools");
-        Path description = Files.writeString(files.resolve("openapi.json"), Api.description());
+        Path description = Files.writeString(files.resolve("openapi.json"), Api.openApi());
         Path log = Files.createDirectories(Path.of("target")).resolve("schemathesis.log");
         try (RestFixture rest = new RestFixture(KeyPairFiles.in(files))) {
             Process process = new ProcessBuilder(List.of(
@@ -52,7 +52,7 @@ class SchemathesisIT {
                     .redirectOutput(log.toFile())
                     .start();
             try {
-                assertEquals(true, process.waitFor(MINUTES, TimeUnit.MINUTES), "it takes too long");
+                assertEquals(true, process.waitFor(MINUTES, TimeUnit.MINUTES), "Schemathesis did not finish in time");
                 assertEquals(0, process.exitValue(), () -> text(log));
             } finally {
                 process.destroyForcibly();

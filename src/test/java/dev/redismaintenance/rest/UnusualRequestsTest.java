@@ -48,8 +48,6 @@ class UnusualRequestsTest {
             GET /v1/%6Eodes                                      | 404 not_found
             GET /v1/nodes;a=b                                    | 404 not_found
             GET /v1/%zz                                          | 404 not_found
-            GET v1/nodes                                         | 404 not_found
-            OPTIONS *                                            | 404 not_found
             POST /v1/nodes/1/../2/actions/maintenance_on         | 404 not_found
             POST /v1/nodes/1/%2E%2E/2/actions/maintenance_on     | 404 not_found
             POST /v1/openapi.json                                | 404 not_found
@@ -74,14 +72,13 @@ class UnusualRequestsTest {
             GET /v1/nodes/2/snapshots/a                          | 405 method_not_allowed DELETE, POST
             HEAD /v1/nodes                                       | 405 GET
             HEAD /v1/license                                     | 404
-            GET /v1/nodes//                                      | 200
-            GET /v1/nodes//actions                               | 404 node_not_exist
-            GET /v1/nodes/%zz                                    | 404 node_not_exist
-            GET /v1/nodes/2%                                     | 404 node_not_exist
-            GET /v1/nodes?a=%zz                                  | 200
-            GET /v1/nodes/2?a=%zz                                | 200
-            GET /v1/nodes?dry%5Frun                              | 200
-            GET ?a=b                                             | 404 not_found
+            GET /v1/nodes//                                      | 404 not_found
+            GET /v1/nodes//actions                               | 404 not_found
+            GET /v1/nodes/%zz                                    | 400 invalid_request
+            GET /v1/nodes/2%                                     | 400 invalid_request
+            GET /v1/nodes?a=%zz                                  | 400 invalid_request
+            GET /v1/nodes/2?a=%zz                                | 400 invalid_request
+            GET /v1/nodes?dry%5Frun                              | 400 invalid_request
             """)
     void a_path_is_matched_as_it_was_sent_and_only_after_the_login(String methodAndPath, String expected) {
         assertEquals(expected, summary(rest.exchange(RestFixture.request(methodAndPath, "", LOGIN))));
@@ -108,7 +105,7 @@ class UnusualRequestsTest {
             Accept: application/problem+json                | {}                          | 200
             Accept:                                         | {}                          | 200
             """)
-    void a_body_is_read_as_json_whatever_the_headers_say(String header, String body, String expected) {
+    void a_body_is_read_as_json_whatever_the_content_type(String header, String body, String expected) {
         assertEquals(expected, summary(rest.exchange(RestFixture.request(ON, body, LOGIN, header))));
         assertEquals(expected.equals("200") ? 1 : 0, rest.kubernetes.writes().size());
     }
@@ -132,15 +129,18 @@ class UnusualRequestsTest {
             GET /v1/nodes HTTP/1.0 | X: y              | 200
             GET /v1/nodes HTTP/1.1 | Host: [::1]:9443  | 200
             GET /v1/nodes HTTP/1.1 | Host: cache_api   | 200
-            GET /v1/nodes HTTP/1.1 | Host: a b         | 200
-            GET /v1/nodes HTTP/1.1 | Host: a:99999     | 200
-            GET /v1/nodes HTTP/1.1 | Host: a%zz        | 200
+            GET /v1/nodes HTTP/1.1 | Host: a b         | 400 invalid_request
+            GET /v1/nodes HTTP/1.1 | Host: a:99999     | 400 invalid_request
+            GET /v1/nodes HTTP/1.1 | Host: a%zz        | 400 invalid_request
             GET /v1/nodes HTTP/1.1 | Host: a%41        | 200
-            GET /v1/nodes HTTP/1.1 | Host: a%          | 200
-            GET /v1/nodes HTTP/1.1 | Host: ü           | 200
-            GET /v1/nodes HTTP/1.1 | X: y              | 200
+            GET /v1/nodes HTTP/1.1 | Host: a%          | 400 invalid_request
+            GET /v1/nodes HTTP/1.1 | Host: ü           | 400 invalid_request
+            GET /v1/nodes HTTP/1.1 | X: y              | 400 invalid_request
+            GET v1/nodes HTTP/1.1  | Host: localhost   | 400 invalid_request
+            GET ?a=b HTTP/1.1      | Host: localhost   | 400 invalid_request
+            OPTIONS * HTTP/1.1     | Host: localhost   | 400 invalid_request
             """)
-    void a_single_cluster_is_served_under_every_valid_host(String requestLine, String header, String expected) {
+    void a_request_needs_an_absolute_path_and_a_valid_host(String requestLine, String header, String expected) {
         assertEquals(expected, summary(rest.exchange(String.join("\r\n", requestLine, header, LOGIN, "", ""))));
     }
 
@@ -159,7 +159,8 @@ class UnusualRequestsTest {
     @Test
     void a_client_that_expects_100_continue_gets_it_once() throws IOException {
         try (RawConnection connection = rest.connect()) {
-            connection.send(RestFixture.request(ON, "{}", LOGIN, "Expect: 100-continue").replace("{}", ""));
+            connection.send(
+                    RestFixture.request(ON, "{}", LOGIN, "Expect: 100-continue").replace("{}", ""));
             assertEquals(100, connection.receive().status());
             connection.send("{}");
             assertEquals("200", summary(connection.receive()));
@@ -186,7 +187,8 @@ class UnusualRequestsTest {
     }
 
     private static String chunked(String chunks) {
-        return String.join("\r\n", ON + " HTTP/1.1", "Host: localhost", LOGIN, "Transfer-Encoding: chunked", "", chunks);
+        return String.join(
+                "\r\n", ON + " HTTP/1.1", "Host: localhost", LOGIN, "Transfer-Encoding: chunked", "", chunks);
     }
 
     /** Returns the status, the error code and the Allow header, and checks the headers that every response has. */
