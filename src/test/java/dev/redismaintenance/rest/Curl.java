@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** curl, as pages and scripts of the original call it: they all switch the verification of the certificate off. */
+/** Runs curl without certificate verification, as the documentation and scripts of Redis Enterprise do. */
 public record Curl(int port, String token) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** What came back. */
+    /** The status and body of a response. */
     public record Reply(int status, String text) {
         public JsonNode json() {
             try {
@@ -32,8 +32,8 @@ public record Curl(int port, String token) {
         return run("-X", "POST", "-H", "Content-Type: application/json", "-d", body, path);
     }
 
-    /** @param words the last one is a path */
-    public Reply run(String... words) {
+    /** @param arguments options of curl, followed by the path */
+    public Reply run(String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 "curl",
                 "-s",
@@ -46,8 +46,8 @@ public record Curl(int port, String token) {
                 "Accept: application/json",
                 "-w",
                 "\n%{http_code}"));
-        command.addAll(List.of(words).subList(0, words.length - 1));
-        command.add("https://127.0.0.1:" + port + words[words.length - 1]);
+        command.addAll(List.of(arguments).subList(0, arguments.length - 1));
+        command.add("https://127.0.0.1:" + port + arguments[arguments.length - 1]);
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();

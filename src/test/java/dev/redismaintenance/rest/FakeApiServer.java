@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** An API server in memory, with three tokens: one may do everything, one may read, one may do nothing. */
+/** An in-memory API server with three tokens: ADMIN may do everything, VIEWER may read, and STRANGER may do nothing. */
 final class FakeApiServer implements ApiServer {
     static final String ADMIN = "admin-token";
     static final String VIEWER = "viewer-token";
@@ -46,7 +46,7 @@ final class FakeApiServer implements ApiServer {
         return objects.get(MAINTENANCES + "/" + name);
     }
 
-    /** What the operator would write into the status of the present generation. */
+    /** Writes the status that the operator would write for the current generation. */
     synchronized void setStatus(String name, String reason, boolean ready, boolean stalled) {
         ObjectNode resource = maintenance(name);
         ObjectNode status = resource.putObject("status")
@@ -59,17 +59,17 @@ final class FakeApiServer implements ApiServer {
         }
     }
 
-    private static void condition(ArrayNode conditions, String type, boolean holds, String reason) {
+    private static void condition(ArrayNode conditions, String type, boolean isTrue, String reason) {
         conditions
                 .addObject()
                 .put("type", type)
-                .put("status", holds ? "True" : "False")
+                .put("status", isTrue ? "True" : "False")
                 .put("reason", reason)
                 .put("message", "because of " + reason)
                 .put("lastTransitionTime", "2026-01-31T08:00:00Z");
     }
 
-    /** Made by somebody with kubectl. */
+    /** Adds a NodeMaintenance as a user would with kubectl. */
     synchronized void addMaintenance(String name, String pod) {
         ObjectNode resource = Json.object()
                 .put("apiVersion", "redis-maintenance.dev/v1alpha1")
@@ -91,7 +91,7 @@ final class FakeApiServer implements ApiServer {
         put(CORE + "configmaps/" + name, map);
     }
 
-    /** From now on each call meets an error that nobody has thought of. */
+    /** Makes every later call throw an unexpected exception. */
     synchronized void failEveryCall() {
         broken = true;
     }
@@ -99,7 +99,7 @@ final class FakeApiServer implements ApiServer {
     @Override
     public synchronized JsonNode call(Caller caller, String method, String path, JsonNode body) throws RestException {
         String token = caller.authorization().substring("Bearer ".length());
-        String plain = path.replaceFirst("\\?.*", "");
+        String resourcePath = path.replaceFirst("\\?.*", "");
         boolean reads = method.equals("GET");
         if (broken) {
             throw new IllegalStateException("broken");
@@ -107,7 +107,7 @@ final class FakeApiServer implements ApiServer {
         if (!List.of(ADMIN, VIEWER, STRANGER).contains(token)) {
             throw RestException.unauthorized();
         }
-        if (plain.endsWith("selfsubjectaccessreviews")) {
+        if (resourcePath.endsWith("selfsubjectaccessreviews")) {
             ObjectNode review = Json.object();
             review.putObject("status").put("allowed", !token.equals(STRANGER));
             return review;
@@ -116,21 +116,21 @@ final class FakeApiServer implements ApiServer {
             throw new RestException(RestException.FORBIDDEN, "forbidden", "you may not " + method);
         }
         if (!reads) {
-            writes.add(method + " " + plain);
+            writes.add(method + " " + resourcePath);
         }
         return switch (method) {
-            case "GET" -> get(plain, path);
-            case "POST" -> create(plain + "/" + body.at("/metadata/name").asText(), body);
-            case "PATCH" -> patch(existing(plain), body);
-            default -> objects.remove(plain);
+            case "GET" -> get(resourcePath, path);
+            case "POST" -> create(resourcePath + "/" + body.at("/metadata/name").asText(), body);
+            case "PATCH" -> patch(existing(resourcePath), body);
+            default -> objects.remove(resourcePath);
         };
     }
 
-    private JsonNode get(String path, String asked) throws RestException {
+    private JsonNode get(String path, String pathWithQuery) throws RestException {
         if (!path.endsWith("nodemaintenances") && !path.endsWith("configmaps")) {
             return existing(path);
         }
-        String pod = asked.replaceFirst(".*pod=", "");
+        String pod = pathWithQuery.replaceFirst(".*pod=", "");
         ObjectNode list = Json.object();
         list.set(
                 "items",
@@ -162,18 +162,20 @@ final class FakeApiServer implements ApiServer {
                 .put("generation", 1)
                 .put("creationTimestamp", "2026-01-31T08:00:00Z");
         put(path, object);
-        String wanted = object.at("/spec/takeSnapshot").asText();
-        if (!wanted.isEmpty()) {
-            addSnapshot(wanted, "requested", object.at("/spec/podName").asText());
+        String snapshotName = object.at("/spec/takeSnapshot").asText();
+        if (!snapshotName.isEmpty()) {
+            addSnapshot(snapshotName, "requested", object.at("/spec/podName").asText());
             setStatus(path.substring(path.lastIndexOf('/') + 1), "SnapshotRecorded", true, false);
         }
         return object;
     }
 
     private JsonNode patch(ObjectNode object, JsonNode patch) throws RestException {
-        JsonNode seen = patch.at("/metadata/resourceVersion");
-        if (!seen.isMissingNode()
-                && !seen.asText().equals(object.at("/metadata/resourceVersion").asText())) {
+        JsonNode expectedVersion = patch.at("/metadata/resourceVersion");
+        if (!expectedVersion.isMissingNode()
+                && !expectedVersion
+                        .asText()
+                        .equals(object.at("/metadata/resourceVersion").asText())) {
             throw RestException.conflict("changed meanwhile");
         }
         JsonNode before = object.get("spec").deepCopy();

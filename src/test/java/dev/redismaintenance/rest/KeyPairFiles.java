@@ -12,7 +12,7 @@ import java.util.Map;
 public final class KeyPairFiles {
     private KeyPairFiles() {}
 
-    /** A new one, in place of one that may be there. */
+    /** Writes a new certificate and key into the directory, replacing existing ones, and returns the directory. */
     public static Path in(Path directory) {
         Map<String, String> secret = TestCertificates.forNames("cache").secretData();
         try {

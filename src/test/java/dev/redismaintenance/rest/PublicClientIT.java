@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Does a published client of Redis Enterprise's API work unchanged? {@code redis-enterprise} of PyPI, whose types refuse answers of
+ * Checks that a published client of Redis Enterprise works unchanged: {@code redis-enterprise} from PyPI, whose types reject responses of
  * another shape.
  */
 class PublicClientIT {
-    private static final String STORY = """
+    private static final String SCRIPT = """
             import sys
             from redis_enterprise import EnterpriseClient
             client = EnterpriseClient(sys.argv[1], "admin@example.com", sys.argv[2], insecure=True)
@@ -26,11 +26,12 @@ class PublicClientIT {
             """;
 
     @Test
-    void it_reads_nodes_and_databases_and_switches_maintenance_on(@TempDir Path files) throws Exception {
+    void the_client_reads_nodes_and_databases_and_switches_maintenance_on(@TempDir Path files) throws Exception {
         Path python = ToolCache.optional("rest-tools/bin/python", "rest-tools");
         try (RestFixture rest = new RestFixture(KeyPairFiles.in(files))) {
             String printed = Program.run(
-                    STORY, List.of(python.toString(), "-", "https://127.0.0.1:" + rest.server.port(), FakeApiServer.ADMIN));
+                    SCRIPT,
+                    List.of(python.toString(), "-", "https://127.0.0.1:" + rest.server.port(), FakeApiServer.ADMIN));
             assertEquals("6 active cache\nqueued\nmaintenance_on\n", printed);
             assertEquals(
                     "Off",
