@@ -11,8 +11,8 @@ import java.util.Set;
  *
  * @param podName the pod it names
  * @param node    the node behind that pod, where it could be told
- * @param machine the Kubernetes Node on which its pod was when it began: that one is being serviced, wherever the pod is now; empty where
- *                it has not begun by itself
+ * @param machine the Kubernetes Node that is serviced, wherever the pod is now: the one that its owner names, else the one in its own
+ *                snapshot. Empty without both; then it may be the one on which the pod is now
  * @param is      how far it is
  */
 public record Peer(String name, String podName, Optional<NodeId> node, Optional<String> machine, Set<Is> is) {

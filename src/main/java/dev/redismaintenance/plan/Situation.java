@@ -147,29 +147,27 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
 
     /** The nodes on machines that other maintenances have released: they may go down at any moment. */
     public Set<NodeId> released() {
-        Set<NodeId> down = new TreeSet<>();
-        peers().stream().filter(Peer::released).forEach(p -> p.node().ifPresent(id -> down.addAll(down(Set.of(id), p.machine()))));
-        return down;
+        return onMachinesOf(peers().stream().filter(Peer::released).toList());
     }
 
     /** Those on machines that are cordoned, or asked for by other maintenances: nothing goes there that could go elsewhere as well. */
     public Set<NodeId> avoided() {
-        Set<NodeId> avoided = new TreeSet<>();
+        Set<NodeId> avoided = onMachinesOf(peers().stream().filter(Peer::wants).toList());
         view.all().stream().filter(m -> m.pod().filter(PodFacts::nodeClosed).isPresent()).forEach(m -> avoided.add(m.id()));
-        peers().stream().filter(Peer::wants).forEach(p -> p.node().ifPresent(id -> avoided.addAll(view.withMachines(Set.of(id)))));
         return avoided;
     }
 
     /**
      * All that goes down with the target's machine, whether or not another maintenance has to do with it. Once begun that is the
-     * machine on which the pod was then: it may be away since, or drained onto another machine, which nobody services. Where another
-     * maintenance of the pod goes on or has gone before, that may be for the sake of the machine on which the pod is now.
+     * machine on which the pod was then: it may be away since, or drained onto another machine, which nobody services. A maintenance
+     * without a snapshot of its own may be for the machine on which the pod is now. The machines of other maintenances of the pod count too.
      */
     public Set<NodeId> machineOfTarget() {
         Set<NodeId> nodes = node().map(Set::of).orElse(Set.of());
         Set<NodeId> down = down(nodes, began());
-        boolean alone = recorded.filter(r -> r.by() == Recorded.By.ITSELF).isPresent() && alsoHeldBy().isEmpty();
-        down.addAll(alone ? Set.of() : view.withMachines(nodes));
+        boolean known = recorded.filter(r -> r.by() == Recorded.By.ITSELF).isPresent();
+        down.addAll(known ? Set.of() : view.withMachines(nodes));
+        alsoHeldBy().forEach(p -> down.addAll(down(nodes, p.machine())));
         return down;
     }
 
@@ -184,6 +182,12 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
         Set<NodeId> down = released();
         node().ifPresent(down::remove);
         return UnavailableNodes.of(down);
+    }
+
+    private Set<NodeId> onMachinesOf(List<Peer> maintenances) {
+        Set<NodeId> nodes = new TreeSet<>();
+        maintenances.forEach(p -> p.node().ifPresent(id -> nodes.addAll(down(Set.of(id), p.machine()))));
+        return nodes;
     }
 
     /** @param began where the maintenance of the nodes began; empty where it has not, or nobody knows */

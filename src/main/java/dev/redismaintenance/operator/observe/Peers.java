@@ -72,7 +72,7 @@ final class Peers {
         boolean skips = m.getSpec().isSkipShardsRestore();
         Optional<NodeMaintenance> whole = Children.owner(m, all);
         // of a whole Kubernetes Node one pod goes after the other; everybody else waits until all of them are through
-        boolean settled = settled(m) && whole.filter(o -> !Children.ownedBy(self, o) && !settled(o)).isEmpty();
+        boolean settled = settled(m) && whole.filter(o -> !settled(o) && waitsForAllPods(self, o, all)).isEmpty();
         Set<Peer.Is> is = Peer.Is.of(Map.of(
                 Peer.Is.WANTING, Reported.holds(m),
                 Peer.Is.EARLIER, earlier(m, self, all),
@@ -81,7 +81,15 @@ final class Peers {
                 Peer.Is.RESTORING, leaves && Reported.notedBegun(m) && !skips,
                 Peer.Is.OPENING, samePod && leaves && skips,
                 Peer.Is.RELEASED, released(m) && whole.filter(o -> !Intent.wants(o)).isEmpty()));
-        return new Peer(m.getMetadata().getName(), podName, node, taken.flatMap(Placement::machine), is);
+        // a snapshot may be another maintenance's, or be taken after the pod has moved; nodeName cannot change
+        Optional<String> machine = whole.map(o -> o.getSpec().getNodeName()).or(() -> taken.flatMap(Placement::machine));
+        return new Peer(m.getMetadata().getName(), podName, node, machine, is);
+    }
+
+    /** Of two maintenances of one Kubernetes Node, only the younger waits: both may have begun, and would wait for each other for ever. */
+    private static boolean waitsForAllPods(NodeMaintenance self, NodeMaintenance other, List<NodeMaintenance> all) {
+        return Children.owner(self, all).filter(own -> own.getSpec().getNodeName().equals(other.getSpec().getNodeName()))
+                .map(own -> OLDEST_FIRST.compare(other, own) < 0).orElse(true);
     }
 
     /** It says that the machine may be serviced, whichever spec it says that of: somebody may have read it. */
