@@ -7,15 +7,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Who is counted on while a node leaves?
+ * The nodes that the safety checks count as unavailable while a node enters maintenance.
  *
- * <p>Nothing on a machine goes down because of a maintenance before that has released it. So a step has to be safe without the machines
- * that others have released, and only the end also without the machine of the node. What is to leave that machine takes nothing over, since
- * it would have to give it away again.
+ * <p>A worker goes down for a maintenance only after that has released it. So each step must be safe without the workers that others have
+ * released, and only the result must also be safe without the node's own worker. Nodes on that worker take nothing over, because they
+ * would have to give it away again.
  *
- * @param steps   is not counted on after a step
- * @param release is not counted on when the node is in maintenance
- * @param touched the nodes whose shards have to keep a copy
+ * @param steps   unavailable after each step
+ * @param release unavailable once the node is in maintenance
+ * @param touched the nodes whose shards must keep a copy
  */
 public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, Set<NodeId> touched) {
 
@@ -30,7 +30,7 @@ public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, S
                 Collections.unmodifiableSet(scope == Scope.MACHINE ? leaving : new TreeSet<>(node)));
     }
 
-    /** A node that is asked for by itself is not begun with where its machine could not be released in the end. */
+    /** Returns the outages to check at the start: a single-pod maintenance is refused if its worker could not be released afterwards. */
     public UnavailableNodes admission(Scope scope) {
         return scope == Scope.MACHINE ? release : steps;
     }

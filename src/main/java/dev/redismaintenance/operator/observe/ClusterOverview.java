@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** How does a cluster stand? For telling people; what is done rests on the look of an {@link Observer}, which sees more. */
+/** Reads the state of a cluster for display. Decisions use {@link Observer}, which reads more. */
 public final class ClusterOverview {
     private final Kubernetes kubernetes;
     private final Servers servers;
@@ -25,14 +25,14 @@ public final class ClusterOverview {
     private final Connections connections;
 
     /**
-     * What was seen.
+     * The state of one cluster.
      *
-     * @param pods    that were asked for, by name
-     * @param problem why the servers could not be asked
+     * @param pods    the selected pods, sorted by name
+     * @param problem why the servers could not be queried
      */
     public record Seen(List<PodFacts> pods, ClusterView view, Optional<String> problem) {}
 
-    /** @param executor runs the questions to the servers side by side */
+    /** @param executor runs the queries to the servers in parallel */
     public ClusterOverview(Kubernetes kubernetes, Servers servers, Executor executor) {
         this.kubernetes = kubernetes;
         this.servers = servers;
@@ -40,30 +40,30 @@ public final class ClusterOverview {
         this.connections = new Connections(kubernetes);
     }
 
-    /** @param nodes pods of the cluster; others are found from there */
+    /** @param nodes selects pods of the cluster; the other members are discovered from them */
     public Seen look(String namespace, Predicate<PodFacts> nodes) throws KubernetesException {
         List<PodFacts> cached = kubernetes.pods(namespace);
-        // pods that do not look like servers are in no cache before they were asked for
-        boolean unknown = kubernetes.selectsPods() && cached.stream().noneMatch(nodes);
-        List<PodFacts> some = (unknown ? kubernetes.pods(namespace, PodQuery.ALL) : cached)
+        // pods that do not look like servers are cached only after they have been requested
+        boolean cacheMiss = kubernetes.selectsPods() && cached.stream().noneMatch(nodes);
+        List<PodFacts> selected = (cacheMiss ? kubernetes.pods(namespace, PodQuery.ALL) : cached)
                 .stream().filter(nodes).toList();
         try {
-            ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, Optional.empty(), some);
+            ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, Optional.empty(), selected);
             ConnectionSettings settings = connections.read(namespace, chosen);
             PodSearch search = new PodSearch(
                     kubernetes,
                     namespace,
-                    PodQuery.named(some.stream().map(PodFacts::name).toList()));
+                    PodQuery.named(selected.stream().map(PodFacts::name).toList()));
             Survey survey;
             do {
-                some = search.pods().stream().filter(nodes).toList();
+                selected = search.pods().stream().filter(nodes).toList();
                 survey = new Survey(servers, executor, search.pods(), chosen.port(), settings);
-                survey.ask(some);
+                survey.ask(selected);
                 survey.follow();
             } while (search.widen(survey.leads()));
-            return new Seen(some, ViewBuilder.build(survey.probes(), Map.of()), Optional.empty());
+            return new Seen(selected, ViewBuilder.build(survey.probes(), Map.of()), Optional.empty());
         } catch (InvalidConnection e) {
-            return new Seen(some, new ClusterView(Map.of(), List.of(), List.of()), Optional.of(e.getMessage()));
+            return new Seen(selected, new ClusterView(Map.of(), List.of(), List.of()), Optional.of(e.getMessage()));
         }
     }
 }

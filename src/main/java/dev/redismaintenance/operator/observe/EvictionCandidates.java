@@ -17,15 +17,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Where shards cannot leave a Kubernetes Node, since they have no copy elsewhere: which of its pods move to another one first, if they can
- * run there?
- */
+/** Chooses the pods that move to another worker first, because their shards have no copy elsewhere. They must be able to run there. */
 final class EvictionCandidates {
     private final Kubernetes kubernetes;
 
     /**
-     * @param pods     that move
+     * @param pods     the pods that move
      * @param troubles by pod, why its shard cannot leave
      */
     record Choice(Set<String> pods, Map<String, Trouble> troubles) {
@@ -36,12 +33,12 @@ final class EvictionCandidates {
         this.kubernetes = kubernetes;
     }
 
-    /** @param asked evictions so far: no pod moves twice */
+    /** @param asked the evictions so far; no pod moves twice */
     Choice of(String namespace, String machine, Collection<Situation> situations, List<EvictionRecord> asked)
             throws KubernetesException {
         Choice choice = new Choice(new TreeSet<>(), new LinkedHashMap<>());
         Set<NodeId> seen = new HashSet<>();
-        // the pods may be of several clusters
+        // the pods may belong to several clusters
         for (Situation s : situations) {
             Set<NodeId> here = Set.copyOf(s.view().onMachine(machine));
             if (seen.addAll(here)) {
@@ -56,13 +53,13 @@ final class EvictionCandidates {
     private void choose(
             String namespace, String machine, PodsToReschedule.Need need, List<EvictionRecord> asked, Choice choice)
             throws KubernetesException {
-        int left = need.count();
+        int missing = need.count();
         Map<String, Trouble> troubles = new LinkedHashMap<>();
         for (String pod : need.anyOf()) {
-            if (left == 0) {
+            if (missing == 0) {
                 return;
             }
-            String shard = "the shard of " + need.name() + " has no copy outside Kubernetes Node " + machine
+            String shard = "the shard of " + need.primary() + " has no copy outside Kubernetes Node " + machine
                     + ", and pod " + pod;
             if (asked.stream().anyMatch(e -> e.pod().equals(pod) && e.purpose() == EvictionRecord.Purpose.MOVE)) {
                 troubles.put(
@@ -75,21 +72,21 @@ final class EvictionCandidates {
                                         + "become ready elsewhere. To try again, delete this NodeMaintenance and create it again"));
                 continue;
             }
-            ReschedulingVerdict elsewhere = kubernetes.elsewhere(namespace, pod);
-            if (elsewhere.possible()) {
+            ReschedulingVerdict verdict = kubernetes.elsewhere(namespace, pod);
+            if (verdict.possible()) {
                 choice.pods().add(pod);
-                left--;
+                missing--;
             } else {
                 troubles.put(
                         pod,
                         new Trouble(
-                                elsewhere.kind() == ReschedulingVerdict.Kind.VOLUME_BOUND
+                                verdict.kind() == ReschedulingVerdict.Kind.VOLUME_BOUND
                                         ? Reason.VolumeBound
                                         : Reason.NoOtherMachine,
-                                shard + " cannot run elsewhere: " + elsewhere.message()));
+                                shard + " cannot run elsewhere: " + verdict.message()));
             }
         }
-        if (left > 0) {
+        if (missing > 0) {
             choice.troubles().putAll(troubles);
         }
     }

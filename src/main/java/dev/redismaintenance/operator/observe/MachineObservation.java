@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One look at a Kubernetes Node.
+ * What one reconciliation has read about a Kubernetes Node.
  *
- * @param all   NodeMaintenances of the namespace
- * @param ahead by pod, the look at each whose turn has not come
+ * @param all   the NodeMaintenances of the namespace
+ * @param ahead the observation of each pod that waits for its turn, by pod name
  */
 public record MachineObservation(
         MachineSituation situation,

@@ -20,15 +20,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One look at everything.
+ * What one reconciliation has read about a pod and its cluster.
  *
- * @param endpoints where each node that has a pod can be talked to
- * @param others    what the snapshots of other pods recorded, leftovers among them
- * @param going     those of them whose maintenances are going on beside this one
- * @param guests    slots that those have told to go, with where they come from
- * @param wanted    a snapshot that is to be made ahead
- * @param copies    how far replicas are with what they receive
- * @param blocked   why nothing can be decided at all: unusable snapshot or connection settings
+ * @param endpoints the address of each node that has a pod
+ * @param others    the placements in the snapshots of other pods, including leftover snapshots
+ * @param going     those of {@code others} whose maintenances are in progress
+ * @param guests    the slots that those maintenances move away, with their source
+ * @param wanted    the snapshot that {@code takeSnapshot} requests
+ * @param copies    the progress of the replicas' synchronisation
+ * @param blocked   why nothing can be decided: the snapshot or the connection settings are unusable
  */
 public record Observation(
         Situation situation,
@@ -40,19 +40,19 @@ public record Observation(
         Copies copies,
         Optional<Trouble> blocked) {
 
-    /** What is asked for, of the pod as it is called now. */
+    /** Returns the request with the present name of the pod, which may have been recreated under another name. */
     public Request request(NodeMaintenance resource, Instant now) {
         Request asked = Reported.request(resource, now);
         return situation.pod().map(p -> asked.ofPod(p.name())).orElse(asked);
     }
 
-    /** What keeps anything from being done for the resource, where it needs what could not be had. */
+    /** Returns the refusal for {@code blocked}, unless the request can do without the snapshot or the servers. */
     public Optional<Decision> hindrance(NodeMaintenance resource, Request request, boolean outOfPatience) {
-        return blocked.filter(b -> !escapes(request, b, outOfPatience) && !neverBegun(resource))
+        return blocked.filter(b -> !canEndDespite(request, b, outOfPatience) && !neverBegun(resource))
                 .map(Trouble::refusal);
     }
 
-    /** A request that is withdrawn before anything was done for it needs no server to be asked. */
+    /** Returns whether the request was withdrawn before any change. Ending it needs no server. */
     private boolean neverBegun(NodeMaintenance resource) {
         return !Intent.wants(resource)
                 && situation.recorded().isEmpty()
@@ -60,11 +60,8 @@ public record Observation(
                 && !Reported.notedBegun(resource);
     }
 
-    /**
-     * Whoever does not want anything restored does not need what restoring would need; the servers are asked for a while to take their
-     * settings back.
-     */
-    private static boolean escapes(Request request, Trouble blocked, boolean outOfPatience) {
+    /** With skipShardsRestore no snapshot is needed. Invalid connection settings block for a while, because settings are still reset. */
+    private static boolean canEndDespite(Request request, Trouble blocked, boolean outOfPatience) {
         return request.skipShardsRestore() && (blocked.reason() != Reason.ConnectionSettingsInvalid || outOfPatience);
     }
 }

@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.observe;
 import dev.redismaintenance.api.EvictPods;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
@@ -18,11 +17,12 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Where do the pods of a Kubernetes Node in maintenance run now, and what may be done to them? */
+/** Reads where the pods of a Kubernetes Node in maintenance run now, and which of them may be evicted. */
 public final class PodLocations {
     private final Kubernetes kubernetes;
 
@@ -30,19 +30,19 @@ public final class PodLocations {
         this.kubernetes = kubernetes;
     }
 
-    /** By pod. What keeps one from becoming ready is asked only of those that are not. */
+    /** Returns the locations by pod name. The cause of unreadiness is read only for pods that are not ready. */
     public Map<String, PodLocation> of(List<NodeMaintenance> children) throws KubernetesException {
         if (children.isEmpty()) {
             return Map.of();
         }
         String namespace = children.get(0).getMetadata().getNamespace();
         List<PodFacts> pods = podsOf(namespace, children);
-        Map<String, PodLocation> seats = new HashMap<>();
+        Map<String, PodLocation> locations = new HashMap<>();
         for (NodeMaintenance child : children) {
             Optional<PodFacts> found = podOf(child, pods);
             if (found.isPresent()) {
                 PodFacts pod = found.get();
-                seats.put(
+                locations.put(
                         child.getSpec().getPodName(),
                         new PodLocation(
                                 pod.uid(),
@@ -54,7 +54,7 @@ public final class PodLocations {
                                         : kubernetes.standstill(namespace, pod.name())));
             }
         }
-        return seats;
+        return locations;
     }
 
     /** A pod that was recreated under another name is known only by its mark, so it is read in a second step. */
@@ -77,29 +77,23 @@ public final class PodLocations {
     }
 
     public EvictionPolicy evicting(
-            NodeMaintenance resource, List<NodeMaintenance> children, Map<String, PodLocation> seats, Instant now)
+            NodeMaintenance resource, List<NodeMaintenance> children, Map<String, PodLocation> locations, Instant now)
             throws KubernetesException {
-        EvictPods asked = resource.getSpec().getEvictPods() == null
-                ? EvictPods.WhenNeeded
-                : resource.getSpec().getEvictPods();
-        boolean leaving =
-                !Intent.wants(resource) && !resource.getSpec().isSkipShardsRestore() && asked != EvictPods.Never;
-        Set<String> unowned = asked == EvictPods.Always || leaving
-                ? unowned(
-                        resource.getMetadata().getNamespace(),
-                        leaving
-                                ? named(children)
-                                : PodQuery.on(resource.getSpec().getNodeName()))
+        EvictPods evictPods = Objects.requireNonNullElse(resource.getSpec().getEvictPods(), EvictPods.WhenNeeded);
+        boolean returning =
+                !Intent.wants(resource) && !resource.getSpec().isSkipShardsRestore() && evictPods != EvictPods.Never;
+        String machine = resource.getSpec().getNodeName();
+        Set<String> unowned = evictPods == EvictPods.Always || returning
+                ? unowned(resource.getMetadata().getNamespace(), returning ? named(children) : PodQuery.on(machine))
                 : Set.of();
-        Map<String, String> homeward =
-                leaving ? homeward(resource.getSpec().getNodeName(), children, seats) : new HashMap<>();
-        homeward.keySet().removeAll(unowned);
+        Map<String, String> returnReasons = returning ? returnReasons(machine, children, locations) : new HashMap<>();
+        returnReasons.keySet().removeAll(unowned);
         return new EvictionPolicy(
-                asked != EvictPods.Never,
-                asked == EvictPods.Always,
+                evictPods != EvictPods.Never,
+                evictPods == EvictPods.Always,
                 unowned,
                 EvictionNotes.read(resource, now),
-                homeward);
+                returnReasons);
     }
 
     private Set<String> unowned(String namespace, PodQuery query) throws KubernetesException {
@@ -110,15 +104,17 @@ public final class PodLocations {
     }
 
     /**
-     * A pod whose data is on a volume returns at the cost of a restart while it serves nothing. One without would copy its whole shard once
-     * more, so it returns only where the next failure would cost more than before.
+     * Returns why each pod should return to the worker. A pod with a volume always does: that costs one restart while it serves nothing.
+     * A pod without one would copy its whole shard again, so it returns only if the next failure would cost more than before.
      */
-    private Map<String, String> homeward(String machine, List<NodeMaintenance> children, Map<String, PodLocation> seats)
+    private Map<String, String> returnReasons(
+            String machine, List<NodeMaintenance> children, Map<String, PodLocation> locations)
             throws KubernetesException {
-        Map<String, String> homeward = new HashMap<>();
-        if (seats.values().stream()
-                .allMatch(seat -> seat.machine().filter(m -> !m.equals(machine)).isEmpty())) {
-            return homeward;
+        Map<String, String> returnReasons = new HashMap<>();
+        if (locations.values().stream()
+                .allMatch(location ->
+                        location.machine().filter(m -> !m.equals(machine)).isEmpty())) {
+            return returnReasons;
         }
         String namespace = children.get(0).getMetadata().getNamespace();
         Map<String, String> machines = new HashMap<>();
@@ -129,15 +125,16 @@ public final class PodLocations {
             Optional<PodFacts> pod = podOf(child, pods);
             pod.flatMap(PodFacts::kubernetesNode).ifPresent(m -> machines.put(name, m));
             if (pod.filter(p -> !p.volumes().isEmpty()).isPresent()) {
-                homeward.put(name, "it ran there before");
+                returnReasons.put(name, "it ran there before");
             }
         }
         Set<String> uids = children.stream().map(c -> c.getMetadata().getUid()).collect(Collectors.toSet());
         for (Snapshot snapshot : kubernetes.snapshots(namespace)) {
             snapshot.placement()
-                    .filter((Placement p) -> uids.contains(p.activation()))
-                    .ifPresent(p -> PlacementRisks.worse(p, machines).ifPresent(why -> homeward.put(p.podName(), why)));
+                    .filter(p -> uids.contains(p.activation()))
+                    .ifPresent(p ->
+                            PlacementRisks.worse(p, machines).ifPresent(why -> returnReasons.put(p.podName(), why)));
         }
-        return homeward;
+        return returnReasons;
     }
 }

@@ -7,8 +7,8 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import java.util.List;
 
 /**
- * Finds the pods that a look rests on. Which pods belong to a cluster is known only after its servers have answered, so the search starts
- * with what is known, and is widened by what they say. Every pod that was asked for is read from the API server.
+ * Finds the pods of an observation. The members of a cluster are known only after its servers have answered, so the search starts with
+ * the known pods and widens with each answer. Every requested pod is read from the API server.
  */
 final class PodSearch {
     /** One answer of a server names all members, so more rounds are needed only while pods keep changing. */

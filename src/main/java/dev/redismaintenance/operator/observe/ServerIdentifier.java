@@ -8,16 +8,16 @@ import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.Servers;
 import java.util.Optional;
 
-/** Asks who is there, of a pod that may be anybody's: a login is shown only to what asks for one as a Redis server does. */
+/** Queries a pod that may not run Redis at all. Credentials are sent only after it has demanded them as a Redis server does. */
 final class ServerIdentifier {
     private ServerIdentifier() {}
 
     static NodeReport of(Servers servers, Endpoint server) throws ServerException {
         ConnectionSettings settings = server.settings();
         if (settings.password().isPresent()) {
-            ConnectionSettings unnamed = new ConnectionSettings(Optional.empty(), Optional.empty(), settings.tls());
+            ConnectionSettings anonymous = new ConnectionSettings(Optional.empty(), Optional.empty(), settings.tls());
             try {
-                return servers.report(new Endpoint(server.host(), server.port(), unnamed));
+                return servers.report(new Endpoint(server.host(), server.port(), anonymous));
             } catch (ServerException e) {
                 if (e.kind() != Kind.AuthenticationFailed && e.kind() != Kind.NotPermitted) {
                     throw e;

@@ -1,2 +1,2 @@
-/** One look at everything: pods, servers, snapshots, and the other NodeMaintenances. */
+/** Reads the pods, servers, snapshots and other NodeMaintenances that a decision needs. */
 package dev.redismaintenance.operator.observe;

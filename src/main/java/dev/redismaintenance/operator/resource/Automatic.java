@@ -2,38 +2,33 @@ package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import java.util.Map;
-import java.util.Optional;
 
-/** What tells a NodeMaintenance that this operator has made because a Kubernetes Node is about to go? */
+/** Recognises the NodeMaintenances that the operator has created because a Kubernetes Node is about to be drained. */
 public final class Automatic {
     /**
-     * {@code "true"} on one that was made so, and on those of its pods. The policy {@code redis-maintenance-node} lets nobody add or
-     * remove it where there is a {@code nodeName}. A field of the spec would keep earlier versions from reading the resource.
+     * The label is {@code "true"} on an automatic maintenance and on those of its pods. The policy {@code redis-maintenance-node} lets
+     * nobody add or remove it on a resource with {@code nodeName}. Earlier versions could not read a resource with a new field instead.
      */
     public static final String LABEL = "redis-maintenance.dev/automatic";
-    /** Why this operator deletes it; without that, a person does. */
+    /** The annotation says why the operator deletes the resource. A deletion without it is a person's. */
     public static final String ENDED = "redis-maintenance.dev/ended";
 
     private Automatic() {}
 
     public static boolean is(NodeMaintenance m) {
-        return !labels(m).isEmpty();
+        Map<String, String> labels = m.getMetadata().getLabels();
+        return labels != null && "true".equals(labels.get(LABEL));
     }
 
-    /** A person has deleted it. */
+    /** Returns whether a person has deleted this automatic maintenance. */
     public static boolean declined(NodeMaintenance m) {
-        boolean byOperator = Optional.ofNullable(m.getMetadata().getAnnotations())
-                .filter(a -> a.containsKey(ENDED))
-                .isPresent();
-        return is(m) && m.getMetadata().getDeletionTimestamp() != null && !byOperator;
+        return is(m)
+                && m.getMetadata().getDeletionTimestamp() != null
+                && Intent.annotation(m, ENDED).isEmpty();
     }
 
-    /** What one that is made for it has of it. */
+    /** Returns the labels that the maintenances of the pods inherit from their owner. */
     static Map<String, String> labels(NodeMaintenance owner) {
-        return Optional.ofNullable(owner.getMetadata().getLabels())
-                        .filter(labels -> "true".equals(labels.get(LABEL)))
-                        .isPresent()
-                ? Map.of(LABEL, "true")
-                : Map.of();
+        return is(owner) ? Map.of(LABEL, "true") : Map.of();
     }
 }

@@ -152,6 +152,6 @@ public final class Children {
     }
 
     private static String annotation(NodeMaintenance m, String name) {
-        return Optional.ofNullable(m.getMetadata().getAnnotations()).map(a -> a.get(name)).orElse("");
+        return Intent.annotation(m, name).orElse("");
     }
 }

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The evictions that a NodeMaintenance has asked for, in an annotation of its own: {@code PURPOSE/POD/UID/TIME}, with commas between them.
- * It outlives the NodeMaintenances of the pods, and the process.
+ * Stores the evictions that a NodeMaintenance has requested in an annotation, as a comma-separated list of {@code PURPOSE/POD/UID/TIME}.
+ * The annotation outlives the NodeMaintenances of the pods and the operator process.
  */
 public final class EvictionNotes {
     public static final String ANNOTATION = "redis-maintenance.dev/evicted";
@@ -25,29 +25,27 @@ public final class EvictionNotes {
 
     public static List<EvictionRecord> read(NodeMaintenance resource, Instant now) {
         return Arrays.stream(text(resource).split(","))
-                .flatMap(one -> read(one.strip().split("/"), now).stream())
+                .flatMap(entry -> parse(entry.strip().split("/"), now).stream())
                 .toList();
     }
 
-    /** The first time counts: who asks again for the same pod goes on. */
+    /** Returns the annotation with this eviction added. A repeated request keeps the time of the first. */
     public static String with(NodeMaintenance resource, String pod, String uid, Purpose purpose, Instant now) {
-        String asked = purpose + "/" + pod + "/" + uid + "/";
+        String prefix = purpose + "/" + pod + "/" + uid + "/";
         String before = text(resource);
-        return Arrays.stream(before.split(",")).anyMatch(one -> one.startsWith(asked))
+        return Arrays.stream(before.split(",")).anyMatch(entry -> entry.startsWith(prefix))
                 ? before
-                : Stream.of(before, asked + TimeText.of(now))
-                        .filter(one -> !one.isEmpty())
+                : Stream.of(before, prefix + TimeText.of(now))
+                        .filter(entry -> !entry.isEmpty())
                         .collect(Collectors.joining(","));
     }
 
     private static String text(NodeMaintenance resource) {
-        return Optional.ofNullable(resource.getMetadata().getAnnotations())
-                .map(a -> a.get(ANNOTATION))
-                .orElse("");
+        return Intent.annotation(resource, ANNOTATION).orElse("");
     }
 
-    /** What a person has garbled is nothing that was asked for. */
-    private static Optional<EvictionRecord> read(String[] parts, Instant now) {
+    /** Parses one entry. An entry that a person has made unreadable is ignored. */
+    private static Optional<EvictionRecord> parse(String[] parts, Instant now) {
         if (parts.length != PARTS) {
             return Optional.empty();
         }

@@ -7,35 +7,34 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What does a NodeMaintenance ask for? Read from its spec and metadata alone; what its status says is read by {@link Reported}. */
+/** Reads what a NodeMaintenance requests from its spec and metadata. {@link Reported} reads its status. */
 public final class Intent {
-    /** On the copy that a turn works with; never written. */
+    /** This annotation is set only on the in-memory copy of one reconciliation, and is never stored. */
     private static final String NAMESPACE_ENDS = "redis-maintenance.dev/namespace-ends";
 
     private Intent() {}
 
-    /** Maintenance is wanted: its mode is On, and it is not being deleted. */
+    /** Returns whether maintenance is requested: the mode is On, and the resource is not being deleted. */
     public static boolean wants(NodeMaintenance m) {
         return m.getMetadata().getDeletionTimestamp() == null
                 && m.getSpec().getMode().enters();
     }
 
-    /** Only the plan is wanted. What is being deleted is let go in truth, whatever it says. */
+    /** Returns whether only a plan is requested. A deletion is never a dry run. */
     public static boolean dryRun(NodeMaintenance m) {
         return m.getSpec().isDryRun() && m.getMetadata().getDeletionTimestamp() == null;
     }
 
-    /** A whole Kubernetes Node is named, and not a pod. */
     public static boolean hasNodeName(NodeMaintenance m) {
         return m.getSpec().getNodeName() != null && !m.getSpec().getNodeName().isEmpty();
     }
 
-    /** The pod's namespace and name, by which work on its slots is called. */
+    /** Returns {@code namespace/podName}, the key of the work on the pod's slots. */
     public static String pod(NodeMaintenance m) {
         return m.getMetadata().getNamespace() + "/" + m.getSpec().getPodName();
     }
 
-    /** Which keys may be lost where slots move and there is no room for them. */
+    /** Returns which keys may be lost if slots move to a node without room for them. */
     public static KeyLoss keyLoss(NodeMaintenance m) {
         return switch (Optional.ofNullable(m.getSpec().getAllowKeyLoss()).orElse(AllowKeyLoss.Never)) {
             case Never -> KeyLoss.NONE;
@@ -44,12 +43,12 @@ public final class Intent {
         };
     }
 
-    /** The reason that a person has given, or nothing. */
+    /** Returns {@code spec.reason}, or an empty string. */
     public static String why(NodeMaintenance m) {
         return Optional.ofNullable(m.getSpec().getReason()).orElse("");
     }
 
-    /** Asks, on the copy of one turn, for what a person would ask for whose namespace is being deleted. */
+    /** Sets skipShardsRestore on the in-memory copy, because the namespace is being deleted. */
     public static void letGoWithNamespace(NodeMaintenance m) {
         m.getSpec().setSkipShardsRestore(true);
         Map<String, String> annotations = new HashMap<>(
@@ -58,10 +57,12 @@ public final class Intent {
         m.getMetadata().setAnnotations(annotations);
     }
 
-    /** Nobody asked for skipShardsRestore: the namespace is being deleted. */
+    /** Returns whether skipShardsRestore was set by {@link #letGoWithNamespace} and not by a person. */
     public static boolean endsWithNamespace(NodeMaintenance m) {
-        return Optional.ofNullable(m.getMetadata().getAnnotations())
-                .filter(a -> a.containsKey(NAMESPACE_ENDS))
-                .isPresent();
+        return annotation(m, NAMESPACE_ENDS).isPresent();
+    }
+
+    static Optional<String> annotation(NodeMaintenance m, String name) {
+        return Optional.ofNullable(m.getMetadata().getAnnotations()).map(annotations -> annotations.get(name));
     }
 }

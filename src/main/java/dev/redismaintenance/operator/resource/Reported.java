@@ -16,78 +16,74 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
-/** What does the status of a NodeMaintenance say? Others, and this operator after a restart, know of it what stands there. */
+/** Reads the status of a NodeMaintenance. Other maintenances, and the operator after a restart, learn its progress from there. */
 public final class Reported {
-    /** Refusals that rest on what slots hold. */
-    private static final Set<String> COUNTED =
+    /** The reasons of refusals that depend on the counted contents of slots. */
+    private static final Set<String> REFUSALS_FROM_COUNTS =
             Set.of(Reason.InsufficientCapacity.name(), Reason.KeyTooBig.name(), Reason.LibrariesMissing.name());
 
     private Reported() {}
 
-    /** The status answers the very spec that the resource has now. */
+    /** Returns whether the status describes the present generation of the spec. */
     public static boolean answered(NodeMaintenance m) {
         return m.getStatus() != null
                 && m.getMetadata().getGeneration() != null
                 && m.getMetadata().getGeneration().equals(m.getStatus().getObservedGeneration());
     }
 
-    /** The snapshot from which the status says that it restores; one that was made ahead is none. */
+    /** Returns the snapshot to restore from. A snapshot that {@code takeSnapshot} requested does not count. */
     public static Optional<SnapshotStatus> restoresFrom(NodeMaintenance m) {
         return Optional.ofNullable(m.getStatus())
                 .map(NodeMaintenanceStatus::getSnapshot)
                 .filter(s -> s.getOrigin() != SnapshotOrigin.Requested);
     }
 
-    /** The status names a snapshot to restore from. */
+    /** Returns whether the maintenance has begun: its status names a snapshot to restore from. */
     public static boolean notedBegun(NodeMaintenance m) {
         return restoresFrom(m).isPresent();
     }
 
-    /**
-     * The maintenance counts for others: a dry run is none, unless it was made one of a maintenance that had begun, nor is one that was
-     * given up.
-     */
+    /** Returns whether other maintenances must respect this one: it is not given up, and a dry run counts only if it had begun. */
     public static boolean holds(NodeMaintenance m) {
         return Intent.wants(m) && (!m.getSpec().isDryRun() || notedBegun(m)) && !givenUp(m);
     }
 
-    /** It was refused as it is now, and nothing is done for it until somebody changes it. */
+    /** Returns whether the present spec was refused for good. Nothing is done until someone changes it. */
     public static boolean givenUp(NodeMaintenance m) {
-        return answered(m)
-                && m.getMetadata().getDeletionTimestamp() == null
-                && ConditionList.find(m, ConditionType.Ready)
-                        .filter(c -> c.getReason().equals(Reason.GivenUp.name()))
-                        .isPresent();
+        return hasReadyReason(m, Reason.GivenUp);
     }
 
-    /** The Kubernetes Node or the pod is closed since some time. */
+    /** Returns whether the status says since when the Kubernetes Node or the pod is closed. */
     public static boolean closed(NodeMaintenance m) {
         return Optional.ofNullable(m.getStatus())
                 .map(NodeMaintenanceStatus::getSince)
                 .isPresent();
     }
 
-    /** In maintenance or restored, as the status says of this very generation. */
+    /** Returns whether the present generation is Ready: in maintenance, or restored. */
     public static boolean settled(NodeMaintenance m) {
         return answered(m) && m.getMetadata().getDeletionTimestamp() == null && is(m, ConditionType.Ready);
     }
 
-    /** Everything was found as it had been recorded, or was left on purpose. */
+    /** Returns whether the cluster was restored, or was left as it is on purpose. */
     public static boolean restored(NodeMaintenance m) {
         return is(m, ConditionType.Restored);
     }
 
-    /** The pod serves nothing any more, and the others on its machine have still to follow. */
+    /** Returns whether the pod serves nothing and waits for the other pods of its worker. */
     public static boolean hasLeft(NodeMaintenance m) {
+        return hasReadyReason(m, Reason.WaitingForRelease);
+    }
+
+    private static boolean hasReadyReason(NodeMaintenance m, Reason reason) {
         return answered(m)
                 && m.getMetadata().getDeletionTimestamp() == null
                 && ConditionList.find(m, ConditionType.Ready)
-                        .map(Condition::getReason)
-                        .filter(Reason.WaitingForRelease.name()::equals)
+                        .filter(c -> c.getReason().equals(reason.name()))
                         .isPresent();
     }
 
-    /** The condition is there, and True. */
+    /** Returns whether the condition exists and is True. */
     public static boolean is(NodeMaintenance m, ConditionType type) {
         return ConditionList.find(m, type)
                 .map(Condition::getStatus)
@@ -95,16 +91,16 @@ public final class Reported {
                 .isPresent();
     }
 
-    /** The status tells of this very generation the plan of a dry run, or a refusal, that rests on what was counted. */
+    /** Returns whether the present status has a dry-run plan or a refusal that depends on the counted contents of slots. */
     public static boolean restsOnCount(NodeMaintenance m) {
         return answered(m)
                 && ((Intent.dryRun(m) && !m.getStatus().getPlan().isEmpty())
                         || ConditionList.find(m, ConditionType.Stalled)
-                                .filter(c -> COUNTED.contains(c.getReason()))
+                                .filter(c -> REFUSALS_FROM_COUNTS.contains(c.getReason()))
                                 .isPresent());
     }
 
-    /** What the planner has to know of the resource. Since when its pod is closed stands in the status of a maintenance that has begun. */
+    /** Builds the planner's request. Once the maintenance has begun, the time at which the pod was closed comes from the status. */
     public static Request request(NodeMaintenance m, Instant now) {
         NodeMaintenanceSpec spec = m.getSpec();
         String since = restoresFrom(m)
@@ -126,7 +122,10 @@ public final class Reported {
                 replicaUntil(m, now));
     }
 
-    /** The status keeps the time of a promotion, so that a new process does not begin to wait anew. Restored is there on the way out. */
+    /**
+     * Returns when the node was last a replica. The status keeps the time of a promotion, so a restart does not begin the wait again.
+     * The result is empty while leaving, which the presence of the condition Restored shows.
+     */
     private static Optional<Instant> replicaUntil(NodeMaintenance m, Instant now) {
         if (!notedBegun(m) || ConditionList.find(m, ConditionType.Restored).isPresent()) {
             return Optional.empty();

@@ -1,2 +1,2 @@
-/** What a NodeMaintenance asks for, and what it says itself. */
+/** Reads the spec, metadata and status of a NodeMaintenance. */
 package dev.redismaintenance.operator.resource;

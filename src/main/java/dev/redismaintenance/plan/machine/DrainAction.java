@@ -1,18 +1,18 @@
 package dev.redismaintenance.plan.machine;
 
-/** What is to be done for the automatic maintenances of one namespace: one change, then another look. */
+/** One change to the automatic maintenances of a namespace. The next one is planned from a new observation. */
 public sealed interface DrainAction {
 
-    /** A NodeMaintenance is made for the Kubernetes Node. */
+    /** Creates a NodeMaintenance for the Kubernetes Node. */
     record Begin(String machine, String why) implements DrainAction {}
 
     /**
-     * The automatic NodeMaintenance is deleted, which restores all.
+     * Deletes an automatic NodeMaintenance, which restores the cluster.
      *
-     * @param stay pods that run on other machines by now stay there
+     * @param stay whether pods that have moved to other workers stay there
      */
     record End(String maintenance, String why, boolean stay) implements DrainAction {}
 
-    /** The cordon is over, and with it that a person did not want the maintenance. */
+    /** Removes the note that a person has declined the maintenance, because the cordon has ended. */
     record Forget(String machine) implements DrainAction {}
 }

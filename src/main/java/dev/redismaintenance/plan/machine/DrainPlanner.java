@@ -10,32 +10,30 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * For which Kubernetes Node does a maintenance begin by itself, or end?
+ * Decides which automatic maintenance of a namespace starts or ends next. This is a pure function.
  *
  * <ol>
- * <li>A person who deletes an automatic one has decided for the time of this cordon.</li>
- * <li>One ends when its Kubernetes Node is schedulable again or gone; then pods that were drained return to it. It also ends when all its
- * pods run elsewhere, and they stay there: at once where the machine will be removed or another one is waiting, for its pods have to serve
- * before those can leave; else after {@link #AWAY}.</li>
- * <li>One after another: the next begins when the pods of the one before have left their machine, and as far as others have taken them,
- * are ready there.</li>
- * <li>Programs drain several machines in an order of their own, and nothing tells which. So when nobody has come for the pods of one for
- * {@link #TURN}, and others wait, it ends and the next has its turn. Each comes again until all are drained.</li>
+ * <li>An automatic maintenance that a person has deleted is not created again during the same cordon.</li>
+ * <li>A maintenance ends when its worker is schedulable again or gone, and the drained pods return. It also ends when all its pods run
+ * elsewhere, and then they stay there. That happens after {@link #AWAY}, or at once if the worker will be removed or another worker is
+ * waiting: these pods must serve before the next ones can leave.</li>
+ * <li>Maintenances run one after another. The next starts when the pods of the previous one have left their worker, and those that were
+ * scheduled elsewhere are ready.</li>
+ * <li>Drain tools choose their own order of workers and do not publish it. So if no pod is evicted for {@link #TURN} while other workers
+ * wait, the maintenance ends and the next starts. Each worker gets further turns until all are drained.</li>
  * </ol>
- *
- * <p>A pure function of one look at a namespace.
  */
 public final class DrainPlanner {
-    /** Drains ask again every few seconds; cluster-autoscaler gives up after two minutes. */
+    /** How long a worker keeps its turn unused. Drains retry every few seconds; cluster-autoscaler gives up after two minutes. */
     public static final Duration TURN = Duration.ofSeconds(30);
 
-    /** A reboot takes less. */
+    /** How long moved pods stay in maintenance while their worker may return. A reboot takes less. */
     public static final Duration AWAY = Duration.ofMinutes(15);
 
-    /** A pod that was evicted is made anew and placed within seconds, where there is a place. */
-    static final Duration PLACED = Duration.ofSeconds(10);
+    /** How long to wait for an evicted pod to be scheduled. That takes seconds if a worker has room. */
+    static final Duration SCHEDULING_TIME = Duration.ofSeconds(10);
 
-    /** The one before is seen to be gone before it is seen that a person wanted that. */
+    /** The pause between two turns of a worker. A deletion becomes visible before the note that a person has declined the maintenance. */
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     private final List<Leaving> leaving;
@@ -43,14 +41,14 @@ public final class DrainPlanner {
     private final Set<String> declined;
 
     /**
-     * A Kubernetes Node that is about to go.
+     * A Kubernetes Node that is about to be drained.
      *
-     * @param why     in words
-     * @param certain it will be removed, and not only serviced
-     * @param since   it has been so for this long
-     * @param pods    pods run there that ask for automatic maintenance
-     * @param taken   a person's NodeMaintenance names it
-     * @param waited  since its last turn
+     * @param why     the reason, for messages
+     * @param certain the worker will be removed, not only serviced
+     * @param since   how long it has been about to be drained
+     * @param pods    whether it runs pods that opt in to automatic maintenance
+     * @param taken   whether a person's NodeMaintenance names it
+     * @param waited  the time since its last turn
      */
     public record Leaving(
             String machine,
@@ -61,11 +59,11 @@ public final class DrainPlanner {
             boolean taken,
             Duration waited) {}
 
-    /** Where are the pods of an automatic maintenance? */
+    /** The location of the pods of an automatic maintenance. */
     public enum Pods {
-        /** At least one is on the machine still. */
+        /** At least one pod is still on the worker. */
         HERE,
-        /** None is, and for some there is no other machine so far. */
+        /** All pods have left the worker, and some are not scheduled yet. */
         UNPLACED,
         /** All are on other machines, and not all are ready. */
         ARRIVING,
@@ -76,18 +74,18 @@ public final class DrainPlanner {
     /**
      * An automatic maintenance.
      *
-     * @param quiet  for this long it has been in maintenance, or has waited for a person; nothing while it gets on
-     * @param away   since the last pod has left the machine
-     * @param ending it is being deleted
+     * @param quiet  how long it has been Ready or has waited for a person; zero while it makes progress
+     * @param away   the time since the last pod left the worker
+     * @param ending whether it is being deleted
      */
     public record Running(
             String maintenance, String machine, Duration quiet, Pods pods, Duration away, boolean ending) {
-        /** Nobody else's pods leave before. */
-        boolean holdsUp() {
+        /** Returns whether the next maintenance must wait for this one. */
+        boolean blocksNext() {
             return ending
                     || switch (pods) {
                         case HERE -> true;
-                        case UNPLACED -> away.compareTo(PLACED) < 0;
+                        case UNPLACED -> away.compareTo(SCHEDULING_TIME) < 0;
                         case ARRIVING -> away.compareTo(AWAY) < 0;
                         case ELSEWHERE -> false;
                     };
@@ -101,46 +99,44 @@ public final class DrainPlanner {
     }
 
     /**
-     * @param declined  Kubernetes Nodes for which a person does not want it
-     * @param cordonFor how long a cordon has to last
+     * @param declined  the Kubernetes Nodes whose automatic maintenance a person has deleted
+     * @param cordonFor how long a cordon must last before a maintenance starts
      */
     public static Optional<DrainAction> next(
             List<Leaving> leaving, List<Running> running, Set<String> declined, Duration cordonFor) {
         DrainPlanner p = new DrainPlanner(leaving, running, declined);
-        return Stream.<Supplier<Optional<DrainAction>>>of(p::forget, p::end, () -> p.takeTurns(cordonFor))
+        return Stream.<Supplier<Optional<DrainAction>>>of(
+                        p::forgetDeclined, p::endFinished, () -> p.takeTurns(cordonFor))
                 .flatMap(step -> step.get().stream())
                 .findFirst();
     }
 
-    private Optional<DrainAction> forget() {
+    private Optional<DrainAction> forgetDeclined() {
         return declined.stream()
-                .filter(machine -> leaves(machine).isEmpty())
+                .filter(machine -> findLeaving(machine).isEmpty())
                 .sorted()
                 .findFirst()
                 .map(DrainAction.Forget::new);
     }
 
-    private Optional<DrainAction> end() {
-        return running.stream()
-                .filter(r -> !r.ending())
-                .flatMap(r ->
-                        over(r)
-                                .map(why -> new DrainAction.End(
-                                        r.maintenance(),
-                                        why,
-                                        leaves(r.machine()).isPresent()))
-                                .stream())
-                .map(DrainAction.class::cast)
-                .findFirst();
+    private Optional<DrainAction> endFinished() {
+        for (Running r : running) {
+            Optional<String> why = r.ending() ? Optional.empty() : reasonToEnd(r);
+            if (why.isPresent()) {
+                boolean stay = findLeaving(r.machine()).isPresent();
+                return Optional.of(new DrainAction.End(r.maintenance(), why.get(), stay));
+            }
+        }
+        return Optional.empty();
     }
 
-    private Optional<String> over(Running r) {
-        Optional<Leaving> machine = leaves(r.machine());
+    private Optional<String> reasonToEnd(Running r) {
+        Optional<Leaving> machine = findLeaving(r.machine());
         if (machine.isEmpty()) {
             return Optional.of("Kubernetes Node " + r.machine() + " is schedulable again, or gone");
         }
-        boolean forGood = machine.get().certain() || r.away().compareTo(AWAY) >= 0;
-        return r.pods() == Pods.ELSEWHERE && forGood
+        boolean permanent = machine.get().certain() || r.away().compareTo(AWAY) >= 0;
+        return r.pods() == Pods.ELSEWHERE && permanent
                 ? Optional.of("all its pods run on other Kubernetes Nodes")
                 : Optional.empty();
     }
@@ -160,7 +156,7 @@ public final class DrainPlanner {
             return Optional.empty();
         }
         String waiting = "Kubernetes Node " + next.get().machine() + " is waiting";
-        if (running.stream().noneMatch(r -> r.pods() == Pods.ELSEWHERE || r.holdsUp())) {
+        if (running.stream().noneMatch(r -> r.pods() == Pods.ELSEWHERE || r.blocksNext())) {
             return next.map(l -> new DrainAction.Begin(l.machine(), l.why()));
         }
         return end(r -> r.pods() == Pods.ELSEWHERE, "all its pods run on other Kubernetes Nodes, and " + waiting, true)
@@ -178,7 +174,7 @@ public final class DrainPlanner {
                 .map(r -> new DrainAction.End(r.maintenance(), why, stay));
     }
 
-    private Optional<Leaving> leaves(String machine) {
+    private Optional<Leaving> findLeaving(String machine) {
         return leaving.stream().filter(l -> l.machine().equals(machine)).findFirst();
     }
 }

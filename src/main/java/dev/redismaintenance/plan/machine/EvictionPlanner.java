@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When is a pod of a Kubernetes Node evicted, and what follows? Only pods whose NodeMaintenance has made them serve nothing.
+ * Decides when a pod of a Kubernetes Node is evicted, and what follows. A pod is evicted only once it serves nothing.
  *
  * <ol>
- * <li>On the way in, one whose shard has no copy outside the machine: it is made anew on another one and put back into service there, and
- * the others of its shard can leave after it. Where it does not become ready, it may return, and nothing else is done.</li>
- * <li>When all are in maintenance, and no pod is to be left: all of them.</li>
- * <li>On the way out, one that runs elsewhere: once, so that the scheduler can use the machine again.</li>
+ * <li>While entering, a pod is evicted if its shard has no copy outside the worker. It returns to service on another worker, and then the
+ * rest of its shard can leave. If it does not become ready there, it may return and the maintenance is given up.</li>
+ * <li>With {@code evictPods: Always}, all pods are evicted once all are in maintenance.</li>
+ * <li>While leaving, a pod that runs elsewhere is evicted once, so that the scheduler can put it back.</li>
  * </ol>
  */
 final class EvictionPlanner {
-    /** How long something may be wrong with a pod that was made anew: images are tried again, and the scheduler waits for room. */
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** How long a recreated pod may fail to start: image pulls are retried, and the scheduler waits for room. */
+    static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     private final MachineSituation s;
 
@@ -40,9 +40,10 @@ final class EvictionPlanner {
     }
 
     private Optional<Decision> move(Part p) {
-        Optional<EvictionRecord> asked = asked(p, Purpose.MOVE);
-        // a drain may have evicted it before
-        boolean moved = asked.isPresent() ? !isStill(p, asked.get()) : p.seat().isPresent() && !isHere(p);
+        Optional<EvictionRecord> asked = request(p, Purpose.MOVE);
+        // a drain may have evicted the pod before the operator did
+        boolean moved =
+                asked.isPresent() ? !stillExists(p, asked.get()) : p.seat().isPresent() && !isHere(p);
         if (!moved) {
             return p.state() == State.LEFT
                     ? evict(
@@ -52,7 +53,7 @@ final class EvictionPlanner {
                                     + s.kubernetesNode())
                     : Optional.empty();
         }
-        if (p.seat().filter(PodLocation::ready).isPresent()) {
+        if (isReady(p)) {
             return Optional.of(Decisions.act(
                     new Step.EndPod(p.pod()),
                     Reason.EvictingPods,
@@ -60,33 +61,33 @@ final class EvictionPlanner {
                             + " now runs on Kubernetes Node "
                             + p.seat().flatMap(PodLocation::machine).orElse("?") + " and returns to service there"));
         }
-        Optional<String> wrong = p.seat().flatMap(PodLocation::standstill);
-        String told = "pod " + p.pod() + " was evicted and is not ready on another Kubernetes Node yet"
-                + wrong.map(w -> ": " + w).orElse("");
+        Optional<String> cause = unreadyCause(p);
+        String message = "pod " + p.pod() + " was evicted and is not ready on another Kubernetes Node yet"
+                + cause.map(w -> ": " + w).orElse("");
         return Optional.of(
-                wrong.isPresent()
-                                && asked.filter(e -> e.age().compareTo(PATIENCE) >= 0)
+                cause.isPresent()
+                                && asked.filter(e -> e.age().compareTo(START_TIMEOUT) >= 0)
                                         .isPresent()
                         ? Decisions.act(
                                 new Step.GiveUp(p.pod(), asked.get().uid()),
                                 Reason.NotReadyElsewhere,
-                                told + "; the maintenance is given up")
-                        : Decisions.wait(Reason.EvictingPods, told));
+                                message + "; the maintenance is given up")
+                        : Decisions.wait(Reason.EvictingPods, message));
     }
 
-    /** A pod has not become ready elsewhere: the cluster is to be no worse off than before, so it may return, and all serve again. */
-    Optional<Decision> takeBack() {
+    /** Undoes the maintenance after a moved pod did not become ready, so that the cluster is no worse off than before. */
+    Optional<Decision> rollBack() {
         Optional<EvictionRecord> givenUp = s.evicting().asked().stream()
                 .filter(e -> e.purpose() == Purpose.GIVEN_UP)
                 .findFirst();
         return givenUp.map(e ->
-                takeBack("pod " + e.pod() + " had to move to another Kubernetes Node, because its shard has no copy "
+                rollBack("pod " + e.pod() + " had to move to another Kubernetes Node, because its shard has no copy "
                         + "outside "
                         + s.kubernetesNode()
                         + ", but did not become ready there"));
     }
 
-    private Decision takeBack(String why) {
+    private Decision rollBack(String why) {
         if (s.ours() && s.cordon().filter(Cordon::unschedulable).isPresent()) {
             return Decisions.act(
                     new Step.UncordonNode(),
@@ -94,19 +95,13 @@ final class EvictionPlanner {
                     why + "; uncordoning Kubernetes Node " + s.kubernetesNode() + ", so that it can return");
         }
         for (Part p : MachineReturn.lastFirst(s.parts())) {
-            if (!p.state().ending() && p.seat().filter(PodLocation::ready).isPresent()) {
+            if (!p.state().ending() && isReady(p)) {
                 return Decisions.act(
                         new Step.EndPod(p.pod()),
                         Reason.NotReadyElsewhere,
                         why + "; pod " + p.pod() + " returns to service");
             }
-            boolean elsewhere = p.seat()
-                    .flatMap(PodLocation::machine)
-                    .filter(m -> !m.equals(s.kubernetesNode()))
-                    .isPresent();
-            if (!p.state().ending()
-                    && elsewhere
-                    && asked(p, Purpose.RETURN).filter(e -> !isStill(p, e)).isEmpty()) {
+            if (!p.state().ending() && isElsewhere(p) && !wasEvicted(p, Purpose.RETURN)) {
                 return evict(p, Purpose.RETURN, "it does not become ready on its Kubernetes Node, and may return")
                         .orElseThrow();
             }
@@ -123,18 +118,16 @@ final class EvictionPlanner {
                                         + "delete this NodeMaintenance and create it again"
                                 : "; not back yet: " + String.join(", ", away)
                                         + s.parts().stream()
-                                                .flatMap(p -> p.seat().stream())
-                                                .flatMap(seat -> seat.standstill().stream())
+                                                .flatMap(p -> unreadyCause(p).stream())
                                                 .findFirst()
                                                 .map(w -> " (" + w + ")")
                                                 .orElse("")
                                         + foreign));
     }
 
-    Optional<Decision> empty() {
+    Optional<Decision> evictAll() {
         return s.parts().stream()
-                .filter(p -> isHere(p) && s.evicting().empties(p.pod()))
-                .filter(p -> asked(p, Purpose.EMPTY).filter(e -> !isStill(p, e)).isEmpty())
+                .filter(p -> isHere(p) && s.evicting().empties(p.pod()) && !wasEvicted(p, Purpose.EMPTY))
                 .findFirst()
                 .flatMap(p -> evict(
                         p,
@@ -142,53 +135,61 @@ final class EvictionPlanner {
                         "it is in maintenance, and all pods must leave Kubernetes Node " + s.kubernetesNode()));
     }
 
-    /** Before it comes back: it is closed still. Where it does not become ready it comes back all the same, which tells of it. */
-    Optional<Decision> sendHome(Part p) {
-        Optional<EvictionRecord> asked = asked(p, Purpose.RETURN);
-        if (asked.isPresent() && !isStill(p, asked.get())) {
-            return p.seat().filter(PodLocation::ready).isPresent()
-                            || asked.get().age().compareTo(PATIENCE) >= 0
+    /** Evicts a moved pod before its maintenance ends. If the pod does not become ready, that maintenance ends anyway and reports it. */
+    Optional<Decision> evictToReturn(Part p) {
+        Optional<EvictionRecord> asked = request(p, Purpose.RETURN);
+        if (asked.isPresent() && !stillExists(p, asked.get())) {
+            return isReady(p) || asked.get().age().compareTo(START_TIMEOUT) >= 0
                     ? Optional.empty()
                     : Optional.of(Decisions.wait(
                             Reason.EvictingPods,
                             "pod " + p.pod() + " was evicted, so that it can return to Kubernetes Node "
                                     + s.kubernetesNode() + ", and is not ready yet"
-                                    + p.seat()
-                                            .flatMap(PodLocation::standstill)
-                                            .map(w -> ": " + w)
-                                            .orElse("")));
+                                    + unreadyCause(p).map(w -> ": " + w).orElse("")));
         }
-        boolean open = s.cordon().filter(c -> !c.unschedulable()).isPresent();
-        // one that no machine has taken yet can be placed here as it is
-        boolean away = p.seat()
-                .flatMap(PodLocation::machine)
-                .filter(m -> !m.equals(s.kubernetesNode()))
-                .isPresent();
-        Optional<String> homeward = Optional.ofNullable(s.evicting().homeward().get(p.pod()))
-                .filter(why -> open && s.evicting().whenNeeded() && away);
-        return homeward.flatMap(
-                why -> evict(p, Purpose.RETURN, "it can return to Kubernetes Node " + s.kubernetesNode() + "; " + why));
+        boolean schedulable = s.cordon().filter(c -> !c.unschedulable()).isPresent();
+        // a pod that is not scheduled yet needs no eviction to return
+        return Optional.ofNullable(s.evicting().returnReasons().get(p.pod()))
+                .filter(why -> schedulable && s.evicting().whenNeeded() && isElsewhere(p))
+                .flatMap(why -> evict(
+                        p, Purpose.RETURN, "it can return to Kubernetes Node " + s.kubernetesNode() + "; " + why));
     }
 
     private Optional<Decision> evict(Part p, Purpose purpose, String why) {
         return p.seat()
-                .map(seat -> seat.terminating()
+                .map(location -> location.terminating()
                         ? Decisions.wait(Reason.EvictingPods, "pod " + p.pod() + " is being deleted")
                         : Decisions.act(
-                                new Step.EvictPod(p.pod(), seat.uid(), purpose),
+                                new Step.EvictPod(p.pod(), location.uid(), purpose),
                                 Reason.EvictingPods,
                                 "evicting pod " + p.pod() + ": " + why));
     }
 
-    private Optional<EvictionRecord> asked(Part p, Purpose purpose) {
+    private Optional<EvictionRecord> request(Part p, Purpose purpose) {
         return s.evicting().asked().stream()
                 .filter(e -> e.pod().equals(p.pod()) && e.purpose() == purpose)
                 .findFirst();
     }
 
-    /** The very pod that was to go is still there. */
-    private static boolean isStill(Part p, EvictionRecord asked) {
-        return p.seat().filter(seat -> seat.uid().equals(asked.uid())).isPresent();
+    /** Returns whether the pod that was to be evicted still exists, with the same UID. */
+    private static boolean stillExists(Part p, EvictionRecord asked) {
+        return p.seat().filter(location -> location.uid().equals(asked.uid())).isPresent();
+    }
+
+    private boolean wasEvicted(Part p, Purpose purpose) {
+        return request(p, purpose).filter(e -> !stillExists(p, e)).isPresent();
+    }
+
+    private static boolean isReady(Part p) {
+        return p.seat().filter(PodLocation::ready).isPresent();
+    }
+
+    private static Optional<String> unreadyCause(Part p) {
+        return p.seat().flatMap(PodLocation::unreadyCause);
+    }
+
+    private boolean isElsewhere(Part p) {
+        return p.seat().flatMap(PodLocation::machine).isPresent() && !isHere(p);
     }
 
     private boolean isHere(Part p) {

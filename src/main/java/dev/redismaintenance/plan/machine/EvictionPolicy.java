@@ -6,29 +6,29 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the maintenance of a whole Kubernetes Node may do to pods beyond their servers.
+ * The evictions that the maintenance of a Kubernetes Node may request, and those that it has requested.
  *
- * @param whenNeeded a pod may be evicted where its shard could not leave the machine otherwise, and to bring it back
- * @param always     each pod is evicted when all are in maintenance
- * @param unowned    pods that nothing would recreate: they are never evicted, as {@code kubectl drain} refuses it without {@code --force}
- * @param asked      evictions that were asked for
- * @param homeward   by pod that runs elsewhere than it was recorded, why it is to return
+ * @param whenNeeded    a pod may be evicted if its shard cannot leave the worker otherwise, and to bring it back
+ * @param always        every pod is evicted once all are in maintenance
+ * @param unowned       pods without a controller: they are never evicted, as {@code kubectl drain} refuses it without {@code --force}
+ * @param asked         the evictions requested so far
+ * @param returnReasons by pod, why it should return from another worker
  */
 public record EvictionPolicy(
         boolean whenNeeded,
         boolean always,
         Set<String> unowned,
         List<EvictionRecord> asked,
-        Map<String, String> homeward) {
+        Map<String, String> returnReasons) {
     public static final EvictionPolicy NEVER = new EvictionPolicy(false, false, Set.of(), List.of(), Map.of());
 
     public EvictionPolicy {
         unowned = Set.copyOf(unowned);
         asked = List.copyOf(asked);
-        homeward = Map.copyOf(homeward);
+        returnReasons = Map.copyOf(returnReasons);
     }
 
-    /** Is this one evicted when all are in maintenance? */
+    /** Returns whether the pod is evicted once all pods are in maintenance. */
     boolean empties(String pod) {
         return always && !unowned.contains(pod);
     }

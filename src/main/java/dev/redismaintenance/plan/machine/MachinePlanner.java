@@ -55,8 +55,8 @@ public final class MachinePlanner {
         Supplier<Optional<Decision>> tell = () -> p.tell(Reason.EnteringNodes, Part::begun);
         Stream<Supplier<Optional<Decision>>> steps = dryRun
                 ? Stream.of(p::exists, tell, () -> p.underWay(true), p::troubled, p::rehearsed, p::planned)
-                : Stream.of(p::exists, evictions::takeBack, p::closeAgain, tell, evictions::move, () -> p.underWay(false), p::troubled,
-                        p::rehearsed, p::cordon, p::next, p::awaitRelease, evictions::empty);
+                : Stream.of(p::exists, evictions::rollBack, p::closeAgain, tell, evictions::move, () -> p.underWay(false), p::troubled,
+                        p::rehearsed, p::cordon, p::next, p::awaitRelease, evictions::evictAll);
         return steps.flatMap(step -> step.get().stream()).findFirst().orElseGet(p::in);
     }
 
@@ -311,7 +311,7 @@ public final class MachinePlanner {
         Optional<Decision> wait = left.stream().filter(p -> p.state() == State.ENDING).findFirst()
                 .map(p -> Decisions.wait(Reason.LeavingNodes, "pod " + p.pod() + ": " + p.message()));
         Optional<Decision> next = left.stream().filter(p -> !p.state().ending()).findFirst()
-                .map(p -> new EvictionPlanner(s).sendHome(p)
+                .map(p -> new EvictionPlanner(s).evictToReturn(p)
                 .orElseGet(() -> Decisions.act(new Step.EndPod(p.pod()), Reason.LeavingNodes,
                 "pod " + p.pod() + " returns to service; " + Plural.of(left.size(), "pod") + " left")));
         return wait.or(() -> next).or(() -> left.stream().findFirst()

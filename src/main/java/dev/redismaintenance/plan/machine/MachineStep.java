@@ -5,9 +5,9 @@ import dev.redismaintenance.plan.rehearsal.Rehearsal;
 import java.util.List;
 
 /**
- * One step of what a dry run foresees for the whole Kubernetes Node.
+ * One step in the dry-run plan for a whole Kubernetes Node.
  *
- * @param target the Kubernetes Node or the pod
- * @param within what comes of it at the pod, as far as that is foreseen
+ * @param target the name of the Kubernetes Node or the pod
+ * @param within the resulting steps of the pod's own maintenance, as far as they can be predicted
  */
 public record MachineStep(Step step, String target, String message, List<Rehearsal.Foreseen> within) {}

@@ -3,10 +3,10 @@ package dev.redismaintenance.plan.machine;
 import java.util.Optional;
 
 /**
- * Where a pod is now.
+ * The present worker and readiness of a pod.
  *
- * @param machine    the Kubernetes Node that it is bound to; empty while no one takes it
- * @param standstill why it does not become ready, where something is wrong
+ * @param machine      the Kubernetes Node that the pod is bound to; empty until it is scheduled
+ * @param unreadyCause why the pod does not become ready, if something is wrong
  */
 public record PodLocation(
-        String uid, Optional<String> machine, boolean ready, boolean terminating, Optional<String> standstill) {}
+        String uid, Optional<String> machine, boolean ready, boolean terminating, Optional<String> unreadyCause) {}

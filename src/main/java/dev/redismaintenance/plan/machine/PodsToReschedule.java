@@ -11,21 +11,21 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Which pods have to run on another machine, so that their shards can leave this one?
+ * Finds the pods that must move to another worker before their shards can leave this one.
  *
- * <p>A shard needs a copy elsewhere, and as many replicas beside it as its {@code min-replicas-to-write} demands. What it lacks is made up
- * for by its replicas on the machine: they disturb nobody when they move. Its primary moves only where they cannot. A shard without
- * replicas gives its slots to other primaries; only where all of these are on the machine too, one of them moves first.
+ * <p>A shard needs one copy elsewhere, plus as many replicas as its {@code min-replicas-to-write} demands. Its replicas on this worker
+ * move to fill the gap, because that disturbs no client. Its primary moves only if they cannot. A shard without replicas gives its slots
+ * to other primaries. If all of those are on this worker too, one of them moves first.
  */
 public final class PodsToReschedule {
     private PodsToReschedule() {}
 
     /**
-     * @param name  of the shard's primary
-     * @param anyOf pods that could move, the best first
-     * @param count how many of them have to
+     * @param primary the name of the shard's primary
+     * @param anyOf   the pods that could move, the best first
+     * @param count   how many of them must move
      */
-    public record Need(String name, List<String> anyOf, int count) {
+    public record Need(String primary, List<String> anyOf, int count) {
         public Need {
             anyOf = List.copyOf(anyOf);
         }
@@ -37,19 +37,19 @@ public final class PodsToReschedule {
      */
     public static List<Need> of(ClusterView view, Set<NodeId> here, Set<NodeId> released) {
         List<Need> needs = new ArrayList<>();
-        List<Member> alone = new ArrayList<>();
-        boolean anotherTakes = false;
+        List<Member> withoutCopy = new ArrayList<>();
+        boolean anyShardStays = false;
         for (Member primary : view.voters().toList()) {
             List<Member> shard = view.shardOf(primary.id()).toList();
             long staying = shard.stream()
                     .filter(m -> !here.contains(m.id()) && !released.contains(m.id()) && m.available())
                     .count();
-            anotherTakes |= staying > 0;
-            int demanded = primary.report()
+            anyShardStays |= staying > 0;
+            int minReplicas = primary.report()
                     .flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE))
                     .map(Integer::parseInt)
                     .orElse(0);
-            int lacking = (int) (1 + demanded - staying);
+            int lacking = (int) (1 + minReplicas - staying);
             List<String> replicas = shard.stream()
                     .filter(m -> here.contains(m.id()) && !m.id().equals(primary.id()) && m.available())
                     .flatMap(m -> m.pod().stream())
@@ -65,13 +65,13 @@ public final class PodsToReschedule {
                                 .toList(),
                         Math.min(lacking, replicas.size())));
             } else if (here.contains(primary.id()) && staying == 0 && primary.available()) {
-                alone.add(primary);
+                withoutCopy.add(primary);
             }
         }
-        if (needs.isEmpty() && !anotherTakes && !alone.isEmpty()) {
+        if (needs.isEmpty() && !anyShardStays && !withoutCopy.isEmpty()) {
             needs.add(new Need(
-                    alone.get(0).name(),
-                    alone.stream().map(Member::name).sorted().toList(),
+                    withoutCopy.get(0).name(),
+                    withoutCopy.stream().map(Member::name).sorted().toList(),
                     1));
         }
         return List.copyOf(needs);

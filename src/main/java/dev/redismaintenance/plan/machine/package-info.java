@@ -1,2 +1,2 @@
-/** Whose turn is it on a Kubernetes Node? */
+/** Plans the maintenance of a whole Kubernetes Node: the order of its pods, their evictions, and automatic drains. */
 package dev.redismaintenance.plan.machine;

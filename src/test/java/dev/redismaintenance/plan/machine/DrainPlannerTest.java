@@ -107,7 +107,7 @@ class DrainPlannerTest {
     }
 
     @Test
-    void one_for_which_nobody_comes_leaves_its_turn_to_the_next_and_has_another() {
+    void a_worker_without_evictions_gives_its_turn_to_the_next_and_gets_another() {
         List<Leaving> all = List.of(cordoned("a", 100), cordoned("b", 100));
         assertEquals("a", ((DrainAction.End) next(all, List.of(at("a", 30))).orElseThrow()).maintenance());
         assertEquals(begins("b"), next(List.of(waited(cordoned("a", 101), 1), cordoned("b", 101)), List.of()));
@@ -116,7 +116,7 @@ class DrainPlannerTest {
     }
 
     @Test
-    void the_only_one_stays_for_as_long_as_it_takes() {
+    void a_maintenance_keeps_its_turn_while_no_other_worker_waits() {
         assertEquals(Optional.empty(), next(List.of(cordoned("a", 9999)), List.of(at("a", 9999))));
     }
 
