@@ -160,21 +160,25 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
     /**
      * All that goes down with the target's machine, whether or not another maintenance has to do with it. Once begun that is the
      * machine on which the pod was then: it may be away since, or drained onto another machine, which nobody services. A maintenance
-     * without a snapshot of its own may be for the machine on which the pod is now. The machines of other maintenances of the pod count too.
+     * with neither an owner nor a snapshot of its own may be for the machine on which the pod is now. The machines of other maintenances
+     * of the pod count too.
      */
     public Set<NodeId> machineOfTarget() {
         Set<NodeId> nodes = node().map(Set::of).orElse(Set.of());
         Set<NodeId> down = down(nodes, began());
-        boolean known = recorded.filter(r -> r.by() == Recorded.By.ITSELF).isPresent();
+        boolean known = subject.machine().isPresent() || recorded.filter(r -> r.by() == Recorded.By.ITSELF).isPresent();
         down.addAll(known ? Set.of() : view.withMachines(nodes));
         alsoHeldBy().forEach(p -> down.addAll(down(nodes, p.machine())));
         return down;
     }
 
-    /** The Kubernetes Node on which the pod was when its maintenance began; of a snapshot of a former one only where there is no pod to ask. */
+    /**
+     * The Kubernetes Node that is serviced: the one that the owner names, else the one on which the pod was when its maintenance began.
+     * The snapshot of a former maintenance counts only if there is no pod to ask.
+     */
     public Optional<String> began() {
-        return recorded.filter(Recorded::thisActivation).filter(r -> r.by() != Recorded.By.FORMER || pod().isEmpty())
-                .flatMap(r -> r.placement().machine());
+        return subject.machine().or(() -> recorded.filter(Recorded::thisActivation)
+                .filter(r -> r.by() != Recorded.By.FORMER || pod().isEmpty()).flatMap(r -> r.placement().machine()));
     }
 
     /** What is not counted on while the target stays. */

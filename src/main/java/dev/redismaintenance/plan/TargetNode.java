@@ -10,12 +10,15 @@ import java.util.Optional;
  * @param pod the pod that the request names, if it exists
  * @param node the node ID that the pod's server reports, or else the one in the snapshot
  * @param trouble why the pod's server could not be queried
+ * @param machine the Kubernetes Node that the owner of the maintenance names, if it has an owner
  */
-public record TargetNode(Optional<PodFacts> pod, Optional<NodeId> node, Optional<Trouble> trouble) {
-    public static final TargetNode NOBODY = new TargetNode(Optional.empty(), Optional.empty(), Optional.empty());
+public record TargetNode(
+        Optional<PodFacts> pod, Optional<NodeId> node, Optional<Trouble> trouble, Optional<String> machine) {
+    public static final TargetNode NOBODY =
+            new TargetNode(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /** Returns a copy with another pod, or with newer facts about the same pod. */
     public TargetNode in(Optional<PodFacts> other) {
-        return new TargetNode(other, node, trouble);
+        return new TargetNode(other, node, trouble, machine);
     }
 }

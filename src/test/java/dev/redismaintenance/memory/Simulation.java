@@ -242,7 +242,8 @@ public final class Simulation {
         for (Member m : view.all()) {
             m.report().ifPresent(r -> denied(m).ifPresent(commands -> denied.put(m.id(), commands)));
         }
-        TargetNode subject = new TargetNode(own.map(Probe::pod), node(maintenance.pod(), own), trouble(own, maintenance.pod()));
+        TargetNode subject = new TargetNode(own.map(Probe::pod), node(maintenance.pod(), own), trouble(own, maintenance.pod()),
+                Optional.empty());
         OtherOperations others = new OtherOperations(maintenances.stream().filter(m -> m != maintenance && !m.gone()).map(m -> peer(m, maintenance, probes))
                 .toList(),
                 lentByOthers(maintenance), SlotRanges.union(guests(maintenance).stream().map(Transfer::slots)), List.of(), List.of());

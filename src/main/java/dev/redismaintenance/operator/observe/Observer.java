@@ -153,7 +153,8 @@ public final class Observer {
             Map<NodeId, Denied> denied = preflight ? denied(view) : Map.of();
             SlotRanges ours = choice.recorded().map(r -> r.ours(view)).orElse(SlotRanges.NONE);
             SlotRanges left = memory.leftSlots().look(view, ours, endpoints, servers::keysInSlot, now);
-            TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble());
+            TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble(),
+                    Children.owner(self, all).map(owner -> owner.getSpec().getNodeName()));
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
             List<Peer> peers = Peers.of(self, all, List.copyOf(pods.values()), snapshots, view).stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();

@@ -208,7 +208,7 @@ public record MachineRehearsal(List<One> parts) {
             return s;
         }
         List<Peer> peers = new ArrayList<>(s.peers());
-        peers.removeIf(p -> p.podName().equals(before.pod()));
+        peers.removeIf(p -> p.podName().equals(before.pod()) && !p.released());
         peers.add(new Peer(before.pod(), before.pod(), last.node(), last.began(), Peer.Is.of(Map.of(Peer.Is.WANTING, true, Peer.Is.EARLIER,
                 true,
                 Peer.Is.BEGUN, true, Peer.Is.SETTLED, true, Peer.Is.RELEASED, before.rehearsal().end() instanceof Decision.Done))));

@@ -42,7 +42,7 @@ class OverdueTest {
     private static NodeMaintenanceStatus status(Optional<String> since, String now) {
         Optional<PodFacts> pod = since.map(at -> new PodFacts("cache-2", "u", Optional.empty(), Optional.empty(), Optional.empty(), false, true, true, false,
                 List.of(), Optional.of(new Mark("patch", "kernel patch", at, "snapshot", false))));
-        Situation situation = Situation.NOTHING_SEEN.with(new TargetNode(pod, Optional.empty(), Optional.empty()));
+        Situation situation = Situation.NOTHING_SEEN.with(TargetNode.NOBODY.in(pod));
         return StatusReport.of(resource(), situation, PodDecision.of(new Decision.Wait(Reason.WaitingForPod, "waits", List.of())),
                 java.util.Optional.empty(), false, FOUR_HOURS, now);
     }

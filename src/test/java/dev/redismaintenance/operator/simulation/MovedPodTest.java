@@ -38,11 +38,6 @@ class MovedPodTest {
                 .onMachine(NODE, "cache-0", "cache-3")
                 .onMachine("worker-1", "cache-1", "cache-4")
                 .onMachine(NEW_WORKER, "cache-2"));
-        // the world takes the present worker of a pod without its own snapshot for released, so the invariant is stated
-        // here
-        world.foreignHands();
-        world.eachSecond(
-                () -> world.cluster.assertInvariants(world.ready("patch").equals(READY) ? podsOn(NODE) : List.of()));
     }
 
     /** Gives each pod its own worker. The replica of cache-2 is cache-5. */
@@ -59,12 +54,6 @@ class MovedPodTest {
     private void start(Topology topology) {
         world = new World(topology);
         operator = world.operator();
-    }
-
-    private List<String> podsOn(String worker) {
-        return world.pods.known().stream()
-                .filter(pod -> world.pods.machineOf(pod).equals(worker))
-                .toList();
     }
 
     /** Creates the maintenance of one pod as its owner would. Two operator pods can do so for two owners at the same time. */
@@ -177,13 +166,13 @@ class MovedPodTest {
         world.untilReady(operator, "second", Reason.InMaintenance);
         evictToNewWorker("cache-0");
         turns(world, operator, 20);
-        assertReady("patch", "patch-cache-0", "patch-cache-3", "second", "second-cache-3");
+        assertReady("patch", "patch-cache-0", "patch-cache-3", "second", "second-cache-0", "second-cache-3");
         assertDrainable("cache-0");
         assertDrainable("cache-3");
     }
 
     @Test
-    void the_failure_tolerance_of_the_first_maintenance_counts_the_primary_on_the_new_worker() {
+    void the_failure_tolerance_of_both_maintenances_counts_the_primary_on_the_new_worker() {
         startWithOnePodPerWorker();
         enter(world, operator);
         applyNode(world, "second", NODE, spec -> {});
@@ -191,6 +180,7 @@ class MovedPodTest {
         evictToNewWorker("cache-3");
         turns(world, operator, 20);
         assertEquals(1, toleranceInMaintenance("patch-cache-3"));
+        assertEquals(1, toleranceInMaintenance("second-cache-3"));
     }
 
     @Test
@@ -204,6 +194,7 @@ class MovedPodTest {
         evictToNewWorker("cache-3");
         turns(world, operator, 20);
         assertReady("patch", "patch-cache-3");
+        assertEquals(1, toleranceInMaintenance("patch-cache-3"));
         assertRedundancyCheckOfLastCopy(GateAnswer.Passed);
     }
 
@@ -214,6 +205,7 @@ class MovedPodTest {
         createChild("patch", "cache-3");
         evictToNewWorker("cache-3");
         world.untilReady(operator, "patch-cache-3", Reason.InMaintenance);
+        assertEquals(1, toleranceInMaintenance("patch-cache-3"));
         assertRedundancyCheckOfLastCopy(GateAnswer.Passed);
     }
 

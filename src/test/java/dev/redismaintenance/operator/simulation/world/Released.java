@@ -26,7 +26,7 @@ public final class Released {
         all.stream()
                 .filter(m -> says(m)
                         && Children.owner(m, all).filter(o -> !Intent.wants(o)).isEmpty())
-                .forEach(m -> machines.add(machine(world, m)));
+                .forEach(m -> machines.add(machine(world, Children.owner(m, all).orElse(m))));
         return world.pods.known().stream()
                 .filter(pod -> machines.contains(world.pods.machineOf(pod)))
                 .toList();
@@ -41,7 +41,7 @@ public final class Released {
                         .isPresent();
     }
 
-    /** Where its pod was when it began. */
+    /** Returns the worker that the maintenance names, or on which its pod was when it began. */
     private static String machine(World world, NodeMaintenance m) {
         return Intent.hasNodeName(m)
                 ? m.getSpec().getNodeName()

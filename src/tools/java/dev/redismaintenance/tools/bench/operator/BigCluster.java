@@ -89,7 +89,8 @@ final class BigCluster {
     }
 
     private Candidate asked(int i) {
-        return new Candidate(Situation.NOTHING_SEEN.with(view).with(new TargetNode(Optional.of(pod(i)), Optional.of(id(i)), Optional.empty())),
+        return new Candidate(Situation.NOTHING_SEEN.with(view)
+                .with(new TargetNode(Optional.of(pod(i)), Optional.of(id(i)), Optional.empty(), Optional.empty())),
                 new Request("patch", "uid-" + i, "cache-" + i, "kernel patch", "2026-11-22T20:00:00Z", false, Optional.empty(), true, false));
     }
 
