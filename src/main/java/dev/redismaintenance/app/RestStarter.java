@@ -20,14 +20,20 @@ import java.util.Optional;
 final class RestStarter {
     private Optional<AutoCloseable> server = Optional.empty();
 
-    void start(@Observes StartupEvent started, OperatorConfig config, Vertx vertx, KubernetesClient client, Informers informers) {
+    void start(
+            @Observes StartupEvent started,
+            OperatorConfig config,
+            Vertx vertx,
+            KubernetesClient client,
+            Informers informers) {
         OperatorConfig.Rest rest = config.rest();
         if (rest.clusters().isPresent()) {
             Kubernetes kubernetes = Fabric8Kubernetes.alwaysFresh(client, informers);
             ClusterOverview overview = new ClusterOverview(kubernetes, new JedisServers(), OperatorBeans.questions());
             Path certificate = Path.of(rest.certificate().orElse("/etc/redis-maintenance/rest"));
             int port = Integer.parseInt(rest.port().orElse("9443").strip());
-            RestServer.Settings settings = new RestServer.Settings(rest.clusters().get(), certificate, rest.host().orElse("0.0.0.0"), port);
+            RestServer.Settings settings = new RestServer.Settings(
+                    rest.clusters().get(), certificate, rest.host().orElse("0.0.0.0"), port);
             server = Optional.of(new RestServer(vertx, client.getConfiguration(), overview, settings));
         }
     }

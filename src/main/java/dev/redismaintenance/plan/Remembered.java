@@ -11,8 +11,10 @@ import java.util.Set;
  * @param outOfPatience an end with {@code skipShardsRestore} has made no progress for so long that it goes on without the servers
  * @param failover a failover in the namespace whose result is not visible yet
  */
-public record Remembered(Reverted reverted, boolean outOfPatience, Optional<Failover> failover, ElectionPause elections) {
-    public static final Remembered NOTHING = new Remembered(Reverted.NOTHING, false, Optional.empty(), ElectionPause.NONE);
+public record Remembered(
+        Reverted reverted, boolean outOfPatience, Optional<Failover> failover, ElectionPause elections) {
+    public static final Remembered NOTHING =
+            new Remembered(Reverted.NOTHING, false, Optional.empty(), ElectionPause.NONE);
 
     /**
      * The changes that another program has reverted twice. The operator does not make them a third time.
@@ -29,5 +31,11 @@ public record Remembered(Reverted reverted, boolean outOfPatience, Optional<Fail
      * @param watched the node that shows the result
      * @param serves whether that node owns slots afterwards
      */
-    public record Failover(String maintenance, Optional<Step.Handover> handover, NodeId watched, boolean serves, Instant asked, int tries) {}
+    public record Failover(
+            String maintenance,
+            Optional<Step.Handover> handover,
+            NodeId watched,
+            boolean serves,
+            Instant asked,
+            int tries) {}
 }

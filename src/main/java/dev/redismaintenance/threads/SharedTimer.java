@@ -14,11 +14,13 @@ public final class SharedTimer implements AutoCloseable {
     /** Automatic drains may wait for the API server. The second thread keeps the check of Ready on time. */
     private static final int THREADS = 2;
 
-    private final ScheduledExecutorService executor = Executors.newScheduledThreadPool(THREADS, DaemonThreads.named("timer"));
+    private final ScheduledExecutorService executor =
+            Executors.newScheduledThreadPool(THREADS, DaemonThreads.named("timer"));
 
     /** Repeats a task until it is cancelled, also after it has failed. */
     public Future<?> every(Duration pause, String name, Runnable task) {
-        return executor.scheduleWithFixedDelay(() -> run(name, task), pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+        return executor.scheduleWithFixedDelay(
+                () -> run(name, task), pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private static void run(String name, Runnable task) {

@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks which namespaces automatic drains concern, and runs the {@link DrainLoop} for each. Every operator pod does this. */
-public record AutomaticDrains(DrainSource source, DrainLoop loop, OperatorMemory memory, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
+public record AutomaticDrains(
+        DrainSource source, DrainLoop loop, OperatorMemory memory, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticDrains.class);
 
     public void start(SharedTimer timer) {
@@ -39,7 +40,8 @@ public record AutomaticDrains(DrainSource source, DrainLoop loop, OperatorMemory
         }
         loop.see(machines.get());
         for (String namespace : namespaces) {
-            DrainLoop.Asking asking = new DrainLoop.Asking(pods.getOrDefault(namespace, Set.of()), sets.getOrDefault(namespace, Set.of()));
+            DrainLoop.Asking asking = new DrainLoop.Asking(
+                    pods.getOrDefault(namespace, Set.of()), sets.getOrDefault(namespace, Set.of()));
             try {
                 loop.turn(namespace, asking, machines.get());
             } catch (KubernetesException e) {
@@ -51,6 +53,7 @@ public record AutomaticDrains(DrainSource source, DrainLoop loop, OperatorMemory
 
     /** An automatic maintenance has to end even if the last annotation is gone, and even if an earlier process has created it. */
     private static boolean isUnfinished(NamespaceMemory namespace) {
-        return !namespace.drains().isEmpty() || namespace.resources().values().stream().anyMatch(ResourceMemory::automatic);
+        return !namespace.drains().isEmpty()
+                || namespace.resources().values().stream().anyMatch(ResourceMemory::automatic);
     }
 }

@@ -62,12 +62,18 @@ public final class DrainLoop {
     /** The pods and StatefulSets of a namespace that have opted in to automatic maintenance, by name. */
     public record Asking(Set<String> pods, Set<String> statefulSets) {
         PodQuery query() {
-            return PodQuery.named(pods).and(PodQuery.ownedBy(statefulSets.stream().map(name -> new Reach.Controller("StatefulSet", name, true)).toList()));
+            return PodQuery.named(pods)
+                    .and(PodQuery.ownedBy(statefulSets.stream()
+                            .map(name -> new Reach.Controller("StatefulSet", name, true))
+                            .toList()));
         }
 
         boolean asks(PodFacts pod) {
             Optional<Reach.Controller> controller = pod.reach().controller();
-            return pods.contains(pod.name()) || controller.filter(c -> c.statefulSet() && statefulSets.contains(c.name())).isPresent();
+            return pods.contains(pod.name())
+                    || controller
+                            .filter(c -> c.statefulSet() && statefulSets.contains(c.name()))
+                            .isPresent();
         }
     }
 
@@ -84,8 +90,14 @@ public final class DrainLoop {
         Set<String> leaving = signals.see(machines);
         waiting.clear();
         for (NamespaceMemory namespace : memory.all()) {
-            // a turn is kept until the Node's note that it was declined is removed, so that the namespace is checked until then
-            namespace.drains().lastTurn().keySet().removeIf(m -> !leaving.contains(m) && !declined(machines, namespace.name()).contains(m));
+            // a turn is kept until the Node's note that it was declined is removed, so that the namespace is checked
+            // until then
+            namespace
+                    .drains()
+                    .lastTurn()
+                    .keySet()
+                    .removeIf(m -> !leaving.contains(m)
+                            && !declined(machines, namespace.name()).contains(m));
             namespace.drains().emptySince().keySet().retainAll(leaving);
         }
     }
@@ -117,18 +129,25 @@ public final class DrainLoop {
         });
         if (other.isEmpty()) {
             namespace.drains().loggedHolders().clear();
-        } else if (!other.get().operator() && namespace.drains().loggedHolders().add(other.get().name())) {
-            LOG.warn("automatic maintenance in namespace {} waits: {}", name, other.get().message());
+        } else if (!other.get().operator()
+                && namespace.drains().loggedHolders().add(other.get().name())) {
+            LOG.warn(
+                    "automatic maintenance in namespace {} waits: {}",
+                    name,
+                    other.get().message());
         }
     }
 
-    private Optional<DrainAction> next(NamespaceMemory known, Asking asking, List<Machine> machines) throws KubernetesException {
+    private Optional<DrainAction> next(NamespaceMemory known, Asking asking, List<Machine> machines)
+            throws KubernetesException {
         String namespace = known.name();
         Map<Machine, String> reasons = new HashMap<>();
         for (Machine m : machines) {
             signals.why(m, namespace).ifPresent(reason -> reasons.put(m, reason));
         }
-        List<NodeMaintenance> all = kubernetes.maintenances(namespace).stream().filter(Intent::hasNodeName).toList();
+        List<NodeMaintenance> all = kubernetes.maintenances(namespace).stream()
+                .filter(Intent::hasNodeName)
+                .toList();
         List<NodeMaintenance> automatic = all.stream().filter(Automatic::is).toList();
         Set<String> declined = declined(machines, namespace);
         if (automatic.isEmpty() && reasons.isEmpty() && declined.isEmpty()) {
@@ -137,24 +156,37 @@ public final class DrainLoop {
         List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
         List<PodFacts> optedIn = pods.stream().filter(asking::asks).toList();
         // a maintenance that is over, given up or a dry run drains nothing
-        Set<String> manual = all.stream().filter(m -> !Automatic.is(m) && Reported.holds(m)).map(m -> m.getSpec().getNodeName()).collect(Collectors.toSet());
+        Set<String> manual = all.stream()
+                .filter(m -> !Automatic.is(m) && Reported.holds(m))
+                .map(m -> m.getSpec().getNodeName())
+                .collect(Collectors.toSet());
         Map<String, Instant> lastTurn = known.drains().lastTurn();
         automatic.forEach(m -> lastTurn.put(m.getSpec().getNodeName(), clock.instant()));
         List<DrainPlanner.Leaving> leaving = new ArrayList<>();
         reasons.forEach((m, reason) -> {
-            if (on(m.name(), optedIn).anyMatch(p -> p.mark().filter(Mark::drainable).isEmpty())) {
+            if (on(m.name(), optedIn)
+                    .anyMatch(p -> p.mark().filter(Mark::drainable).isEmpty())) {
                 waiting.put(new Place(namespace, m.name()), signals.since(m));
             }
-            leaving.add(new DrainPlanner.Leaving(m.name(), reason, m.removal().isPresent(), signals.since(m),
-                    on(m.name(), optedIn).findAny().isPresent(), manual.contains(m.name()),
+            leaving.add(new DrainPlanner.Leaving(
+                    m.name(),
+                    reason,
+                    m.removal().isPresent(),
+                    signals.since(m),
+                    on(m.name(), optedIn).findAny().isPresent(),
+                    manual.contains(m.name()),
                     Optional.ofNullable(lastTurn.get(m.name())).map(this::since).orElse(NEVER)));
         });
-        List<DrainPlanner.Running> running = automatic.stream().map(m -> running(m, pods, known.drains())).toList();
+        List<DrainPlanner.Running> running =
+                automatic.stream().map(m -> running(m, pods, known.drains())).toList();
         return DrainPlanner.next(leaving, running, declined, settings.cordonFor());
     }
 
     private static Set<String> declined(List<Machine> machines, String namespace) {
-        return machines.stream().filter(m -> m.declined().contains(namespace)).map(Machine::name).collect(Collectors.toSet());
+        return machines.stream()
+                .filter(m -> m.declined().contains(namespace))
+                .map(Machine::name)
+                .collect(Collectors.toSet());
     }
 
     private static Stream<PodFacts> on(String machine, List<PodFacts> pods) {
@@ -179,12 +211,16 @@ public final class DrainLoop {
     }
 
     private static DrainPlanner.Pods where(NodeMaintenance m, List<PodFacts> pods) {
-        List<NodeStatus> nodes = m.getStatus() == null ? List.of() : m.getStatus().getNodes();
-        List<PodFacts> found = nodes.stream().flatMap(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods).stream()).toList();
+        List<NodeStatus> nodes =
+                m.getStatus() == null ? List.of() : m.getStatus().getNodes();
+        List<PodFacts> found = nodes.stream()
+                .flatMap(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods).stream())
+                .toList();
         if (nodes.isEmpty() || on(m.getSpec().getNodeName(), found).findAny().isPresent()) {
             return DrainPlanner.Pods.HERE;
         }
-        if (found.size() < nodes.size() || found.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
+        if (found.size() < nodes.size()
+                || found.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
             return DrainPlanner.Pods.UNPLACED;
         }
         return found.stream().allMatch(PodFacts::ready) ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
@@ -192,9 +228,12 @@ public final class DrainLoop {
 
     /** Returns for how long the maintenance has been Ready or Stalled. */
     private Duration quiet(NodeMaintenance m) {
-        return ConditionList.find(m, ConditionType.Ready).filter(c -> c.getStatus() == ConditionStatus.True)
-                .or(() -> ConditionList.find(m, ConditionType.Stalled)).map(Condition::getLastTransitionTime)
-                .map(time -> since(Instant.parse(time))).orElse(Duration.ZERO);
+        return ConditionList.find(m, ConditionType.Ready)
+                .filter(c -> c.getStatus() == ConditionStatus.True)
+                .or(() -> ConditionList.find(m, ConditionType.Stalled))
+                .map(Condition::getLastTransitionTime)
+                .map(time -> since(Instant.parse(time)))
+                .orElse(Duration.ZERO);
     }
 
     private void act(String namespace, DrainAction action) throws KubernetesException {
@@ -202,7 +241,10 @@ public final class DrainLoop {
         if (action instanceof DrainAction.Begin begin) {
             kubernetes.createMaintenance(maintenance(namespace, begin));
         } else if (action instanceof DrainAction.End end) {
-            NodeMaintenance m = kubernetes.maintenances(namespace).stream().filter(one -> one.getMetadata().getName().equals(end.maintenance())).findFirst().orElseThrow();
+            NodeMaintenance m = kubernetes.maintenances(namespace).stream()
+                    .filter(one -> one.getMetadata().getName().equals(end.maintenance()))
+                    .findFirst()
+                    .orElseThrow();
             if (end.stay()) {
                 m.getSpec().setEvictPods(EvictPods.Never);
                 kubernetes.changeMaintenance(m);
@@ -219,7 +261,11 @@ public final class DrainLoop {
     /** The drain evicts the pods. The maintenance evicts one only if its shard cannot leave otherwise. */
     private NodeMaintenance maintenance(String namespace, DrainAction.Begin begin) throws KubernetesException {
         NodeMaintenance m = new NodeMaintenance();
-        m.setMetadata(new ObjectMetaBuilder().withNamespace(namespace).withName(freeName(namespace, begin.machine())).withLabels(Map.of(Automatic.LABEL, "true")).build());
+        m.setMetadata(new ObjectMetaBuilder()
+                .withNamespace(namespace)
+                .withName(freeName(namespace, begin.machine()))
+                .withLabels(Map.of(Automatic.LABEL, "true"))
+                .build());
         m.setSpec(new NodeMaintenanceSpec());
         m.getSpec().setNodeName(begin.machine());
         m.getSpec().setReason(begin.why());
@@ -233,8 +279,12 @@ public final class DrainLoop {
     private String freeName(String namespace, String machine) throws KubernetesException {
         Set<String> names = kubernetes.maintenances(namespace).stream()
                 .filter(m -> !(Automatic.is(m) && machine.equals(m.getSpec().getNodeName())))
-                .map(m -> m.getMetadata().getName()).collect(Collectors.toSet());
+                .map(m -> m.getMetadata().getName())
+                .collect(Collectors.toSet());
         Stream<String> numbered = IntStream.iterate(2, i -> i + 1).mapToObj(i -> machine + "-automatic-" + i);
-        return Stream.concat(Stream.of(machine, machine + "-automatic"), numbered).filter(name -> !names.contains(name)).findFirst().orElseThrow();
+        return Stream.concat(Stream.of(machine, machine + "-automatic"), numbered)
+                .filter(name -> !names.contains(name))
+                .findFirst()
+                .orElseThrow();
     }
 }

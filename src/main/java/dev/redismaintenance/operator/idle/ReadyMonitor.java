@@ -36,6 +36,7 @@ public final class ReadyMonitor {
     private static final Duration FULL_CHECK = Duration.ofSeconds(60);
     /** Only a full observation shows that an unreachable server is back, or that a Kubernetes Node has a new pod. */
     private static final Duration FREQUENT_FULL_CHECK = Duration.ofSeconds(10);
+
     private static final int MOST_SERVERS = 8;
 
     private final Kubernetes kubernetes;
@@ -50,18 +51,27 @@ public final class ReadyMonitor {
     public List<ResourceID> changed(List<NamespaceMemory> namespaces) {
         Map<ResourceID, Baseline> baselines = new HashMap<>();
         for (NamespaceMemory namespace : namespaces) {
-            namespace.resources().forEach((name, memory) -> memory.idle().baseline().ifPresent(b -> baselines.put(new ResourceID(name, namespace.name()), b)));
+            namespace
+                    .resources()
+                    .forEach((name, memory) -> memory.idle()
+                            .baseline()
+                            .ifPresent(b -> baselines.put(new ResourceID(name, namespace.name()), b)));
         }
-        Map<Endpoint, String> answers = probes.of(baselines.values().stream().flatMap(b -> b.servers().stream()).collect(Collectors.toSet()));
+        Map<Endpoint, String> answers = probes.of(
+                baselines.values().stream().flatMap(b -> b.servers().stream()).collect(Collectors.toSet()));
         Map<String, Reading> readings = new HashMap<>();
         namespaces.forEach(n -> readings.put(n.name(), new Reading(kubernetes.version(n.name()), answers)));
-        return baselines.keySet().stream().filter(id -> !stands(baselines.get(id), readings.get(id.getNamespace().orElseThrow()))).toList();
+        return baselines.keySet().stream()
+                .filter(id -> !stands(
+                        baselines.get(id), readings.get(id.getNamespace().orElseThrow())))
+                .toList();
     }
 
     /** Takes the reading that precedes a reconciliation. Whatever changes after it causes another one. */
     public Reading read(String namespace, IdleState idle) {
         Optional<Object> version = kubernetes.version(namespace);
-        return new Reading(version, probes.of(idle.baseline().map(Baseline::servers).orElse(Set.of())));
+        return new Reading(
+                version, probes.of(idle.baseline().map(Baseline::servers).orElse(Set.of())));
     }
 
     /** Returns the time until the next full observation, or empty if one is needed now. */
@@ -80,7 +90,11 @@ public final class ReadyMonitor {
 
     /** Monitors a pod in maintenance. Returns the time until its next full observation, or empty if changes cannot be noticed. */
     public static Optional<Duration> monitorPod(IdleState idle, Reading before, Observation seen, Instant now) {
-        Set<Endpoint> servers = relevantNodes(seen.situation()).map(seen.endpoints()::get).filter(Objects::nonNull).limit(MOST_SERVERS).collect(Collectors.toSet());
+        Set<Endpoint> servers = relevantNodes(seen.situation())
+                .map(seen.endpoints()::get)
+                .filter(Objects::nonNull)
+                .limit(MOST_SERVERS)
+                .collect(Collectors.toSet());
         boolean allAnswer = seen.situation().view().all().stream().allMatch(Member::reachable);
         return monitor(idle, before, servers, allAnswer ? FULL_CHECK : FREQUENT_FULL_CHECK, now);
     }
@@ -90,16 +104,26 @@ public final class ReadyMonitor {
         return monitor(idle, before, Set.of(), FREQUENT_FULL_CHECK, now);
     }
 
-    private static Optional<Duration> monitor(IdleState idle, Reading before, Set<Endpoint> servers, Duration interval, Instant now) {
+    private static Optional<Duration> monitor(
+            IdleState idle, Reading before, Set<Endpoint> servers, Duration interval, Instant now) {
         idle.setBaseline(before.version().map(known -> new Baseline(before, servers, now.plus(interval))));
         return idle.baseline().map(baseline -> interval);
     }
 
     /** Returns the node itself and those that have its shard now. Each of them sees slots change their owner, and nodes fail. */
     private static Stream<NodeId> relevantNodes(Situation s) {
-        SlotRanges shard = s.recorded().map(Recorded::placement).map(p -> p.shardSlots(p.node())).orElse(SlotRanges.NONE);
-        List<NodeId> owners = s.view().ownersOf(shard).stream().map(Member::id).sorted().toList();
-        Stream<NodeId> replicas = s.view().all().stream().filter(m -> m.primary().filter(owners::contains).isPresent()).map(Member::id).sorted();
-        return Stream.of(s.node().stream(), owners.stream(), replicas).flatMap(ids -> ids).distinct();
+        SlotRanges shard = s.recorded()
+                .map(Recorded::placement)
+                .map(p -> p.shardSlots(p.node()))
+                .orElse(SlotRanges.NONE);
+        List<NodeId> owners =
+                s.view().ownersOf(shard).stream().map(Member::id).sorted().toList();
+        Stream<NodeId> replicas = s.view().all().stream()
+                .filter(m -> m.primary().filter(owners::contains).isPresent())
+                .map(Member::id)
+                .sorted();
+        return Stream.of(s.node().stream(), owners.stream(), replicas)
+                .flatMap(ids -> ids)
+                .distinct();
     }
 }

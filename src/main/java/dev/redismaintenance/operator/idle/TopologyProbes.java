@@ -36,8 +36,11 @@ final class TopologyProbes {
         probes.values().removeIf(p -> p.answer().isDone() && now - p.asked() >= KEPT.toNanos());
         Map<Endpoint, CompletableFuture<String>> asked = new HashMap<>();
         for (Endpoint endpoint : endpoints) {
-            Probe probe = probes.computeIfAbsent(endpoint, e -> new Probe(now, CompletableFuture.supplyAsync(() -> ask(e), executor)));
-            asked.put(endpoint, probe.answer().copy().completeOnTimeout(SILENT, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+            Probe probe = probes.computeIfAbsent(
+                    endpoint, e -> new Probe(now, CompletableFuture.supplyAsync(() -> ask(e), executor)));
+            asked.put(
+                    endpoint,
+                    probe.answer().copy().completeOnTimeout(SILENT, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         }
         Map<Endpoint, String> answers = new HashMap<>();
         asked.forEach((endpoint, answer) -> answers.put(endpoint, answer.join()));

@@ -20,21 +20,27 @@ final class DrainableLabeler {
     private DrainableLabeler() {}
 
     /** Runs before the status is written, so that a program that waits for Ready can evict the pod at once. */
-    static void update(Kubernetes kubernetes, Reconciliation r, Situation seen, Decision decision) throws KubernetesException {
-        Optional<Boolean> change = seen.mark().filter(mark -> !mark.open() && !Intent.dryRun(r.resource()))
+    static void update(Kubernetes kubernetes, Reconciliation r, Situation seen, Decision decision)
+            throws KubernetesException {
+        Optional<Boolean> change = seen.mark()
+                .filter(mark -> !mark.open() && !Intent.dryRun(r.resource()))
                 .flatMap(mark -> mayGo(r, seen, decision).filter(may -> may != mark.drainable()));
         // another holder of the Lease may be giving the node its shard back, and sets the label itself
         if (change.isPresent() && r.lease().take(r.name()).isEmpty()) {
             // the pod may have been recreated under another name
-            kubernetes.sayDrainable(r.namespace().name(), seen.pod().orElseThrow().name(), change.get());
+            kubernetes.sayDrainable(
+                    r.namespace().name(), seen.pod().orElseThrow().name(), change.get());
         }
     }
 
     /** Returns empty while that is unknown, for example while the nodes disagree. The label then stays as it is. */
     private static Optional<Boolean> mayGo(Reconciliation r, Situation seen, Decision decided) {
-        // the machine may wait for another pod or for the copies of this shard, so the pod is judged as if it left alone
+        // the machine may wait for another pod or for the copies of this shard, so the pod is judged as if it left
+        // alone
         Decision decision = decided.reason() == Reason.WaitingForRelease
-                ? EnterPlanner.decide(seen, Reported.request(r.resource(), r.now()).in(Scope.MOVE)) : decided;
+                ? EnterPlanner.decide(
+                        seen, Reported.request(r.resource(), r.now()).in(Scope.MOVE))
+                : decided;
         if (decision.reason() == Reason.InMaintenance || decision.reason() == Reason.WaitingForRelease) {
             return Optional.of(true);
         }

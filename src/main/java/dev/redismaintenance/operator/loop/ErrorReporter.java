@@ -26,8 +26,10 @@ record ErrorReporter(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(ErrorReporter.class);
     /** API outages shorter than this leave Ready unchanged. */
     private static final Duration SHORT_OUTAGE = Duration.ofSeconds(10);
+
     private static final int LONGEST = 500;
-    private static final Set<String> SUMMARY = Set.of(ConditionType.Ready.name(), ConditionType.Stalled.name(), ConditionType.Reconciling.name());
+    private static final Set<String> SUMMARY =
+            Set.of(ConditionType.Ready.name(), ConditionType.Stalled.name(), ConditionType.Reconciling.name());
 
     static Trouble forbidden(KubernetesException e) {
         return new Trouble(e.namespaceEnds() ? Reason.NamespaceTerminating : Reason.MissingPermission, e.getMessage());
@@ -40,7 +42,11 @@ record ErrorReporter(Kubernetes kubernetes) {
         }
         try {
             if (r.lease().otherOperator().isEmpty()) {
-                new StatusWriter(kubernetes).write(r.resource(), status(r.resource(), why, now), r.memory().errors());
+                new StatusWriter(kubernetes)
+                        .write(
+                                r.resource(),
+                                status(r.resource(), why, now),
+                                r.memory().errors());
             }
         } catch (KubernetesException | RuntimeException e) {
             LOG.warn("nor can the status say so: {}", e.getMessage());

@@ -28,7 +28,9 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
 
     /** Takes the Lease if the decision changes something. */
     Admission admit(Reconciliation r, Decision decision) throws KubernetesException {
-        if (decision.changes() && r.memory().idle().wake() && kubernetes.refresh(r.namespace().name())) {
+        if (decision.changes()
+                && r.memory().idle().wake()
+                && kubernetes.refresh(r.namespace().name())) {
             // the decision rests on cached lists
             return new Admission(decision, Optional.of(ReconcileResult.after(pace.afterStep())));
         }
@@ -71,7 +73,10 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
             if (busy.isEmpty()) {
                 release(namespace);
             } else {
-                LOG.warn("slots are still moving for {} in namespace {}; the next process goes on with what is left half-way", busy, namespace.name());
+                LOG.warn(
+                        "slots are still moving for {} in namespace {}; the next process goes on with what is left half-way",
+                        busy,
+                        namespace.name());
             }
         }
     }
@@ -86,7 +91,11 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
                 }
             }
         } catch (KubernetesException e) {
-            LOG.warn("the Lease {} of namespace {} could not be released and runs out by itself: {}", NamespaceLease.NAME, namespace.name(), e.getMessage());
+            LOG.warn(
+                    "the Lease {} of namespace {} could not be released and runs out by itself: {}",
+                    NamespaceLease.NAME,
+                    namespace.name(),
+                    e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

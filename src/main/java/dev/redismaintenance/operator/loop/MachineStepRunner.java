@@ -33,7 +33,8 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
     Optional<Decision> run(Reconciliation r, Decision.Act act, MachineObservation seen) throws KubernetesException {
         try {
             Decision outcome = act(r, act, seen);
-            return Optional.of(outcome instanceof Decision.Refuse ? endInPlace(r, act, seen, outcome.message()) : outcome);
+            return Optional.of(
+                    outcome instanceof Decision.Refuse ? endInPlace(r, act, seen, outcome.message()) : outcome);
         } catch (KubernetesException e) {
             // a step that the API server refuses must not keep pods from serving again
             boolean refusedAtEnd = !Intent.wants(r.resource()) && (e.forbidden() || e.invalid());
@@ -54,7 +55,8 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
     }
 
     /** Ends the maintenance of a pod whose eviction is refused. */
-    private Decision endInPlace(Reconciliation r, Decision.Act eviction, MachineObservation seen, String why) throws KubernetesException {
+    private Decision endInPlace(Reconciliation r, Decision.Act eviction, MachineObservation seen, String why)
+            throws KubernetesException {
         String pod = ((Step.EvictPod) eviction.step()).pod();
         String message = "pod " + pod + " returns to service where it is: " + why;
         return act(r, new Decision.Act(new Step.EndPod(pod), Reason.LeavingNodes, message, eviction.gates()), seen);
@@ -87,14 +89,20 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
         return act;
     }
 
-    private void changeCordon(MachineSituation s, BiFunction<Cordon, String, Cordon> change) throws KubernetesException {
+    private void changeCordon(MachineSituation s, BiFunction<Cordon, String, Cordon> change)
+            throws KubernetesException {
         Cordon cordon = s.cordon().orElseThrow();
         kubernetes.changeCordon(s.kubernetesNode(), cordon, change.apply(cordon, s.self()));
     }
 
     /** Counts for the rehearsal of a pod. The pod's own maintenance reuses the result. */
     private void countSlots(Reconciliation r, Step step, MachineObservation seen) throws KubernetesException {
-        Ahead.Look look = seen.ahead().get(seen.situation().ahead().flatMap(MachineRehearsal::stop).orElseThrow().pod());
+        Ahead.Look look = seen.ahead()
+                .get(seen.situation()
+                        .ahead()
+                        .flatMap(MachineRehearsal::stop)
+                        .orElseThrow()
+                        .pod());
         NodeMaintenance child = look.maintenance();
         r.memory().pods().add(child.getSpec().getPodName());
         try {
@@ -108,7 +116,8 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
     void warnOfRemainingCordon(NodeMaintenance resource, KubernetesException why) throws KubernetesException {
         String machine = resource.getSpec().getNodeName();
         // the fix comes first, because the API server's message is long and events are truncated
-        String message = "Kubernetes Node " + machine + " is not uncordoned. If no one else needs the cordon, run kubectl uncordon " + machine
+        String message = "Kubernetes Node " + machine
+                + " is not uncordoned. If no one else needs the cordon, run kubectl uncordon " + machine
                 + " and kubectl annotate node " + machine + " " + Kubernetes.CORDONED_FOR + "-; " + why.getMessage();
         LOG.warn("{}", message);
         try {
@@ -123,7 +132,8 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
     void noteDeclined(NodeMaintenance resource) throws KubernetesException {
         try {
             if (Automatic.declined(resource)) {
-                kubernetes.noteDeclined(resource.getSpec().getNodeName(), resource.getMetadata().getNamespace(), true);
+                kubernetes.noteDeclined(
+                        resource.getSpec().getNodeName(), resource.getMetadata().getNamespace(), true);
             }
         } catch (KubernetesException e) {
             e.unlessForbidden();

@@ -37,12 +37,18 @@ import java.util.Set;
  * @param situation that of the observation, with the remembered facts
  * @param manager the operator of the cluster, if it is known and may have reverted a change
  */
-record PodDecider(NodeMaintenance resource, Observation seen, Situation situation, Optional<ManagingOperator> manager,
-        OperatorSettings settings, Instant now) {
+record PodDecider(
+        NodeMaintenance resource,
+        Observation seen,
+        Situation situation,
+        Optional<ManagingOperator> manager,
+        OperatorSettings settings,
+        Instant now) {
 
     PodDecision decide() {
         boolean outOfPatience = situation.remembered().outOfPatience();
-        Optional<Decision> upgrade = outOfPatience ? Optional.empty() : UpgradePlanner.decide(situation, Intent.dryRun(resource));
+        Optional<Decision> upgrade =
+                outOfPatience ? Optional.empty() : UpgradePlanner.decide(situation, Intent.dryRun(resource));
         if (upgrade.isPresent()) {
             return PodDecision.of(upgrade.get());
         }
@@ -52,17 +58,26 @@ record PodDecider(NodeMaintenance resource, Observation seen, Situation situatio
         if (blocked.isEmpty() && Intent.dryRun(resource)) {
             Rehearsal rehearsal = Rehearsal.of(situation, request, Intent.wants(resource));
             // the resource may have become a dry run in the middle of a move
-            return new PodDecision(rehearsal.decision(), Optional.of(rehearsal), situation.slots().moving());
+            return new PodDecision(
+                    rehearsal.decision(),
+                    Optional.of(rehearsal),
+                    situation.slots().moving());
         }
         Optional<Decision> reverted = blocked.isEmpty() ? refusalOfReverted(request) : Optional.empty();
         if (reverted.isPresent()) {
             return PodDecision.of(reverted.get());
         }
-        Decision planned = blocked.orElseGet(() -> Intent.wants(resource) ? EnterPlanner.decide(situation, request)
+        Decision planned = blocked.orElseGet(() -> Intent.wants(resource)
+                ? EnterPlanner.decide(situation, request)
                 : LeavePlanner.decide(situation, request, outOfPatience));
-        Decision decided = seen.wanted().map(w -> SnapshotPlanner.decide(planned, situation, request, w, seen.blocked())).orElse(planned);
+        Decision decided = seen.wanted()
+                .map(w -> SnapshotPlanner.decide(planned, situation, request, w, seen.blocked()))
+                .orElse(planned);
         Decision paced = FailoverPacing.apply(asAllowed(decided), situation, request.name(), now);
-        return new PodDecision(namingRevertedSettings(paced), Optional.empty(), outOfPatience && situation.slots().moving());
+        return new PodDecision(
+                namingRevertedSettings(paced),
+                Optional.empty(),
+                outOfPatience && situation.slots().moving());
     }
 
     /** Each round with the slots copies a shard, and without its label nobody can tell that the pod is in maintenance. */
@@ -70,27 +85,37 @@ record PodDecider(NodeMaintenance resource, Observation seen, Situation situatio
         Remembered.Reverted reverted = situation.remembered().reverted();
         if (reverted.slots()) {
             boolean promoted = Promotion.since(situation, request).isPresent();
-            return Optional.of(refusal("was given slots again twice after they had moved away",
-                    promoted ? ". If it was promoted because the other node of its shard failed each time, repair that node instead" : ""));
+            return Optional.of(refusal(
+                    "was given slots again twice after they had moved away",
+                    promoted
+                            ? ". If it was promoted because the other node of its shard failed each time, repair that node instead"
+                            : ""));
         }
         return reverted.label() ? Optional.of(refusal("lost its maintenance label twice", "")) : Optional.empty();
     }
 
     private Decision refusal(String what, String otherCause) {
         String who = manager.map(m -> "the operator that manages " + m.name()).orElse("an operator of the cluster");
-        String how = manager.flatMap(ManagingOperator::pause).map(command -> "with: " + command)
+        String how = manager.flatMap(ManagingOperator::pause)
+                .map(command -> "with: " + command)
                 .orElse("for example by scaling its Deployment to 0");
-        return Decisions.refuse(Reason.UndoneByOthers, "pod " + resource.getSpec().getPodName() + " " + what + ", most likely by " + who
-                + ". Pause that operator until this maintenance is over, " + how
-                + "; then change this NodeMaintenance, for example its reason, and it continues" + otherCause);
+        return Decisions.refuse(
+                Reason.UndoneByOthers,
+                "pod " + resource.getSpec().getPodName() + " " + what + ", most likely by " + who
+                        + ". Pause that operator until this maintenance is over, " + how
+                        + "; then change this NodeMaintenance, for example its reason, and it continues" + otherCause);
     }
 
     /** The settings guard only against rare events, so the node stays in maintenance without them. */
     private Decision namingRevertedSettings(Decision decided) {
         Set<String> changed = situation.remembered().reverted().settings();
-        return changed.isEmpty() || decided.reason() != Reason.InMaintenance ? decided
-                : new Decision.Done(decided.reason(), decided.message() + "; another program has changed " + String.join(" and ", changed)
-                        + " back twice, so the operator no longer sets it", decided.gates());
+        return changed.isEmpty() || decided.reason() != Reason.InMaintenance
+                ? decided
+                : new Decision.Done(
+                        decided.reason(),
+                        decided.message() + "; another program has changed " + String.join(" and ", changed)
+                                + " back twice, so the operator no longer sets it",
+                        decided.gates());
     }
 
     /** Without the setting, a person has to introduce the servers to each other. */
@@ -99,8 +124,11 @@ record PodDecider(NodeMaintenance resource, Observation seen, Situation situatio
             return planned;
         }
         String byHand = Reunion.byHand(situation);
-        return new Decision.Refuse(Reason.Scattered, planned.message() + ". This operator may not do that "
-                + "(redis-maintenance.heal-restarted-clusters=true allows it). Do it by hand" + (byHand.isEmpty() ? "" : ": " + byHand),
+        return new Decision.Refuse(
+                Reason.Scattered,
+                planned.message() + ". This operator may not do that "
+                        + "(redis-maintenance.heal-restarted-clusters=true allows it). Do it by hand"
+                        + (byHand.isEmpty() ? "" : ": " + byHand),
                 planned.gates());
     }
 }

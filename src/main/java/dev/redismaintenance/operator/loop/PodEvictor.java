@@ -43,10 +43,12 @@ record PodEvictor(Kubernetes kubernetes, Observer observer) {
         NodeMaintenance child = Children.ofPod(step.pod(), Children.of(owner, r.all()));
         Observation seen = observer.look(child, r.all(), false, r.now());
         Request move = seen.request(child, r.now()).in(Scope.MOVE);
-        Decision left = seen.blocked().map(Trouble::refusal).orElseGet(() -> EnterPlanner.decide(seen.situation(), move));
+        Decision left =
+                seen.blocked().map(Trouble::refusal).orElseGet(() -> EnterPlanner.decide(seen.situation(), move));
         if (left.reason() != Reason.WaitingForRelease) {
             String message = "pod " + step.pod() + " is not evicted yet: " + left.message();
-            return Optional.of(left instanceof Decision.Refuse && !Intent.wants(owner)
+            return Optional.of(
+                    left instanceof Decision.Refuse && !Intent.wants(owner)
                             ? new Decision.Refuse(Reason.EvictingPods, message, left.gates())
                             : new Decision.Wait(Reason.EvictingPods, message, left.gates()));
         }
@@ -57,7 +59,8 @@ record PodEvictor(Kubernetes kubernetes, Observer observer) {
         if (eviction.answer() != EvictionResult.Answer.REFUSED_BY_BUDGET) {
             return Optional.empty();
         }
-        if (EvictionNotes.read(owner, r.now()).stream().noneMatch(e -> e.purpose() == step.purpose() && e.age().compareTo(PATIENCE) >= 0)) {
+        if (EvictionNotes.read(owner, r.now()).stream()
+                .noneMatch(e -> e.purpose() == step.purpose() && e.age().compareTo(PATIENCE) >= 0)) {
             String message = "pod " + step.pod() + " cannot be evicted: " + eviction.message()
                     + ". It serves nothing. If this lasts for " + PATIENCE.toSeconds() + " s, the operator deletes it";
             return Optional.of(Decisions.wait(Reason.BudgetRefuses, message));

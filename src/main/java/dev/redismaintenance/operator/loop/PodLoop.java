@@ -38,10 +38,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reconciles the maintenance of one pod, in the order that {@link MaintenanceLoop} describes. */
-record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, LeaseGuard leases, LoopListener listener, Pace pace, OperatorSettings settings) {
+record PodLoop(
+        Kubernetes kubernetes,
+        Observer observer,
+        StepRunner runner,
+        LeaseGuard leases,
+        LoopListener listener,
+        Pace pace,
+        OperatorSettings settings) {
     private static final Logger LOG = LoggerFactory.getLogger(PodLoop.class);
     /** The reasons of {@code Ready} while a failover may have been requested. */
-    private static final Set<String> FAILING_OVER = Set.of(Reason.HandingOver.name(), Reason.RestoringShards.name(), Reason.WaitingForHandover.name());
+    private static final Set<String> FAILING_OVER =
+            Set.of(Reason.HandingOver.name(), Reason.RestoringShards.name(), Reason.WaitingForHandover.name());
 
     /** @param seen empty if nothing could be observed */
     private record Plan(Optional<Observation> seen, Situation situation, PodDecision details) {
@@ -76,7 +84,8 @@ record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, Leas
             r.lease().renew();
             Observation seen = observer.look(r.resource(), r.all(), !Reported.settled(r.resource()), r.now());
             Situation situation = withMemory(r, seen);
-            PodDecider decider = new PodDecider(r.resource(), seen, situation, managingOperator(r, situation), settings, r.now());
+            PodDecider decider =
+                    new PodDecider(r.resource(), seen, situation, managingOperator(r, situation), settings, r.now());
             return carryOut(r, new Plan(Optional.of(seen), situation, decider.decide()));
         } catch (KubernetesException e) {
             e.unlessForbidden();
@@ -89,15 +98,21 @@ record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, Leas
         NodeMaintenance resource = r.resource();
         Situation s = seen.situation();
         PendingFailovers failovers = r.namespace().failovers();
-        boolean announced = ConditionList.find(resource, ConditionType.Ready).filter(c -> FAILING_OVER.contains(c.getReason())).isPresent();
+        boolean announced = ConditionList.find(resource, ConditionType.Ready)
+                .filter(c -> FAILING_OVER.contains(c.getReason()))
+                .isPresent();
         if (announced && r.memory().phases().isNew() && !Intent.dryRun(resource)) {
-            boolean wasLeaving = ConditionList.find(resource, ConditionType.Restored).isPresent();
+            boolean wasLeaving =
+                    ConditionList.find(resource, ConditionType.Restored).isPresent();
             s.node().ifPresent(node -> failovers.inherit(r.name(), node, wasLeaving, r.now()));
         }
         failovers.observe(s.view(), r.now());
         return s.with(r.namespace().crashedServers().markedIn(s.view(), seen.endpoints(), r.now()))
-                .with(new Remembered(r.memory().reverted().observe(resource, s, r.now()),
-                        r.memory().forcedOpening().outOfPatience(resource, s, pace.waitsTooLong(), r.now()), failovers.pending(), failovers.elections()));
+                .with(new Remembered(
+                        r.memory().reverted().observe(resource, s, r.now()),
+                        r.memory().forcedOpening().outOfPatience(resource, s, pace.waitsTooLong(), r.now()),
+                        failovers.pending(),
+                        failovers.elections()));
     }
 
     /** Looks the pod's operator up only if a refusal will name it. */
@@ -105,7 +120,9 @@ record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, Leas
         Remembered.Reverted reverted = situation.remembered().reverted();
         String pod = r.resource().getSpec().getPodName();
         try {
-            return reverted.slots() || reverted.label() ? kubernetes.keeper(r.namespace().name(), pod) : Optional.empty();
+            return reverted.slots() || reverted.label()
+                    ? kubernetes.keeper(r.namespace().name(), pod)
+                    : Optional.empty();
         } catch (KubernetesException e) {
             LOG.debug("the operator that manages pod {} is not known: {}", pod, e.getMessage());
             return Optional.empty();
@@ -127,15 +144,23 @@ record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, Leas
         }
         if (plan.decision().reason() == Reason.CountingSlots && Reported.restsOnCount(r.resource())) {
             // a periodic recount leaves the status as it is
-            return plan.decision() instanceof Decision.Act ? act(r, plan, phase) : ReconcileResult.after(delay(r, plan, phase));
+            return plan.decision() instanceof Decision.Act
+                    ? act(r, plan, phase)
+                    : ReconcileResult.after(delay(r, plan, phase));
         }
         boolean stalled = isStalled(r, plan, phase);
-        Optional<Plan> givenUp = GiveUpPolicy.instead(r.resource(), phase.told(plan.decision()), stalled, begun(r, plan)).map(plan::with);
-        return givenUp.isPresent() ? report(r, givenUp.get(), phase(r, givenUp.get()), false) : report(r, plan, phase, stalled);
+        Optional<Plan> givenUp = GiveUpPolicy.instead(
+                        r.resource(), phase.told(plan.decision()), stalled, begun(r, plan))
+                .map(plan::with);
+        return givenUp.isPresent()
+                ? report(r, givenUp.get(), phase(r, givenUp.get()), false)
+                : report(r, plan, phase, stalled);
     }
 
     private static Phase phase(Reconciliation r, Plan plan) {
-        return r.memory().phases().at(plan.decision(), plan.seen().map(Observation::copies).orElse(Copies.NONE), r.now());
+        return r.memory()
+                .phases()
+                .at(plan.decision(), plan.seen().map(Observation::copies).orElse(Copies.NONE), r.now());
     }
 
     private Duration delay(Reconciliation r, Plan plan, Phase phase) {
@@ -148,13 +173,26 @@ record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, Leas
             return false;
         }
         Situation s = plan.situation();
-        List<Member> owners = s.recorded().map(Recorded::placement).map(p -> s.view().ownersOf(p.shardSlots(p.node()))).orElse(List.of());
-        boolean ownsSlots = s.target().filter(m -> m.voter() || m.report().filter(own -> !own.own().slots().isEmpty()).isPresent()).isPresent();
-        return phase.waited(r.now()).compareTo(pace.gossip()) < 0 && !ownsSlots && !owners.isEmpty() && owners.stream().allMatch(Member::reachable);
+        List<Member> owners = s.recorded()
+                .map(Recorded::placement)
+                .map(p -> s.view().ownersOf(p.shardSlots(p.node())))
+                .orElse(List.of());
+        boolean ownsSlots = s.target()
+                .filter(m -> m.voter()
+                        || m.report()
+                                .filter(own -> !own.own().slots().isEmpty())
+                                .isPresent())
+                .isPresent();
+        return phase.waited(r.now()).compareTo(pace.gossip()) < 0
+                && !ownsSlots
+                && !owners.isEmpty()
+                && owners.stream().allMatch(Member::reachable);
     }
 
     private boolean isStalled(Reconciliation r, Plan plan, Phase phase) {
-        boolean waits = plan.decision() instanceof Decision.Wait && !plan.working() && !StallDetector.waitsForMaintenanceOnly(plan.decision(), plan.situation());
+        boolean waits = plan.decision() instanceof Decision.Wait
+                && !plan.working()
+                && !StallDetector.waitsForMaintenanceOnly(plan.decision(), plan.situation());
         return (waits || phase.failure().isPresent()) && StallDetector.isStalled(r, phase, pace);
     }
 
@@ -171,22 +209,32 @@ record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, Leas
     }
 
     /** Writes the status. It names a step before the step runs, because the next process learns of a requested failover only from it. */
-    private ReconcileResult report(Reconciliation r, Plan plan, Phase phase, boolean stalled) throws KubernetesException {
+    private ReconcileResult report(Reconciliation r, Plan plan, Phase phase, boolean stalled)
+            throws KubernetesException {
         NodeMaintenance resource = r.resource();
         Decision decision = plan.decision();
-        NodeMaintenanceStatus status = StatusReport.of(resource, plan.situation(), plan.details().with(phase.told(decision)),
-                plan.seen().flatMap(Observation::wanted), stalled, pace.overdue(), TimeText.of(r.now()));
+        NodeMaintenanceStatus status = StatusReport.of(
+                resource,
+                plan.situation(),
+                plan.details().with(phase.told(decision)),
+                plan.seen().flatMap(Observation::wanted),
+                stalled,
+                pace.overdue(),
+                TimeText.of(r.now()));
         boolean changed = !status.equals(resource.getStatus());
         Optional<ReconcileResult> deferred = changed && !decision.changes() ? leases.deferReport(r) : Optional.empty();
         if (deferred.isPresent()) {
             return deferred.get();
         }
         DrainableLabeler.update(kubernetes, r, plan.situation(), decision);
-        boolean written = new StatusWriter(kubernetes).write(resource, status, r.memory().errors());
+        boolean written =
+                new StatusWriter(kubernetes).write(resource, status, r.memory().errors());
         listener.seen(resource, status);
         listener.decided(resource, decision);
         MoveEvents.publish(kubernetes, r);
-        return decision instanceof Decision.Act ? act(r, plan, phase) : rest(r, plan, phase, new Report(status, changed, written));
+        return decision instanceof Decision.Act
+                ? act(r, plan, phase)
+                : rest(r, plan, phase, new Report(status, changed, written));
     }
 
     /** Gives the Lease up if nothing is under way, and the resource if the maintenance has ended. */
@@ -197,8 +245,13 @@ record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, Leas
             r.lease().leave(r.name());
         }
         boolean released = decision instanceof Decision.Done && !Intent.wants(r.resource());
-        if (released && report.written() && Outcomes.differ(r.resource(), report.status())
-                && !Outcomes.noted(r.resource(), report.status(), kubernetes.maintenances(r.namespace().name()))) {
+        if (released
+                && report.written()
+                && Outcomes.differ(r.resource(), report.status())
+                && !Outcomes.noted(
+                        r.resource(),
+                        report.status(),
+                        kubernetes.maintenances(r.namespace().name()))) {
             return ReconcileResult.after(pace.waiting());
         }
         if (!report.changed() && !waits) {
@@ -207,7 +260,8 @@ record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, Leas
         if (released) {
             return release(r, plan, report.status());
         }
-        Optional<Duration> monitored = plan.seen().filter(seen -> decision.reason() == Reason.InMaintenance)
+        Optional<Duration> monitored = plan.seen()
+                .filter(seen -> decision.reason() == Reason.InMaintenance)
                 .flatMap(seen -> ReadyMonitor.monitorPod(r.memory().idle(), r.reading(), seen, r.now()));
         return ReconcileResult.after(monitored.orElseGet(() -> delay(r, plan, phase)));
     }
@@ -232,7 +286,9 @@ record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, Leas
             if (!e.invalid()) {
                 e.unlessForbidden();
             }
-            failure = new Failure(e.getMessage(), e.forbidden() ? Optional.of(ErrorReporter.forbidden(e).reason()) : Optional.empty());
+            failure = new Failure(
+                    e.getMessage(),
+                    e.forbidden() ? Optional.of(ErrorReporter.forbidden(e).reason()) : Optional.empty());
         }
         LOG.warn("{} did not succeed: {}", act.step(), failure.message());
         r.memory().phases().failed(failure);
@@ -247,7 +303,10 @@ record PodLoop(Kubernetes kubernetes, Observer observer, StepRunner runner, Leas
             r.namespace().workers().forget(r.resource().getSpec().getPodName());
         }
         // an end without restoration does not wait for the pod's readiness gate, but the status has to follow it
-        boolean outOfService = ConditionList.find(status.getConditions(), ConditionType.EndpointsRebound).filter(c -> c.getStatus() == ConditionStatus.False).isPresent();
-        return new ReconcileResult(outOfService ? pace.refused() : pace.next(plan.decision(), Duration.ZERO, false), true);
+        boolean outOfService = ConditionList.find(status.getConditions(), ConditionType.EndpointsRebound)
+                .filter(c -> c.getStatus() == ConditionStatus.False)
+                .isPresent();
+        return new ReconcileResult(
+                outOfService ? pace.refused() : pace.next(plan.decision(), Duration.ZERO, false), true);
     }
 }

@@ -14,7 +14,13 @@ import java.util.List;
  * @param all the NodeMaintenances of the namespace
  * @param reading what {@code ReadyMonitor} read just before
  */
-record Reconciliation(NodeMaintenance resource, List<NodeMaintenance> all, NamespaceMemory namespace, ResourceMemory memory, IdleState.Reading reading, Instant now) {
+record Reconciliation(
+        NodeMaintenance resource,
+        List<NodeMaintenance> all,
+        NamespaceMemory namespace,
+        ResourceMemory memory,
+        IdleState.Reading reading,
+        Instant now) {
     String name() {
         return resource.getMetadata().getName();
     }

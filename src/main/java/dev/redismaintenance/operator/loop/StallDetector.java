@@ -18,14 +18,19 @@ final class StallDetector {
 
     /** The status counts too, because an earlier process may have waited for longer than this one. */
     static boolean isStalled(Reconciliation r, PhaseTracker.Phase phase, Pace pace) {
-        boolean reported = Reported.answered(r.resource()) && ConditionList.find(r.resource(), ConditionType.Stalled)
-                .filter(c -> c.getReason().equals(phase.reason().name())).isPresent();
+        boolean reported = Reported.answered(r.resource())
+                && ConditionList.find(r.resource(), ConditionType.Stalled)
+                        .filter(c -> c.getReason().equals(phase.reason().name()))
+                        .isPresent();
         return standsStill(r, phase, pace) || (reported && !phase.advances(r.now()));
     }
 
     /** Returns whether the wait is for another maintenance, or for the other pods of the machine. */
     static boolean waitsForMaintenanceOnly(Decision decision, Situation situation) {
-        boolean foreign = !situation.rollouts().isEmpty() || !situation.takeovers().isEmpty() || situation.slots().failure().isPresent();
-        return decision.reason() == Reason.WaitingForRelease || (decision.reason() == Reason.WaitingForTurn && !foreign);
+        boolean foreign = !situation.rollouts().isEmpty()
+                || !situation.takeovers().isEmpty()
+                || situation.slots().failure().isPresent();
+        return decision.reason() == Reason.WaitingForRelease
+                || (decision.reason() == Reason.WaitingForTurn && !foreign);
     }
 }

@@ -18,6 +18,8 @@ final class StoredChanges {
             return !Children.of(resource, kubernetes.maintenances(namespace)).isEmpty()
                     || kubernetes.cordon(machine).filter(c -> c.heldFor(self)).isPresent();
         }
-        return kubernetes.snapshots(namespace).stream().flatMap(s -> s.placement().stream()).anyMatch(p -> p.podName().equals(resource.getSpec().getPodName()));
+        return kubernetes.snapshots(namespace).stream()
+                .flatMap(s -> s.placement().stream())
+                .anyMatch(p -> p.podName().equals(resource.getSpec().getPodName()));
     }
 }

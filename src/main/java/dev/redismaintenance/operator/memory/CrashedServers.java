@@ -28,7 +28,8 @@ public final class CrashedServers {
         ClusterView view = seen;
         for (Map.Entry<NodeId, Endpoint> node : endpoints.entrySet()) {
             if (crashes.containsKey(node.getValue())) {
-                view = view.withReport(node.getKey(), r -> r.with(r.persistence().thatEnded()));
+                view = view.withReport(
+                        node.getKey(), r -> r.with(r.persistence().thatEnded()));
             }
         }
         return view;

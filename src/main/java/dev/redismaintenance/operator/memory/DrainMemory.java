@@ -14,7 +14,11 @@ import java.util.Set;
  * @param followedSets the opted-in StatefulSets whose pods have been read
  * @param loggedHolders the holders of the Lease that the log has named for the present wait
  */
-public record DrainMemory(Map<String, Instant> lastTurn, Map<String, Instant> emptySince, Set<String> followedSets, Set<String> loggedHolders) {
+public record DrainMemory(
+        Map<String, Instant> lastTurn,
+        Map<String, Instant> emptySince,
+        Set<String> followedSets,
+        Set<String> loggedHolders) {
     DrainMemory() {
         this(new HashMap<>(), new HashMap<>(), new HashSet<>(), new HashSet<>());
     }

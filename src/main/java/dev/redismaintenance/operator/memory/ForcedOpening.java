@@ -20,12 +20,15 @@ public final class ForcedOpening {
 
     /** The steps and the amounts of moved slots that have counted as progress. */
     private final Set<Object> seen = new HashSet<>();
+
     private Optional<Instant> lastProgress = Optional.empty();
     private int looks;
     private boolean over;
 
     public boolean outOfPatience(NodeMaintenance resource, Situation situation, Duration patience, Instant now) {
-        if (Intent.wants(resource) || Intent.dryRun(resource) || !resource.getSpec().isSkipShardsRestore()) {
+        if (Intent.wants(resource)
+                || Intent.dryRun(resource)
+                || !resource.getSpec().isSkipShardsRestore()) {
             reset();
             return false;
         }

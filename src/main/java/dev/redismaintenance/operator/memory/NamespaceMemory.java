@@ -21,23 +21,45 @@ import java.util.stream.Collectors;
  * @param lock lets one reconciliation run at a time, and guards the parts that only reconciliations use
  * @param resources by name
  */
-public record NamespaceMemory(String name, ReentrantLock lock, NamespaceLease lease, SlotWorkers workers, PendingFailovers failovers,
-        ForeignFailovers foreignFailovers, OthersAtWork othersAtWork, LeftSlots leftSlots, CrashedServers crashedServers, DrainMemory drains,
+public record NamespaceMemory(
+        String name,
+        ReentrantLock lock,
+        NamespaceLease lease,
+        SlotWorkers workers,
+        PendingFailovers failovers,
+        ForeignFailovers foreignFailovers,
+        OthersAtWork othersAtWork,
+        LeftSlots leftSlots,
+        CrashedServers crashedServers,
+        DrainMemory drains,
         Map<String, ResourceMemory> resources) {
 
     /** @param failoverResults see {@link PendingFailovers} */
-    public static NamespaceMemory empty(String name, NamespaceLease lease, SlotWorkers workers, Consumer<Boolean> failoverResults) {
-        // the lock is fair: a server that does not answer makes a reconciliation take seconds, and other resources need their turn
+    public static NamespaceMemory empty(
+            String name, NamespaceLease lease, SlotWorkers workers, Consumer<Boolean> failoverResults) {
+        // the lock is fair: a server that does not answer makes a reconciliation take seconds, and other resources need
+        // their turn
         ReentrantLock lock = new ReentrantLock(true);
         ForeignFailovers foreign = new ForeignFailovers();
-        return new NamespaceMemory(name, lock, lease, workers, new PendingFailovers(foreign, failoverResults), foreign,
-                new OthersAtWork(lease::holds), new LeftSlots(), new CrashedServers(), new DrainMemory(), new ConcurrentHashMap<>());
+        return new NamespaceMemory(
+                name,
+                lock,
+                lease,
+                workers,
+                new PendingFailovers(foreign, failoverResults),
+                foreign,
+                new OthersAtWork(lease::holds),
+                new LeftSlots(),
+                new CrashedServers(),
+                new DrainMemory(),
+                new ConcurrentHashMap<>());
     }
 
     /** Returns the memory of this resource. A new resource of an old name starts with none. */
     public ResourceMemory of(NodeMaintenance resource) {
         String uid = resource.getMetadata().getUid();
-        return resources.compute(resource.getMetadata().getName(),
+        return resources.compute(
+                resource.getMetadata().getName(),
                 (key, known) -> known != null && known.uid().equals(uid) ? known : new ResourceMemory(resource));
     }
 

@@ -43,7 +43,9 @@ public final class OperatorMemory {
     /** Forgets the namespaces in which nothing has happened for a long time. */
     public synchronized void expire() {
         Instant limit = clock.instant().minus(KEPT);
-        namespaces.values().removeIf(e -> e.lastUse().isBefore(limit) && e.memory().isUnused());
+        namespaces
+                .values()
+                .removeIf(e -> e.lastUse().isBefore(limit) && e.memory().isUnused());
     }
 
     /** Keeps the process from taking or renewing any Lease from now on. */

@@ -11,12 +11,28 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param automatic an automatic drain has created the resource
  * @param pods the pods whose slots are counted or moved for it
  */
-public record ResourceMemory(String uid, boolean automatic, Set<String> pods, PhaseTracker phases, RevertedChanges reverted,
-        ForcedOpening forcedOpening, NamespaceDeletion namespaceDeletion, IdleState idle, ReportedErrors errors) {
+public record ResourceMemory(
+        String uid,
+        boolean automatic,
+        Set<String> pods,
+        PhaseTracker phases,
+        RevertedChanges reverted,
+        ForcedOpening forcedOpening,
+        NamespaceDeletion namespaceDeletion,
+        IdleState idle,
+        ReportedErrors errors) {
 
     ResourceMemory(NodeMaintenance resource) {
-        this(resource.getMetadata().getUid(), Automatic.is(resource), ConcurrentHashMap.newKeySet(), new PhaseTracker(), new RevertedChanges(),
-                new ForcedOpening(), new NamespaceDeletion(), new IdleState(), new ReportedErrors());
+        this(
+                resource.getMetadata().getUid(),
+                Automatic.is(resource),
+                ConcurrentHashMap.newKeySet(),
+                new PhaseTracker(),
+                new RevertedChanges(),
+                new ForcedOpening(),
+                new NamespaceDeletion(),
+                new IdleState(),
+                new ReportedErrors());
     }
 
     /** Restarts the deadlines, because the maintenance has ended or another process carries it out. */

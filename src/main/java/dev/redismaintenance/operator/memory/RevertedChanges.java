@@ -75,8 +75,10 @@ public final class RevertedChanges {
             this.node = s.node();
             this.owned = s.target().map(Member::slots).orElse(SlotRanges.NONE);
             // the status carries the refusal over a restart
-            if (Reported.answered(resource) && ConditionList.find(resource, ConditionType.Stalled)
-                    .filter(c -> c.getReason().equals(Reason.UndoneByOthers.name())).isPresent()) {
+            if (Reported.answered(resource)
+                    && ConditionList.find(resource, ConditionType.Stalled)
+                            .filter(c -> c.getReason().equals(Reason.UndoneByOthers.name()))
+                            .isPresent()) {
                 refilled.times.addAll(Collections.nCopies(ROUNDS, now));
             }
         }
@@ -109,7 +111,8 @@ public final class RevertedChanges {
         roles = Optional.of(known);
         Optional<Member> target = s.target().filter(Member::reachable);
         target.ifPresent(member -> known.observe(member, now));
-        marks = target.flatMap(Member::report).flatMap(report -> s.pod().map(pod -> observe(generation, report, pod, now)));
+        marks = target.flatMap(Member::report)
+                .flatMap(report -> s.pod().map(pod -> observe(generation, report, pod, now)));
         return new Reverted(
                 marks.filter(m -> m.setting().tooOften()).isPresent() ? Set.of(SETTING) : Set.of(),
                 marks.filter(m -> m.label().tooOften() && !m.label().wasInPlace).isPresent(),
@@ -119,7 +122,8 @@ public final class RevertedChanges {
 
     private Marks observe(Long generation, NodeReport report, PodFacts pod, Instant now) {
         List<Object> key = List.of(generation, report.runId(), pod.uid());
-        Marks known = marks.filter(m -> m.key().equals(key)).orElseGet(() -> new Marks(key, new Counter(), new Counter()));
+        Marks known =
+                marks.filter(m -> m.key().equals(key)).orElseGet(() -> new Marks(key, new Counter(), new Counter()));
         boolean set = report.setting(SETTING).equals(Optional.of(Setting.given(SETTING)));
         known.setting().observe(set, !set, now);
         known.label().observe(pod.closed(), !pod.closed(), now);
@@ -128,6 +132,7 @@ public final class RevertedChanges {
 
     /** Records slots that this process has moved, because they may come back before the next observation. */
     public void moved(Transfer transfer) {
-        roles.filter(r -> r.node.equals(Optional.of(transfer.from()))).ifPresent(r -> r.movedAway = r.movedAway.plus(transfer.slots()));
+        roles.filter(r -> r.node.equals(Optional.of(transfer.from())))
+                .ifPresent(r -> r.movedAway = r.movedAway.plus(transfer.slots()));
     }
 }

@@ -50,15 +50,23 @@ public final class MachineObserver {
     /** Returns what the resources alone show, for a status that says why nothing else could be read. */
     public static MachineObservation fromResources(NodeMaintenance resource, List<NodeMaintenance> all) {
         List<NodeMaintenance> children = Children.of(resource, all);
-        List<Part> parts = children.stream().map(child -> part(child, resource, Map.of())).toList();
-        return new MachineObservation(MachineSituation.unknown(resource.getSpec().getNodeName(), parts, Automatic.is(resource)), all, children, Map.of());
+        List<Part> parts =
+                children.stream().map(child -> part(child, resource, Map.of())).toList();
+        return new MachineObservation(
+                MachineSituation.unknown(resource.getSpec().getNodeName(), parts, Automatic.is(resource)),
+                all,
+                children,
+                Map.of());
     }
 
-    public MachineObservation look(NodeMaintenance resource, List<NodeMaintenance> all, Optional<Cordon> cordon, Instant now) throws KubernetesException {
+    public MachineObservation look(
+            NodeMaintenance resource, List<NodeMaintenance> all, Optional<Cordon> cordon, Instant now)
+            throws KubernetesException {
         String machine = resource.getSpec().getNodeName();
         List<NodeMaintenance> children = Children.of(resource, all);
         Map<String, PodLocation> located = locations.of(children);
-        List<Part> parts = children.stream().map(child -> part(child, resource, located)).toList();
+        List<Part> parts =
+                children.stream().map(child -> part(child, resource, located)).toList();
         EvictionPolicy evictions = locations.evicting(resource, children, located, now);
         Ahead.Coming coming;
         if (!Intent.wants(resource)) {
@@ -69,44 +77,80 @@ public final class MachineObserver {
             coming = Ahead.Coming.known(resource, parts);
         }
         boolean closed = Reported.closed(resource);
-        boolean over = ConditionList.find(resource, ConditionType.Ready).filter(ConditionList::tellsTheEnd).isPresent();
-        boolean uncordoned = cordon.filter(c -> !c.unschedulable()).isPresent() && ConditionList.find(resource, ConditionType.Closed)
-                .map(Condition::getReason).equals(Optional.of(Finding.Uncordoned.name()));
-        MachineSituation situation = new MachineSituation(machine, resource.getMetadata().getNamespace() + "/" + resource.getMetadata().getName(), cordon,
-                Stream.concat(parts.stream(), coming.pods().stream().map(Part::ahead)).toList(), coming.ignored(), coming.troubles(), coming.rehearsal(),
-                closed, closed || over, ConditionList.find(resource, ConditionType.Restored).isPresent(), uncordoned,
+        boolean over = ConditionList.find(resource, ConditionType.Ready)
+                .filter(ConditionList::tellsTheEnd)
+                .isPresent();
+        boolean uncordoned = cordon.filter(c -> !c.unschedulable()).isPresent()
+                && ConditionList.find(resource, ConditionType.Closed)
+                        .map(Condition::getReason)
+                        .equals(Optional.of(Finding.Uncordoned.name()));
+        MachineSituation situation = new MachineSituation(
+                machine,
+                resource.getMetadata().getNamespace() + "/"
+                        + resource.getMetadata().getName(),
+                cordon,
+                Stream.concat(parts.stream(), coming.pods().stream().map(Part::ahead))
+                        .toList(),
+                coming.ignored(),
+                coming.troubles(),
+                coming.rehearsal(),
+                closed,
+                closed || over,
+                ConditionList.find(resource, ConditionType.Restored).isPresent(),
+                uncordoned,
                 Intent.wants(resource) || over || !children.isEmpty() ? List.of() : labelledPods(resource),
-                sinceLastPod(children, now).compareTo(tooLong) >= 0, evictions, Automatic.is(resource));
+                sinceLastPod(children, now).compareTo(tooLong) >= 0,
+                evictions,
+                Automatic.is(resource));
         return new MachineObservation(situation, all, children, coming.looks());
     }
 
     private List<String> labelledPods(NodeMaintenance resource) throws KubernetesException {
         String machine = resource.getSpec().getNodeName();
         return kubernetes.pods(resource.getMetadata().getNamespace(), PodQuery.on(machine)).stream()
-                .filter(pod -> pod.closed() && pod.kubernetesNode().equals(Optional.of(machine))).map(PodFacts::name).toList();
+                .filter(pod -> pod.closed() && pod.kubernetesNode().equals(Optional.of(machine)))
+                .map(PodFacts::name)
+                .toList();
     }
 
     /** Returns the time since the last NodeMaintenance of a pod was created or deleted. */
     public static Duration sinceLastPod(List<NodeMaintenance> children, Instant now) {
-        return children.stream().map(NodeMaintenance::getMetadata).flatMap(m -> Stream.of(m.getCreationTimestamp(), m.getDeletionTimestamp()))
-                .filter(Objects::nonNull).map(time -> Duration.between(Instant.parse(time), now)).min(Comparator.naturalOrder())
-                .filter(age -> !age.isNegative()).orElse(Duration.ZERO);
+        return children.stream()
+                .map(NodeMaintenance::getMetadata)
+                .flatMap(m -> Stream.of(m.getCreationTimestamp(), m.getDeletionTimestamp()))
+                .filter(Objects::nonNull)
+                .map(time -> Duration.between(Instant.parse(time), now))
+                .min(Comparator.naturalOrder())
+                .filter(age -> !age.isNegative())
+                .orElse(Duration.ZERO);
     }
 
     private static Part part(NodeMaintenance child, NodeMaintenance owner, Map<String, PodLocation> located) {
         String pod = child.getSpec().getPodName();
         Optional<Condition> ready = ConditionList.find(child, ConditionType.Ready);
-        Optional<Reason> reason = Stream.of(Reason.values()).filter(r -> ready.isPresent() && r.name().equals(ready.get().getReason())).findFirst();
+        Optional<Reason> reason = Stream.of(Reason.values())
+                .filter(r -> ready.isPresent() && r.name().equals(ready.get().getReason()))
+                .findFirst();
         Part.State state = state(child, reason);
         boolean entering = state == Part.State.ENTERING || state == Part.State.STALLED;
-        boolean toStop = entering && !Intent.wants(owner) && Intent.dryRun(owner) && !child.getSpec().isDryRun();
-        return new Part(pod, state, Children.knows(child, owner) && !toStop, reason,
-                ready.map(Condition::getMessage).orElse("it has just been created"), Children.scope(child) == Scope.MOVE, Optional.ofNullable(located.get(pod)));
+        boolean toStop = entering
+                && !Intent.wants(owner)
+                && Intent.dryRun(owner)
+                && !child.getSpec().isDryRun();
+        return new Part(
+                pod,
+                state,
+                Children.knows(child, owner) && !toStop,
+                reason,
+                ready.map(Condition::getMessage).orElse("it has just been created"),
+                Children.scope(child) == Scope.MOVE,
+                Optional.ofNullable(located.get(pod)));
     }
 
     private static Part.State state(NodeMaintenance child, Optional<Reason> reason) {
         boolean answered = Reported.answered(child);
-        boolean stalled = answered && ConditionList.find(child, ConditionType.Stalled).isPresent();
+        boolean stalled =
+                answered && ConditionList.find(child, ConditionType.Stalled).isPresent();
         if (child.getMetadata().getDeletionTimestamp() != null) {
             return stalled ? Part.State.ENDING_STALLED : Part.State.ENDING;
         }

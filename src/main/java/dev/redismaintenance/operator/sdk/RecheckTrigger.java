@@ -19,7 +19,8 @@ final class RecheckTrigger extends AbstractEventSource<Void, NodeMaintenance> {
 
     RecheckTrigger(SharedTimer timer, Duration pause, String name, Supplier<Stream<ResourceID>> due) {
         super(Void.class, name);
-        this.schedule = () -> timer.every(pause, name, () -> due.get().map(Event::new).forEach(getEventHandler()::handleEvent));
+        this.schedule =
+                () -> timer.every(pause, name, () -> due.get().map(Event::new).forEach(getEventHandler()::handleEvent));
     }
 
     @Override

@@ -34,7 +34,9 @@ public final class PendingFailovers {
         elections = elections.after(handover.from(), handover.to(), now);
         pending.flatMap(Failover::handover).ifPresent(unseen -> results.accept(false));
         foreign.asked(handover, now);
-        int earlier = pending.filter(f -> f.handover().equals(Optional.of(handover))).map(Failover::tries).orElse(0);
+        int earlier = pending.filter(f -> f.handover().equals(Optional.of(handover)))
+                .map(Failover::tries)
+                .orElse(0);
         pending = Optional.of(new Failover(maintenance, Optional.of(handover), handover.to(), true, now, earlier + 1));
     }
 

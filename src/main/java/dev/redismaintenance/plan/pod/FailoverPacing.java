@@ -25,48 +25,61 @@ public final class FailoverPacing {
     private static final Duration SHORTEST_WAIT = Duration.ofSeconds(10);
     /** After this many attempts the status asks for a person, and further attempts are {@link #PAUSE} apart. */
     private static final int TRIES = 3;
+
     private static final Duration PAUSE = Duration.ofSeconds(60);
 
     private FailoverPacing() {}
 
     /** Returns the decision, or what the maintenance has to wait for instead. */
     public static Decision apply(Decision decision, Situation s, String maintenance, Instant now) {
-        return s.remembered().failover()
+        return s.remembered()
+                .failover()
                 .flatMap(failover -> whilePending(failover, decision, s.view(), maintenance, now))
                 .orElseGet(() -> decision instanceof Decision.Act act ? unlessTooSoon(act, s, now) : decision);
     }
 
-    private static Optional<Decision> whilePending(Remembered.Failover failover, Decision decision, ClusterView view, String maintenance, Instant now) {
+    private static Optional<Decision> whilePending(
+            Remembered.Failover failover, Decision decision, ClusterView view, String maintenance, Instant now) {
         Duration age = Duration.between(failover.asked(), now);
         // views differ while a failover takes effect
         boolean ownViews = failover.maintenance().equals(maintenance) && decision.reason() == Reason.WaitingForViews;
         if ((decision instanceof Decision.Act || ownViews) && age.compareTo(timeout(view, failover.watched())) < 0) {
-            String which = failover.handover().map(h -> "to " + view.nameOf(h.to()) + " was requested").orElse("may have been requested before the operator started");
+            String which = failover.handover()
+                    .map(h -> "to " + view.nameOf(h.to()) + " was requested")
+                    .orElse("may have been requested before the operator started");
             String message = "a failover " + which + "; its result is not visible yet";
             return Optional.of(new Decision.Wait(Reason.WaitingForHandover, message, decision.gates()));
         }
         return failover.handover()
                 .filter(h -> decision instanceof Decision.Act act && act.step().equals(h))
                 .filter(h -> failover.tries() >= TRIES && age.compareTo(PAUSE) < 0)
-                .map(h -> view.nameOf(h.to()) + " was asked " + failover.tries() + " times to take over from " + view.nameOf(h.from())
-                        + " and was not promoted. Check the logs of both servers. The operator tries again every " + PAUSE.toSeconds() + " s")
+                .map(h -> view.nameOf(h.to()) + " was asked " + failover.tries() + " times to take over from "
+                        + view.nameOf(h.from())
+                        + " and was not promoted. Check the logs of both servers. The operator tries again every "
+                        + PAUSE.toSeconds() + " s")
                 .map(message -> new Decision.Refuse(Reason.HandoverFailed, message, decision.gates()));
     }
 
     private static Duration timeout(ClusterView view, NodeId node) {
-        return view.member(node).flatMap(Member::report).flatMap(report -> report.setting(Setting.FAILOVER_TIMEOUT))
-                .map(millis -> Duration.ofMillis(Long.parseLong(millis)).multipliedBy(2)).filter(twice -> twice.compareTo(SHORTEST_WAIT) > 0).orElse(SHORTEST_WAIT);
+        return view.member(node)
+                .flatMap(Member::report)
+                .flatMap(report -> report.setting(Setting.FAILOVER_TIMEOUT))
+                .map(millis -> Duration.ofMillis(Long.parseLong(millis)).multipliedBy(2))
+                .filter(twice -> twice.compareTo(SHORTEST_WAIT) > 0)
+                .orElse(SHORTEST_WAIT);
     }
 
     private static Decision unlessTooSoon(Decision.Act act, Situation s, Instant now) {
         ElectionPause elections = s.remembered().elections();
         if (act.step() instanceof Step.LetGo letGo && elections.stillAsked(letGo.node(), now)) {
-            String message = "clients still send commands to " + s.view().nameOf(letGo.node()) + ", which redirects them to the new primary";
+            String message = "clients still send commands to " + s.view().nameOf(letGo.node())
+                    + ", which redirects them to the new primary";
             return new Decision.Wait(Reason.WaitingForClients, message, act.gates());
         }
         if (act.step() instanceof Step.Handover h && elections.lasts(h, s.view(), now)) {
-            String message = s.view().nameOf(h.to()) + " cannot take over from " + s.view().nameOf(h.from())
-                    + " yet: Redis allows no new election until four times the " + Setting.NODE_TIMEOUT + " has passed";
+            String message = s.view().nameOf(h.to()) + " cannot take over from "
+                    + s.view().nameOf(h.from()) + " yet: Redis allows no new election until four times the "
+                    + Setting.NODE_TIMEOUT + " has passed";
             return new Decision.Wait(Reason.WaitingForElection, message, act.gates());
         }
         return act;

@@ -48,7 +48,9 @@ class OperatorMemoryTest {
             assertFalse(namespace.lease().holds());
         }
         // recent elections and owners of slots outlive a maintenance, with at most one entry for each node
-        retained().forEach((field, entries) -> assertTrue(entries <= world.topology.pods().size(), field + " has " + entries));
+        retained()
+                .forEach((field, entries) ->
+                        assertTrue(entries <= world.topology.pods().size(), field + " has " + entries));
         passHours(2);
         assertEquals(unused, retained());
     }
@@ -62,7 +64,13 @@ class OperatorMemoryTest {
             case 3 -> world.kubernetes.apply(name, "missing-" + number, spec -> {});
             default -> world.kubernetes.apply(name, "cache-2", spec -> spec.setDryRun(true));
         }
-        Reason reached = List.of(Reason.InMaintenance, Reason.InMaintenance, Reason.InMaintenance, Reason.PodNotFound, Reason.Planned).get(number % 5);
+        Reason reached = List.of(
+                        Reason.InMaintenance,
+                        Reason.InMaintenance,
+                        Reason.InMaintenance,
+                        Reason.PodNotFound,
+                        Reason.Planned)
+                .get(number % 5);
         world.until(operator, name + " " + reached, () -> world.ready(name).endsWith(reached.name()));
         assertTrue(operator.memory().of(NAMESPACE).find(name).isPresent());
         Set<String> deleted = new HashSet<>(world.kubernetes.names());
@@ -72,7 +80,8 @@ class OperatorMemoryTest {
         } else {
             world.kubernetes.delete(name);
         }
-        world.until(operator, "the end of " + name, () -> world.kubernetes.names().isEmpty());
+        world.until(
+                operator, "the end of " + name, () -> world.kubernetes.names().isEmpty());
         // the SDK reports each deletion
         deleted.forEach(gone -> operator.gone(NAMESPACE, gone));
     }
@@ -89,8 +98,10 @@ class OperatorMemoryTest {
     void an_election_is_remembered_after_its_maintenance_and_only_in_its_namespace() {
         runAndEnd("patch", 0);
         operator.memory().expire();
-        assertNotEquals(ElectionPause.NONE, operator.memory().of(NAMESPACE).failovers().elections());
-        assertEquals(ElectionPause.NONE, operator.memory().of("copy").failovers().elections());
+        assertNotEquals(
+                ElectionPause.NONE, operator.memory().of(NAMESPACE).failovers().elections());
+        assertEquals(
+                ElectionPause.NONE, operator.memory().of("copy").failovers().elections());
     }
 
     @Test

@@ -50,7 +50,8 @@ class AutomaticCordonTest {
     /** The Kubernetes Node is not about to go any more. */
     private void ends() throws KubernetesException {
         DrainLoop drains = new DrainLoop(
-                world.kubernetes, operator.memory(),
+                world.kubernetes,
+                operator.memory(),
                 new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO),
                 world.clock());
         List<Machine> machines =

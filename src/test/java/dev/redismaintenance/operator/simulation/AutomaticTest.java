@@ -47,7 +47,8 @@ class AutomaticTest {
 
     private DrainLoop loop(MaintenanceLoop process) {
         return new DrainLoop(
-                world.kubernetes, process.memory(),
+                world.kubernetes,
+                process.memory(),
                 new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5)),
                 world.clock());
     }

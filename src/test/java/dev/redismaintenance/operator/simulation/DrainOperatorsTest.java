@@ -118,7 +118,8 @@ class DrainOperatorsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {NODE, OTHER_NODE})
-    void two_operators_that_decide_at_the_same_moment_create_one_maintenance(String seenByTheOther) throws KubernetesException {
+    void two_operators_that_decide_at_the_same_moment_create_one_maintenance(String seenByTheOther)
+            throws KubernetesException {
         seeCordon(overtakenBy(() -> seeCordon(new Fabric8Kubernetes(client), seenByTheOther)), NODE);
         assertEquals(List.of(NODE), maintenances());
     }
@@ -132,7 +133,10 @@ class DrainOperatorsTest {
         client.leases().inNamespace(NAMESPACE).withName(NamespaceLease.NAME).delete();
         seeCordon(kubernetes, NODE);
         assertEquals(List.of(NODE), maintenances());
-        assertEquals("", kubernetes.lease(NAMESPACE, NamespaceLease.NAME).orElseThrow().holder(), "the Lease is released");
+        assertEquals(
+                "",
+                kubernetes.lease(NAMESPACE, NamespaceLease.NAME).orElseThrow().holder(),
+                "the Lease is released");
     }
 
     @Test
@@ -148,8 +152,12 @@ class DrainOperatorsTest {
     }
 
     private static void holdLease(Kubernetes kubernetes) throws KubernetesException {
-        String version = kubernetes.lease(NAMESPACE, NamespaceLease.NAME).map(LeaseState::version).orElse("");
-        assertTrue(kubernetes.writeLease(NAMESPACE, NamespaceLease.NAME, new LeaseState("backup", Duration.ofHours(1), "", version)));
+        String version = kubernetes
+                .lease(NAMESPACE, NamespaceLease.NAME)
+                .map(LeaseState::version)
+                .orElse("");
+        assertTrue(kubernetes.writeLease(
+                NAMESPACE, NamespaceLease.NAME, new LeaseState("backup", Duration.ofHours(1), "", version)));
     }
 
     /** Returns a client on which the other operator runs between the last list of NodeMaintenances and the decision. */
@@ -163,7 +171,8 @@ class DrainOperatorsTest {
             }
             return method.invoke(kubernetes, args);
         };
-        return (Kubernetes) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Kubernetes.class}, overtaken);
+        return (Kubernetes)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Kubernetes.class}, overtaken);
     }
 
     private static void seeCordon(Kubernetes kubernetes, String node) throws KubernetesException {
@@ -191,9 +200,11 @@ class DrainOperatorsTest {
         Informers informers = new Informers(client, List.of(), true);
         Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
         MaintenanceLoop loop = process(kubernetes);
-        new AutomaticDrains(new DrainSource(informers), drainLoop(kubernetes, loop), loop.memory(), waiting -> {}).start(timer);
+        new AutomaticDrains(new DrainSource(informers), drainLoop(kubernetes, loop), loop.memory(), waiting -> {})
+                .start(timer);
         Operator operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false));
-        operator.register(new NodeMaintenanceReconciler(loop, new InformerSource(informers, new InServiceKeeper(kubernetes)), timer));
+        operator.register(new NodeMaintenanceReconciler(
+                loop, new InformerSource(informers, new InServiceKeeper(kubernetes)), timer));
         return operator;
     }
 

@@ -58,7 +58,8 @@ class QuietDrainsTest {
             DrainSource source = new DrainSource(informers);
             OperatorMemory memory = new World(Topology.of(3, 0, 0)).operator().memory();
             DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ZERO);
-            AutomaticDrains drains = new AutomaticDrains(source, new DrainLoop(kubernetes, memory, settings, Clock.systemUTC()), memory, waiting -> {});
+            AutomaticDrains drains = new AutomaticDrains(
+                    source, new DrainLoop(kubernetes, memory, settings, Clock.systemUTC()), memory, waiting -> {});
             informers.start(List::of, (namespace, pod) -> {}, PATIENCE);
             try {
                 int reads = requests.reads();

@@ -117,7 +117,9 @@ class AutomaticDrainIT {
             Placement before = cluster.placement();
             for (int start = 1; start <= 20; start++) {
                 cordon(ground, true);
-                Awaitility.await("start " + start).atMost(PATIENCE).until(() -> !drainable(ground).isEmpty());
+                Awaitility.await("start " + start)
+                        .atMost(PATIENCE)
+                        .until(() -> !drainable(ground).isEmpty());
                 cordon(ground, false);
                 maintenances.awaitGone(NODE);
                 assertEquals(Collections.nCopies(start, NODE), created);

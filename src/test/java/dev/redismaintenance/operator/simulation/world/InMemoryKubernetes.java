@@ -24,6 +24,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -70,7 +71,7 @@ public final class InMemoryKubernetes implements Kubernetes {
         long generation = old == null ? 1 : old.getMetadata().getGeneration() + (same ? 0 : 1);
         m.setMetadata(new ObjectMetaBuilder().withNamespace(NAMESPACE).withName(name).withGeneration(generation)
                 .withUid(old == null ? "%08d-0000".formatted(++created) : old.getMetadata().getUid())
-                .withCreationTimestamp(old == null ? "2026-01-01T00:00:%02dZ".formatted(created) : old.getMetadata().getCreationTimestamp()).build());
+                .withCreationTimestamp(old == null ? creationTime() : old.getMetadata().getCreationTimestamp()).build());
         if (old != null) {
             m.setStatus(old.getStatus());
         }
@@ -128,6 +129,10 @@ public final class InMemoryKubernetes implements Kubernetes {
         var metadata = resources.get(name).getMetadata();
         metadata.setDeletionTimestamp("2026-01-01T01:00:00Z");
         metadata.setGeneration(metadata.getGeneration() + 1);
+    }
+
+    private String creationTime() {
+        return Instant.parse("2026-01-01T00:00:00Z").plusSeconds(created).toString();
     }
 
     public synchronized void released(String name) {
@@ -342,7 +347,7 @@ public final class InMemoryKubernetes implements Kubernetes {
         if (!resources.containsKey(m.getMetadata().getName())) {
             m.getMetadata().setGeneration(1L);
             m.getMetadata().setUid("%08d-0000".formatted(++created));
-            m.getMetadata().setCreationTimestamp("2026-01-01T00:00:%02dZ".formatted(created));
+            m.getMetadata().setCreationTimestamp(creationTime());
             resources.put(m.getMetadata().getName(), m);
         }
     }

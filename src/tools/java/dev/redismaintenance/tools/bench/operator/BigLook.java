@@ -78,8 +78,12 @@ final class BigLook {
                 Runnable::run,
                 Clock.systemUTC(),
                 () -> true);
-        NamespaceLease lease = new NamespaceLease(kubernetes, InMemoryKubernetes.NAMESPACE, NamespaceLease.Candidate.named("bench", Duration.ofSeconds(15), System::nanoTime));
-        OperatorMemory memory = new OperatorMemory(name -> NamespaceMemory.empty(name, lease, workers, promoted -> {}), Clock.systemUTC());
+        NamespaceLease lease = new NamespaceLease(
+                kubernetes,
+                InMemoryKubernetes.NAMESPACE,
+                NamespaceLease.Candidate.named("bench", Duration.ofSeconds(15), System::nanoTime));
+        OperatorMemory memory = new OperatorMemory(
+                name -> NamespaceMemory.empty(name, lease, workers, promoted -> {}), Clock.systemUTC());
         observer = new Observer(listed(kubernetes, pods), servers(), memory, Runnable::run, 0);
     }
 
