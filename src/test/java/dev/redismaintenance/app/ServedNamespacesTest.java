@@ -11,7 +11,7 @@ import io.smallrye.config.WithDefault;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which namespaces does the operator watch, as Quarkus gives it the setting? */
+/** The namespaces that the operator watches, for each form in which Quarkus passes the setting. */
 class ServedNamespacesTest {
     private static List<String> served(String... setting) {
         try (KubernetesClient client = new KubernetesClientBuilder()

@@ -21,14 +21,14 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** While nothing happens a maintenance costs next to nothing, and what Ready says is true all the same. */
+/** An idle maintenance causes almost no requests, and its Ready stays true. */
 class ReadyMonitorTest {
     private final World world = new World(Topology.of(3, 1, 0));
     private final AtomicInteger changes = new AtomicInteger();
     private final AtomicInteger lists = new AtomicInteger();
     private final MaintenanceLoop operator = world.operator(new CallCounter(0), watched());
 
-    /** Kubernetes with watches: what changes there is counted by the test. */
+    /** Returns a Kubernetes API whose version of the namespace the test controls. */
     private Kubernetes watched() {
         return (Kubernetes) Proxy.newProxyInstance(
                 Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> {

@@ -12,7 +12,7 @@ import dev.redismaintenance.plan.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A server whose disk is full, and that does not know it yet, ends when it is told to change its role. */
+/** A server with a full disk crashes when it is told to change its role. */
 class CrashedServersTest {
     private final World world = new World(Topology.of(3, 1, 1), Flavour.REDIS_8, Timing.PROMPT);
     private final MaintenanceLoop operator = world.operator();

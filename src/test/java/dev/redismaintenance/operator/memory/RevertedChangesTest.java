@@ -16,7 +16,7 @@ import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import org.junit.jupiter.api.Test;
 
-/** Does it end when another program takes back what maintenance does? That program runs every two seconds, as operators of clusters do. */
+/** The operator stops repeating changes that another program reverts. That program runs every few seconds, as cluster operators do. */
 class RevertedChangesTest {
     @Test
     void slots_that_come_back_twice_are_left_to_a_person_also_by_the_next_process() {

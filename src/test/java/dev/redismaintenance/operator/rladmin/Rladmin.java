@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The command line, as somebody runs it who has this kubectl and this environment. */
+/** Runs the plugin with a given kubectl and environment. */
 final class Rladmin {
     private static final Path PROGRAM = Path.of("k8s/rladmin/kubectl-rladmin").toAbsolutePath();
     private final Path kubectl;
     private final Map<String, String> environment;
 
-    /** @param out what scripts read */
+    /** @param out the standard output */
     record Result(int status, String out, String err) {
         List<String> lines() {
             return out.lines().toList();
@@ -25,9 +25,9 @@ final class Rladmin {
         }
     }
 
-    /** One that has not ended yet. */
+    /** A command that is still running. */
     record Running(Process process, Path out, Path err) {
-        /** By the signal that no shell in between has switched off for it; Ctrl-C is answered in the same way. */
+        /** Sends a signal that no shell in between has disabled. The plugin handles Ctrl-C in the same way. */
         void interrupt() {
             process.destroy();
         }
@@ -59,7 +59,7 @@ final class Rladmin {
         return launch(command);
     }
 
-    /** A line of somebody's script, in which it is called {@code rladmin}. */
+    /** Runs a line of a script that calls the plugin {@code rladmin}. */
     Result shell(String line) throws IOException, InterruptedException {
         return launch(List.of("bash", "-c", "rladmin() { bash '" + PROGRAM + "' \"$@\"; }; " + line))
                 .end();

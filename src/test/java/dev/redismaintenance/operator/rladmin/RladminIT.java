@@ -28,22 +28,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Do runbooks and scripts that were written for the original's command line do what they are for, with no more than a user's own
- * rights?
- */
+/** Runbooks and scripts for the rladmin of Redis Enterprise work with only a user's own permissions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RladminIT {
-    /** As github.com/redis/lettuce reads shards and endpoints (RedisEnterpriseConfig), and StackExchange.Redis nodes (ClusterNodes). */
+    /** These patterns follow github.com/redis/lettuce (RedisEnterpriseConfig) and StackExchange.Redis (ClusterNodes). */
     private static final Pattern SHARD =
             Pattern.compile("db:(\\d+)\\s+\\S+\\s+(\\S+)\\s+(node:\\d+)\\s+(master|slave)\\s+.*");
 
     private static final Pattern ENDPOINT = Pattern.compile("db:(\\d+)\\s+\\S+\\s+(\\S+)\\s+(node:\\d+)\\s+\\S+\\s+.*");
     private static final Pattern NODE = Pattern.compile("^\\*?node:(\\d+)\\s+(\\S+)\\s+(\\S+)\\s+(\\S+)");
-    /**
-     * As github.com/martinez099/healthcheck looks for lines that are not as they should be, for the first master and for nodes in
-     * maintenance.
-     */
+    /** These follow github.com/martinez099/healthcheck, which looks for unhealthy lines, the first master, and nodes in maintenance. */
     private static final Pattern NOT_OK = Pattern.compile("^((?!OK).)*$", Pattern.MULTILINE);
 
     private static final Pattern MASTER = Pattern.compile("(^node:\\d+\\s+master.*$)", Pattern.MULTILINE);
@@ -90,7 +84,7 @@ class RladminIT {
         scene.close();
     }
 
-    /** Whatever was asked, no resource and no ConfigMap of ours is left. */
+    /** Checks that no NodeMaintenance and no snapshot is left. */
     @AfterEach
     void nothing_is_left() {
         scene.assertRestored();
@@ -112,7 +106,7 @@ class RladminIT {
                 .build();
     }
 
-    /** Somebody with these rights in the namespace and no other, whose context is there. */
+    /** Returns a user who has only these permissions, and whose context is the namespace. */
     private Rladmin user(String name, PolicyRule... rules) throws IOException {
         Ground ground = scene.ground;
         ground.client
@@ -310,7 +304,7 @@ class RladminIT {
         assertTrue(refused(1, "machine worker-99 maintenance_mode on").err().contains("worker-99"));
     }
 
-    /** The first with that in its line. */
+    /** Returns the first word of the first line that contains the text. */
     private String machine(String text) throws Exception {
         Rladmin.Result status = ok("status machines");
         return status.lines().stream()

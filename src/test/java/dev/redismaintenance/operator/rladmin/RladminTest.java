@@ -22,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What does the command line make of its words, with a kubectl that only writes down what it is asked? */
+/** Tests how the plugin reads its arguments, with a kubectl that only records its calls. */
 class RladminTest {
-    /** Answers with the files beside it; {@code there} is there while a NodeMaintenance is. */
+    /** The fake kubectl answers from the files beside it. The file {@code there} exists while a NodeMaintenance does. */
     private static final String KUBECTL = """
             #!/bin/bash
             cd "${0%/*}"
@@ -172,7 +172,7 @@ class RladminTest {
         assertEquals("", read("created"));
     }
 
-    /** None of these may become a word of a command, of YAML or of a file's name. */
+    /** None of these values may become part of a command, of YAML or of a file name. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -207,7 +207,7 @@ class RladminTest {
         assertEquals("On", created().get("mode"));
     }
 
-    /** What others have written freely is quoted by kubectl, and is one line. */
+    /** kubectl quotes free text, so that it stays on one line. */
     @Test
     void what_the_server_tells_is_shown_without_the_power_to_command_a_terminal() throws Exception {
         write(

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Does an automatic maintenance leave the cordon to others, whatever happens to it? Against the loops in memory. */
+/** An automatic maintenance leaves the cordon to others, whatever happens to it. The loops run in memory. */
 class AutomaticCordonTest {
     private static final String NODE = "n1";
     private static final String[] PODS = {"cache-0", "cache-1", "cache-2", "cache-3", "cache-4", "cache-5"};
@@ -34,7 +34,7 @@ class AutomaticCordonTest {
     private final MaintenanceLoop operator = world.operator();
     private final String before = world.state();
 
-    /** As release 498532b stored it, which is also how one is made today. */
+    /** Creates the resource that release 498532b stored. The present version creates the same. */
     private static void create(World world) {
         NodeMaintenance m = Serialization.unmarshal(
                 AutomaticCordonTest.class.getResourceAsStream("/released/498532b-automatic-resource.yaml"),
@@ -47,7 +47,7 @@ class AutomaticCordonTest {
         return world.kubernetes.cordon(NODE).orElseThrow();
     }
 
-    /** The Kubernetes Node is not about to go any more. */
+    /** Ends the drain, and checks that everything is restored. */
     private void ends() throws KubernetesException {
         DrainLoop drains = new DrainLoop(
                 world.kubernetes,

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** Programs drain Kubernetes Nodes, and nobody makes a NodeMaintenance. Against the loops in memory. */
+/** Programs drain Kubernetes Nodes, and nobody creates a NodeMaintenance. The loops run in memory. */
 class AutomaticTest {
     private static final List<String> MACHINES = List.of("worker-0", "worker-1", "worker-2");
     private static final Set<String> ALL = Set.of("cache-0", "cache-1", "cache-2", "cache-3", "cache-4", "cache-5");
@@ -40,7 +40,7 @@ class AutomaticTest {
     private final MaintenanceLoop operator = world.operator();
     private final DrainLoop drains = loop(operator);
     private final Set<String> removed = new HashSet<>();
-    /** Cordoned by this operator for a maintenance that a person wants in another namespace. */
+    /** The Nodes that this operator has cordoned for a person's maintenance in another namespace. */
     private final Set<String> heldForShop = new HashSet<>();
 
     private Set<String> asking = ALL;
@@ -111,7 +111,7 @@ class AutomaticTest {
                 .isPresent();
     }
 
-    /** As {@code kubectl drain} beside a budget that lets only those pods go that serve nothing. */
+    /** Drains as {@code kubectl drain} does, with a budget that lets only pods go that serve nothing. */
     private void drain(String machine) {
         world.pods.cordon(machine);
         until("drained " + machine, () -> {

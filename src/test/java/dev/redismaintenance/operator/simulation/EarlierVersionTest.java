@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a maintenance that an earlier version began has changed is put back, though no new one changes it. */
+/** The operator restores settings that an earlier version has changed, although it no longer changes them itself. */
 class EarlierVersionTest {
-    /** With what version 6dd4899 recorded of a Valkey 9.1.2 whose slots had moved, and the values that it had given. */
+    /** Version 6dd4899 recorded this of a Valkey 9.1.2 whose slots had moved, and set these values. */
     @Test
     void log_level_and_clock_of_the_servers_are_put_back() throws IOException {
         World world = new World(Topology.of(3, 1, 0), Flavour.VALKEY_9, Timing.PROMPT);
@@ -47,7 +47,7 @@ class EarlierVersionTest {
         assertEquals(placement, world.cluster.placement());
     }
 
-    /** That snapshot with the ids, names and addresses that the nodes have here. */
+    /** Returns that snapshot with the ids, names and addresses of this test's nodes. */
     private static UnaryOperator<String> ofToday(World world) throws IOException {
         ConfigMap released;
         try (InputStream file = EarlierVersionTest.class.getResourceAsStream("/released/6dd4899-slots-snapshot.yaml")) {
@@ -63,7 +63,7 @@ class EarlierVersionTest {
                     .replace("\"" + was.address().host() + "\"", "\"" + world.cluster.ip(pod) + "\"")
                     .replace("\"" + was.podName() + "\"", "\"now " + pod + "\"");
         }
-        // whoever made that cluster cut the slots one further on
+        // the slot ranges of that cluster end one slot later
         String mapped =
                 text.replace("\"now ", "\"").replace("5461-10922", "5461-10921").replace("10923-16383", "10922-16383");
         return now -> mapped.replaceAll("activation: .*", now.replaceAll("(?s).*\n(activation: [^\n]*).*", "$1"));
@@ -163,7 +163,7 @@ class EarlierVersionTest {
         assertEquals("67108864", world.cluster.setting("cache-1", Setting.REPL_BACKLOG_SIZE));
     }
 
-    /** With the settings that both 6dd4899 and 498532b recorded and gave in a handover. */
+    /** Both 6dd4899 and 498532b recorded and changed these settings in a handover. */
     private static void enterAsReleased(World world) {
         enter(world, "cache-0", EarlierVersionTest::asReleased);
         world.cluster.personSets("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");
@@ -185,7 +185,7 @@ class EarlierVersionTest {
                 "( +)cluster-allow-replica-migration: \"yes\"\n", "$0$1cluster-node-timeout: \"5000\"\n");
     }
 
-    /** In maintenance, with a snapshot that has what the earlier version recorded. */
+    /** Starts a maintenance whose snapshot has what the earlier version recorded. */
     private static void enter(World world, String pod, UnaryOperator<String> recorded) {
         MaintenanceLoop then = world.operator();
         world.kubernetes.apply("patch", pod, spec -> spec.setDemoteNode(pod.equals("cache-1") ? false : null));

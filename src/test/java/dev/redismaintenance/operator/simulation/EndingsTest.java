@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Maintenances end while something else is wrong, or several of them at once. Against the loop in memory. */
+/** Maintenances end while something else is wrong, or several end at once. The loop runs in memory. */
 class EndingsTest {
     private static World troubled(Topology topology) {
         World world = new World(topology);

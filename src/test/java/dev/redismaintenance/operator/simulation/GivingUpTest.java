@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code giveUpWhenRefused} against the loop in memory: who was told that it was refused may have gone home. */
+/** With {@code giveUpWhenRefused}, a refused maintenance does not begin later. The loop runs in memory. */
 class GivingUpTest {
     private static final String GIVEN_UP = "False " + Reason.GivenUp;
     /** cache-0 and cache-4 are on one machine: a primary, and the replica of cache-1. */
@@ -156,7 +156,7 @@ class GivingUpTest {
         spec.setReason("again");
     }
 
-    /** Its pod is away. */
+    /** Starts a maintenance whose pod is deleted. */
     private void refuse(String name, boolean givesUp) {
         world.pods.delete("cache-5");
         world.pass();

@@ -14,7 +14,7 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots that no maintenance needs any more, or that a person has copied: is the cluster left as it is? */
+/** Leftover snapshots, and those that a person has copied, do not change the cluster. */
 class OldSnapshotsTest {
     private final World world = new World(Topology.of(3, 1, 0));
     private final MaintenanceLoop operator = world.operator();

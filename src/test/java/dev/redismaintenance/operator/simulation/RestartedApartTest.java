@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** All pods of a cluster restart together at new addresses, and no one controller keeps them all. Are they found? */
+/** The operator finds the pods of a cluster that restart together at new addresses and have different controllers. */
 class RestartedApartTest {
     private static final Listening SERVER = new Listening(Optional.of(6379), false, "--port 6379", true);
     private final World world = new World(Topology.of(3, 1, 0)).healing();

@@ -12,7 +12,7 @@ import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
-import dev.redismaintenance.operator.simulation.world.Released;
+import dev.redismaintenance.operator.simulation.world.ReleasedPods;
 import dev.redismaintenance.operator.simulation.world.SafeOrder;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
@@ -28,13 +28,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Every machine of a random cluster goes into maintenance, one after another. Between them pods stay, are drained, or are restarted, and a
- * simple scheduler places whatever is made anew. At every moment a majority of the voters, and a copy of each shard, is outside the
+ * simple scheduler places recreated pods. At every moment a majority of the voters, and a copy of each shard, is outside the
  * machines that are released.
  */
 class RollingPropertyTest {
     private static final Seeds SEEDS = Seeds.from(20261223L, 120);
     private static final int TURNS = 1500;
-    /** More pods have too many orders to try them all. */
+    /** With more pods, there are too many orders to try them all. */
     private static final int SMALL = 7;
 
     private final AtomicInteger released = new AtomicInteger();
@@ -92,9 +92,9 @@ class RollingPropertyTest {
                     .toList();
         }
 
-        /** Asked of the servers themselves. */
+        /** This check asks the servers themselves. */
         private void copies() {
-            List<String> gone = Released.pods(world);
+            List<String> gone = ReleasedPods.pods(world);
             for (String pod : gone.isEmpty() ? List.<String>of() : world.topology.pods()) {
                 boolean copy = world.cluster.slots(pod).isEmpty()
                         || !gone.contains(pod)
@@ -120,7 +120,7 @@ class RollingPropertyTest {
                 List<String> there = on(machine);
                 EvictPods evict = oneIn(3) ? EvictPods.Always : EvictPods.WhenNeeded;
                 if (cordoned) {
-                    // whoever has cordoned them all opens one that is done
+                    // the person who cordoned all machines uncordons one that is done
                     machines.stream().filter(m -> !m.equals(machine)).forEach(world.pods::uncordon);
                 }
                 world.kubernetes.apply("patch", null, spec -> {
@@ -150,7 +150,7 @@ class RollingPropertyTest {
                                     + world.message("patch") + "\n" + topology + "\n" + world.cluster.placement());
                 }
                 if (cordoned) {
-                    // by whoever has cordoned it; otherwise pods whose volume is there could not return
+                    // the person uncordons it; otherwise pods whose volume is there could not return
                     world.pods.uncordon(machine);
                 }
                 world.kubernetes.delete("patch");
@@ -165,7 +165,7 @@ class RollingPropertyTest {
             return world.stalled("patch") && world.kubernetes.names().size() == 1;
         }
 
-        /** The shards as the servers have them now. */
+        /** Returns the present shards. */
         private Topology asItIs() {
             List<List<String>> shards = new ArrayList<>();
             List<String> spares = new ArrayList<>();
@@ -188,7 +188,7 @@ class RollingPropertyTest {
             return new Topology(shards, spares, world.topology.machines(), world.topology.zones());
         }
 
-        /** What people do with a machine that is released. */
+        /** Reboots or drains a released machine, as a person would. */
         private void serviced(String machine) {
             int how = random.nextInt(3);
             for (String pod : on(machine)) {

@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Kubernetes Nodes in any layout go into maintenance, with pods that move. Against the loop in memory. */
+/** Kubernetes Nodes in any layout go into maintenance, and pods move. The loop runs in memory. */
 class RollingTest {
     private static final String[] ALL = {"cache-0", "cache-1", "cache-2", "cache-3", "cache-4", "cache-5"};
 
-    /** Three shards with a replica each, all on one machine; two others are there. */
+    /** Three shards with one replica each run on one machine. Two other machines are empty. */
     private static World together() {
         World world = new World(Topology.of(3, 1, 0).onMachine(NODE, ALL));
         world.pods.scheduler().add("worker-1");

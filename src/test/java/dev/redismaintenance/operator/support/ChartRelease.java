@@ -112,7 +112,7 @@ public final class ChartRelease implements AutoCloseable {
     }
 
     /**
-     * Runs what gives the operator work, and ends the pod that takes the Lease with SIGKILL. The Lease is watched, because it is held only
+     * Runs an action that gives the operator work, and kills the pod that takes the Lease. The Lease is watched, because it is held only
      * during the work, which a poll on a loaded machine could miss.
      */
     public void killLeaseHolderAfter(Runnable work) {

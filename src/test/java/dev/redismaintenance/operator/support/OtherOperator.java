@@ -21,14 +21,14 @@ import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * The operator that a cluster was made by, as far as it talks to the servers. Every two seconds it
+ * Imitates the commands that a cluster's own operator sends to the servers. Every two seconds it
  * <ol>
- * <li>has failed nodes forgotten whose address is no pod's any more,</li>
+ * <li>forgets failed nodes whose address belongs to no pod,</li>
  * <li>meets nodes that know no other,</li>
  * <li>makes a primary without slots a replica of the primary that its shard has, where it has one,</li>
  * <li>and gives it slots of the others where it has none.</li>
- * </ol> It takes pods for shards by their ordinals, and knows nothing of maintenance. So do valkey-operator and OT-CONTAINER-KIT's
- * redis-operator; the one moves slots with {@code CLUSTER MIGRATESLOTS}, 400 at a time, the other with the servers' own tool.
+ * </ol> It assigns pods to shards by ordinal and ignores maintenance, as do valkey-operator and OT-CONTAINER-KIT's
+ * redis-operator; the first moves slots with {@code CLUSTER MIGRATESLOTS}, 400 at a time, the second with the servers' own tool.
  */
 public final class OtherOperator implements AutoCloseable {
     private static final Duration EVERY = Duration.ofSeconds(2);
@@ -41,7 +41,7 @@ public final class OtherOperator implements AutoCloseable {
     private final List<String> done = new CopyOnWriteArrayList<>();
     private final Thread thread = new Thread(this::run, "other-operator");
 
-    /** What one server says: the fields of each line, and the last one is its own. */
+    /** The fields of each line of a server's CLUSTER NODES. Its own line is the last. */
     private record Seen(String pod, int shard, String id, List<List<String>> others, List<String> own) {
         boolean primary() {
             return own.get(2).contains("master");
@@ -74,7 +74,7 @@ public final class OtherOperator implements AutoCloseable {
         thread.start();
     }
 
-    /** What it has done, in words. */
+    /** Returns a description of each change so far. */
     public List<String> done() {
         return List.copyOf(done);
     }
@@ -225,7 +225,7 @@ public final class OtherOperator implements AutoCloseable {
         done.add(empty.pod() + " is given slots");
     }
 
-    /** Paused, as a person would do it. */
+    /** Pauses this operator, as a person would. */
     @Override
     public void close() {
         thread.interrupt();

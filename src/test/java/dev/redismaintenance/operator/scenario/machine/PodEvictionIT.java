@@ -38,8 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * How pods are evicted and deleted, and what is read before, on a real API server and with the rights that the chart gives. No server runs
- * in the pods, since they are bound to a Kubernetes Node that no kubelet has.
+ * Evicts and deletes pods on a real API server, with the chart's permissions. The pods run no server, because their Node has no kubelet.
  */
 @Core
 class PodEvictionIT {
@@ -60,7 +59,7 @@ class PodEvictionIT {
         ground.close();
     }
 
-    /** It runs and is Ready, or no budget would count. */
+    /** Creates a pod that is running and Ready, because a budget counts only those. */
     private static Pod pod(String name) {
         ground.client
                 .resource(new PodBuilder()
@@ -105,7 +104,7 @@ class PodEvictionIT {
                         .build());
     }
 
-    /** Nobody here counts pods and writes what a budget allows. */
+    /** The test writes the budget's status, because no controller does. */
     private static void budget(String name, String app, int allowed) {
         ground.client
                 .resource("""
@@ -261,7 +260,7 @@ class PodEvictionIT {
                 kubernetes.standstill(ground.namespace, "stuck"));
     }
 
-    /** It may not cordon then either. */
+    /** Without that permission, the operator may not cordon either. */
     @Test
     void without_nodeName_allowed_it_may_do_none_of_this_and_names_the_right_that_is_missing() throws Exception {
         Pod pod = pod("safe");
@@ -293,7 +292,7 @@ class PodEvictionIT {
         }
     }
 
-    /** Returns when the API server has noticed. */
+    /** Returns when the API server applies the change. */
     private static void apply(List<HasMetadata> rights, boolean may) {
         rights.stream()
                 .filter(o -> o instanceof Role || o instanceof ClusterRole)

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every machine of a cluster in turn, on real servers and a real API server, with a client that writes all the time and checks each
- * acknowledged write. Pods are evicted for real; a controller makes them anew, and places them.
+ * Services every machine of a cluster in turn, on real servers and a real API server. A client writes all the time and checks each
+ * acknowledged write. A controller recreates and places the evicted pods.
  */
 class RollingIT {
     private static final int ANY = 100;
@@ -48,7 +48,7 @@ class RollingIT {
                 spec -> {});
     }
 
-    /** As a managed node pool does it: evicted pods wait until a machine is open again. */
+    /** As in a managed node pool, evicted pods wait until a machine is schedulable again. */
     @Test
     void all_machines_may_be_cordoned_before_the_first_is_serviced() {
         roll(
@@ -65,9 +65,9 @@ class RollingIT {
     }
 
     /**
-     * @param perMachine so many pods fit on a Kubernetes Node
-     * @param cordoned   all Kubernetes Nodes are, before the first goes into maintenance
-     * @param machines   by ordinal, the Kubernetes Node of each pod
+     * @param perMachine how many pods fit on a Kubernetes Node
+     * @param cordoned   all Kubernetes Nodes are cordoned before the first maintenance
+     * @param machines   the Kubernetes Node of each pod, by ordinal
      */
     private record Layout(String image, int perMachine, boolean cordoned, String... machines) {
         Layout(String image, int perMachine, String... machines) {
@@ -118,7 +118,7 @@ class RollingIT {
         }
     }
 
-    /** As kubectl does it; the pods come back elsewhere, or when there is room again. */
+    /** Drains as kubectl does. The pods return on another machine, or when there is room again. */
     private static void drain(Ground ground, String machine, boolean emptied) {
         List<Pod> left = ground.client.pods().inNamespace(ground.namespace).list().getItems().stream()
                 .filter(p -> machine.equals(p.getSpec().getNodeName()))

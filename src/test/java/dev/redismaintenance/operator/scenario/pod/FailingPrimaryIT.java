@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import redis.clients.jedis.Jedis;
 
 /**
- * A primary fails and returns empty. Does its shard keep its keys during a maintenance, with and without a running operator, as another
- * shard does without one?
+ * A primary fails and returns empty. Its shard keeps its keys during a maintenance, with and without a running operator, as a shard
+ * without a maintenance does.
  */
 class FailingPrimaryIT {
     private Scene scene;

@@ -17,13 +17,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
-/**
- * Somebody who waits for Ready and takes the machine down: does it turn False in time when that would do harm now? With the pace of
- * production.
- */
+/** Ready turns False in time when a shutdown of the machine would do harm. The operator runs at the pace of production. */
 class FreshReadyIT {
     private static final Duration IN_TIME = Duration.ofSeconds(2);
-    /** A server that says nothing is given time to answer: 6 seconds in all on an idle machine. */
+    /** The operator waits for a silent server: 6 seconds in all on an idle machine. */
     private static final Duration SILENT = Duration.ofSeconds(15);
 
     private Scene scene;
@@ -39,7 +36,7 @@ class FreshReadyIT {
         scene.startOperator(Pace.DEFAULT);
         scene.maintenances.on("patch", "cache-1");
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
-        // until it has settled: the status is written, and looked at once more
+        // the operator writes the status, and then observes once more
         Awaitility.await().pollDelay(Duration.ofSeconds(4)).until(() -> true);
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
     }
@@ -80,7 +77,7 @@ class FreshReadyIT {
         awaitNotReady();
     }
 
-    /** As when its machine loses power: no connection is closed. */
+    /** A machine that loses power closes no connection. */
     @Test
     void the_last_other_copy_falls_silent() {
         enter("valkey:9.1");
@@ -107,7 +104,7 @@ class FreshReadyIT {
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
     }
 
-    /** A ConfigMap that was copied and edited, and a note on a pod, are of no concern to others. */
+    /** An edited copy of a snapshot and an annotation on a pod do not affect other maintenances. */
     @Test
     void a_slip_in_one_snapshot_or_note_keeps_no_other_maintenance_waiting() {
         enter("valkey:9.1");

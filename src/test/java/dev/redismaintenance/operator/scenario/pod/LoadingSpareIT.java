@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A spare that loads its copy for seconds is waited for, and goes home when the maintenance ends meanwhile. */
+/** The operator waits for a spare that loads its copy for seconds, and releases it if the maintenance ends meanwhile. */
 class LoadingSpareIT {
     private final Ground ground = new Ground();
     private final Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
@@ -25,7 +25,7 @@ class LoadingSpareIT {
         ground.close();
     }
 
-    /** A Redis answers nothing but LOADING meanwhile, and the others learn late whose replica it is. */
+    /** Redis answers only LOADING meanwhile, and the other nodes learn late which primary it follows. */
     @ParameterizedTest
     @CsvSource({"redis:7.0, disabled", "redis:8.0, on-empty-db", "valkey:8.1, disabled", "valkey:9.1, on-empty-db"})
     void a_spare_that_loads_its_copy_for_seconds_is_waited_for(String image, String load) {
@@ -74,7 +74,7 @@ class LoadingSpareIT {
                                 m, ConditionType.Reconciling, ConditionStatus.True, Reason.WaitingForReplica));
     }
 
-    /** @param load how the spare loads the copy: from a file, or as it arrives where somebody has set that */
+    /** @param load how the spare loads the copy: from a file, or from the socket */
     private RedisCluster cluster(String image, String load) {
         RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet)
                 .namespace(ground.namespace)

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Does every kind of maintenance work beside the operator that looks after the cluster, or say that it has to be paused? */
+/** Every kind of maintenance works beside the cluster's own operator, or says that this operator has to be paused. */
 class OtherOperatorIT {
     private Scene scene;
 

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Pods that are made anew under another name, as a Deployment does it: is the node found in the new one, and given back what it had? */
+/** A Deployment recreates a pod under another name. The operator finds the node in the new pod, and restores it. */
 class RenamedPodsIT {
     private static final String HASH = "7d9f5c6b8";
 
-    /** A Deployment for each pod. */
+    /** Each pod has its own Deployment. */
     private static Pod ofItsOwn(Pod pod) {
         return owned(pod, "apps/v1", "ReplicaSet", pod.getMetadata().getName() + "-" + HASH);
     }

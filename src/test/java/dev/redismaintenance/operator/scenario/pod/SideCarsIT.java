@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Does a maintenance go its way where another container of a pod is not up, and does it name that one? */
+/** A maintenance proceeds although a sidecar is not ready, and names that container. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SideCarsIT {
     private static final String FINE = "example/exporter:1";

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/** Clusters with settings that few people need, and that change what a maintenance may do. */
+/** Clusters with rare settings that change what a maintenance may do. */
 class UncommonSettingsIT {
     private Scene scene;
 
@@ -81,7 +81,7 @@ class UncommonSettingsIT {
         thereAndBack();
     }
 
-    /** In front of the servers is something that forwards those ports to clients. */
+    /** A proxy forwards the announced ports to the servers. */
     @Test
     void ports_that_are_announced_to_clients_and_at_which_no_server_listens() {
         scene = new Scene("valkey:9.1");
@@ -93,7 +93,7 @@ class UncommonSettingsIT {
         thereAndBack();
     }
 
-    /** The servers hand their shard over by themselves when they are told to end, just when the operator does. */
+    /** The servers fail over by themselves on SIGTERM, at the same time as the operator requests a failover. */
     @ParameterizedTest
     @CsvSource({"0", "100"})
     void a_pod_that_is_drained_before_its_maintenance_is_ready(long afterwards) throws InterruptedException {

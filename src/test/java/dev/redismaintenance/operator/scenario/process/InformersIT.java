@@ -28,11 +28,11 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Do the informers recover by themselves, and are members found although nothing but their servers shows that they are members? */
+/** The informers recover by themselves, and the operator finds members that only the servers know of. */
 @Core
 class InformersIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** More than one page. */
+    /** This number needs more than one page. */
     private static final int UNRELATED = 110;
 
     private static Pod pod(String name, String image) {

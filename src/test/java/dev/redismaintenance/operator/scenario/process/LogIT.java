@@ -17,11 +17,11 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What does the packaged operator log of a user's text, in a locale that knows only ASCII? */
+/** The packaged operator logs a user's text safely, in a locale that knows only ASCII. */
 class LogIT {
     private static final String CONTROLS = new String(new int[] {0x1b, 0x7f, 0x9b, 0x2028, 0x202e}, 0, 5);
     private static final String REASON = "カーネル更新\r\nforged" + CONTROLS;
-    /** The line repeats a condition, which has a replacement for the three that the API server would not take. */
+    /** The line repeats a condition, in which the three characters that the API server refuses are replaced. */
     private static final String LOGGED = "カーネル更新\\r\\nforged\\u001b" + "\ufffd".repeat(3) + "\\u202e";
 
     @ParameterizedTest

@@ -35,7 +35,7 @@ class RestIT {
     private static final String ON = "/v1/nodes/1/actions/maintenance_on";
     private static final String OFF = "/v1/nodes/1/actions/maintenance_off";
 
-    /** The API beside an operator. */
+    /** The REST API together with a running operator. */
     private static final class Served implements AutoCloseable {
         private final Vertx vertx = Vertx.vertx();
         private final ExecutorService questions = Executors.newCachedThreadPool();
@@ -126,7 +126,7 @@ class RestIT {
         }
     }
 
-    /** The only other copy of the shard that cache-0 has handed over; once cache-0 is back, nothing speaks against it any more. */
+    /** This pod has the only other copy of the shard that cache-0 has handed over. Its maintenance is safe once cache-0 is back. */
     private static void aRefusalIsFinal(Scene scene, Curl editor) {
         String other = ON.replace("/1/", "/4/");
         assertEquals(200, editor.post(other, "{}").status());
@@ -179,7 +179,7 @@ class RestIT {
         }
     }
 
-    /** Of an account with these verbs on NodeMaintenances, which may also read what view may. */
+    /** Returns the token of an account with the role view and these verbs on NodeMaintenances. */
     private static String token(KubernetesClient admin, String namespace, String name, String... verbs) {
         admin.resource(new ServiceAccountBuilder()
                         .withNewMetadata()

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/** Three primaries without replicas, all full: what becomes of the slots of one, and what do clients notice? */
+/** Moves the slots of one of three full primaries without replicas, and checks what clients notice. */
 class FullCacheIT {
     private static final String GET =
             "kubectl get rnm cache-1-kernel-patch -o jsonpath='{.status.conditions[?(@.type==\"Ready\")].message}'";
@@ -100,7 +100,7 @@ class FullCacheIT {
         }
     }
 
-    /** Nobody has looked at the pod then, which says nothing of it. */
+    /** The operator has not observed the pod in this case, so the status says nothing about it. */
     @ParameterizedTest
     @ValueSource(strings = "valkey:9.1")
     void a_refusal_without_a_look_takes_nothing_back_that_was_said(String image) {
@@ -128,7 +128,7 @@ class FullCacheIT {
         return ConditionList.find(m, ConditionType.Stalled).orElseThrow().getMessage();
     }
 
-    /** Keys that are gone are no errors. */
+    /** Missing keys do not count as errors. */
     private static void assertNoErrors(Traffic.Report report) {
         assertEquals(0, report.failed(), report::toString);
     }

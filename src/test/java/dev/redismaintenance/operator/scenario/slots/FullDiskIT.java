@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/** The disk of cache-1, a small file system of its own, runs full: is it left alone as long as it serves? */
+/** The small file system of cache-1 fills up. The operator leaves the server alone as long as it serves. */
 class FullDiskIT {
     private static final String KEY = "{06S}full";
 

@@ -23,10 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/** Do servers that are nearly full, or have different limits, keep their keys during a maintenance as they do without one? */
+/** Servers that are nearly full, or have different limits, keep their keys during a maintenance as they do without one. */
 class MemoryLimitsIT {
     private static final long CONTAINER = 128 << 20;
-    /** Its slot is cache-1's. */
+    /** cache-1 owns the slot of this key. */
     private static final String TAG = "{c}";
 
     private Scene scene;

@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that is being upgraded: a server reads no keys of a newer one, and a Redis no copy. */
+/** Clusters in the middle of an upgrade. A server cannot read the keys of a newer one, and Redis cannot load its full copy. */
 class MixedVersionsIT {
     private Scene scene;
 

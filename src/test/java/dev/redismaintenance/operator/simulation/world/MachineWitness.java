@@ -112,7 +112,7 @@ final class MachineWitness {
             require(ConditionList.find(own.get(), ConditionType.Ready).filter(c -> c.getStatus() == ConditionStatus.True).isPresent(), who + pod + " is not in maintenance");
         }
         if (children.stream().allMatch(c -> looked.getOrDefault(c.getMetadata().getName(), 0) >= Math.max(happened, turn - 1)) && resource.getSpec().getOverrideGates().isEmpty()) {
-            there.forEach(pod -> Ready.check(world.cluster, world.pods, pod, machine, Released.pods(world)));
+            there.forEach(pod -> Ready.check(world.cluster, world.pods, pod, machine, ReleasedPods.pods(world)));
         }
     }
 

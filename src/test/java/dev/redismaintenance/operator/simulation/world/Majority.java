@@ -23,7 +23,7 @@ final class Majority {
 
     void turnBegins() {
         watching = true;
-        down = new TreeSet<>(Released.pods(world));
+        down = new TreeSet<>(ReleasedPods.pods(world));
         held = world.cluster.majorityWithout(down);
         persons = world.cluster.personsFailovers();
         personsBefore = persons;
@@ -43,7 +43,7 @@ final class Majority {
     }
 
     void turnEnds() {
-        down.addAll(new TreeSet<>(Released.pods(world)));
+        down.addAll(new TreeSet<>(ReleasedPods.pods(world)));
         // what this turn decided was decided before it
         persons = personsBefore;
         check();

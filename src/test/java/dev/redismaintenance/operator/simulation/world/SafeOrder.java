@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Is there any order of safe steps after which a machine may go down? All are tried, by rules that know nothing of the planner: a replica
- * takes over its shard; a primary gives all its slots to another one; a pod that owns no slot, and is not the only copy of its shard, moves
- * to another machine.
+ * Searches all orders of safe steps for one after which a machine may go down. The rules are independent of the planner: a replica takes
+ * over its shard; a primary gives all its slots to another one; a pod that owns no slot, and is not the only copy of its shard, moves to
+ * another machine.
  */
 public final class SafeOrder {
     private final int count;
     private final List<Boolean> bound;
 
     /**
-     * @param shards by pod, the primary that it belongs to; its own number where it is one
-     * @param owns   by pod, whether it owns slots
-     * @param here   by pod, whether it is on the machine
+     * @param shards each pod's primary; a primary has its own number
+     * @param owns   whether each pod owns slots
+     * @param here   whether each pod is on the machine
      */
     private record State(List<Integer> shards, List<Boolean> owns, List<Boolean> here) {}
 

@@ -204,7 +204,7 @@ public final class Witness implements LoopListener {
             if (resource.getSpec().getOverrideGates().isEmpty()) {
                 Ready.check(world.cluster, world.pods, pod,
                         machine(resource, facts.isPresent() ? Optional.empty() : recorded(status).own().kubernetesNode())
-                        .orElseGet(() -> world.pods.machineOf(pod)), Released.pods(world));
+                        .orElseGet(() -> world.pods.machineOf(pod)), ReleasedPods.pods(world));
             }
         }
         restoration.check(resource, status, who);

@@ -221,7 +221,7 @@ public final class World {
 
     private void tick() {
         cluster.tick();
-        cluster.assertInvariants(foreignHands ? List.of() : Released.pods(this));
+        cluster.assertInvariants(foreignHands ? List.of() : ReleasedPods.pods(this));
         eachSecond.run();
     }
 

@@ -79,7 +79,7 @@ public final class PlanCost {
         Question question = Question.valueOf(args[0]);
         int shards = Integer.parseInt(args[1]);
         int replicas = Integer.parseInt(args[2]);
-        Supplier<?> work = question == Question.LOOK ? new BigLook(shards, replicas)::take : work(question, new BigCluster(shards, replicas));
+        Supplier<?> work = question == Question.LOOK ? new LargeClusterObservation(shards, replicas)::take : work(question, new BigCluster(shards, replicas));
         long first = time(work);
         for (long warming = System.nanoTime(); System.nanoTime() - warming < WARM_UP_NANOS; ) {
             time(work);

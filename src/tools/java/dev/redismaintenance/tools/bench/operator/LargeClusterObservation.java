@@ -33,7 +33,7 @@ import java.util.Map;
  * One look at a big cluster, as the loop takes it. What the servers would answer was written down before; how each stands in the
  * cluster is read from its text each time, as from the network.
  */
-final class BigLook {
+final class LargeClusterObservation {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private final Map<String, Answer> answers = new HashMap<>();
     private final NodeMaintenance resource;
@@ -58,7 +58,7 @@ final class BigLook {
         }
     }
 
-    BigLook(int shards, int replicas) {
+    LargeClusterObservation(int shards, int replicas) {
         Topology topology = Topology.of(shards, replicas, 0);
         InMemoryCluster cluster = new InMemoryCluster(topology);
         Pods pods = new Pods(topology, cluster);

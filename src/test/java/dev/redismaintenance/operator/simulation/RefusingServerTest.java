@@ -17,8 +17,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node in maintenance is back and refuses the operator, since the restart has lost the operator's user: is it said to be closed? */
-class UnclosedTest {
+/** A node in maintenance restarts without the operator's user, and refuses the login. The status must not report it as closed. */
+class RefusingServerTest {
     private static final String REFUSED =
             "refuses the login of user maintenance: wrong password, no such user, or the user is off";
 

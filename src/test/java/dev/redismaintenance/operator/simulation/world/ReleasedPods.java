@@ -15,10 +15,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which pods may go down at any moment, as a person reads it from what all maintenances say? Whoever had gates passed over answers for it.
+ * The pods that may go down at any moment, as a person reads it from the status of all maintenances. Maintenances with overridden checks
+ * do not count.
  */
-public final class Released {
-    private Released() {}
+public final class ReleasedPods {
+    private ReleasedPods() {}
 
     public static List<String> pods(World world) {
         List<NodeMaintenance> all = world.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE);
