@@ -210,6 +210,11 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
         return owners.stream().filter(o -> owners.size() == 1 && o.slots().minus(guests()).equals(shard.minus(guests()))).findFirst();
     }
 
+    /** Returns the primaries that now own the slots of the target's recorded shard. */
+    public List<Member> ownersOfShard() {
+        return recorded.map(Recorded::placement).map(p -> view.ownersOf(p.shardSlots(p.node()))).orElse(List.of());
+    }
+
     /** Slots that this maintenance has told to go, and that nobody else is moving on. */
     public SlotRanges ours() {
         return recorded.filter(Recorded::thisActivation).map(r -> r.ours(view)).orElse(SlotRanges.NONE);

@@ -1,7 +1,6 @@
 package dev.redismaintenance.operator.idle;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.operator.memory.IdleState;
@@ -9,7 +8,6 @@ import dev.redismaintenance.operator.memory.IdleState.Baseline;
 import dev.redismaintenance.operator.memory.IdleState.Reading;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.observe.Observation;
-import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.Servers;
@@ -112,12 +110,8 @@ public final class ReadyMonitor {
 
     /** Returns the node itself and those that have its shard now. Each of them sees slots change their owner, and nodes fail. */
     private static Stream<NodeId> relevantNodes(Situation s) {
-        SlotRanges shard = s.recorded()
-                .map(Recorded::placement)
-                .map(p -> p.shardSlots(p.node()))
-                .orElse(SlotRanges.NONE);
         List<NodeId> owners =
-                s.view().ownersOf(shard).stream().map(Member::id).sorted().toList();
+                s.ownersOfShard().stream().map(Member::id).sorted().toList();
         Stream<NodeId> replicas = s.view().all().stream()
                 .filter(m -> m.primary().filter(owners::contains).isPresent())
                 .map(Member::id)

@@ -1,8 +1,6 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.operator.memory.PhaseTracker;
-import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -18,10 +16,7 @@ final class StallDetector {
 
     /** The status counts too, because an earlier process may have waited for longer than this one. */
     static boolean isStalled(Reconciliation r, PhaseTracker.Phase phase, Pace pace) {
-        boolean reported = Reported.answered(r.resource())
-                && ConditionList.find(r.resource(), ConditionType.Stalled)
-                        .filter(c -> c.getReason().equals(phase.reason().name()))
-                        .isPresent();
+        boolean reported = Reported.stalledBy(r.resource(), phase.reason());
         return standsStill(r, phase, pace) || (reported && !phase.advances(r.now()));
     }
 

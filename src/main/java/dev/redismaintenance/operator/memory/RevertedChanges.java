@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.memory;
 
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
@@ -10,7 +9,6 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
@@ -75,10 +73,7 @@ public final class RevertedChanges {
             this.node = s.node();
             this.owned = s.target().map(Member::slots).orElse(SlotRanges.NONE);
             // the status carries the refusal over a restart
-            if (Reported.answered(resource)
-                    && ConditionList.find(resource, ConditionType.Stalled)
-                            .filter(c -> c.getReason().equals(Reason.UndoneByOthers.name()))
-                            .isPresent()) {
+            if (Reported.stalledBy(resource, Reason.UndoneByOthers)) {
                 refilled.times.addAll(Collections.nCopies(ROUNDS, now));
             }
         }

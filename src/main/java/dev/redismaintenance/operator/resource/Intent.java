@@ -29,11 +29,6 @@ public final class Intent {
         return m.getSpec().getNodeName() != null && !m.getSpec().getNodeName().isEmpty();
     }
 
-    /** Returns {@code namespace/podName}, the key of the work on the pod's slots. */
-    public static String pod(NodeMaintenance m) {
-        return m.getMetadata().getNamespace() + "/" + m.getSpec().getPodName();
-    }
-
     /** Returns which keys may be lost if slots move to a node without room for them. */
     public static KeyLoss keyLoss(NodeMaintenance m) {
         return switch (Optional.ofNullable(m.getSpec().getAllowKeyLoss()).orElse(AllowKeyLoss.Never)) {

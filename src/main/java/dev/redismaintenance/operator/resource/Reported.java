@@ -139,4 +139,10 @@ public final class Reported {
                         .filter(TimeText::isTime)
                         .map(Instant::parse);
     }
+
+    /** Returns whether the status of the present generation is Stalled for this reason. */
+    public static boolean stalledBy(NodeMaintenance m, Reason reason) {
+        Optional<Condition> stalled = ConditionList.find(m, ConditionType.Stalled);
+        return answered(m) && stalled.map(Condition::getReason).equals(Optional.of(reason.name()));
+    }
 }

@@ -1,0 +1,91 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.PhaseTracker.Phase;
+import dev.redismaintenance.operator.observe.Observation;
+import dev.redismaintenance.operator.report.StatusReport;
+import dev.redismaintenance.operator.report.StatusWriter;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import java.util.List;
+import java.util.Optional;
+
+/** Computes and publishes the status of a pod's maintenance. */
+record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
+    /** @param plan the given one, or the refusal that gives the maintenance up */
+    record Report(PodPlan plan, Phase phase, NodeMaintenanceStatus status, boolean changed) {}
+
+    Report prepare(Reconciliation r, PodPlan plan, Phase phase) throws KubernetesException {
+        boolean stalled = isStalled(r, plan, phase);
+        Decision decision = phase.told(plan.decision());
+        Optional<Decision> givenUp = GiveUpPolicy.instead(r.resource(), decision, stalled, begun(r, plan));
+        if (givenUp.isPresent()) {
+            PodPlan refused = plan.with(givenUp.get());
+            return prepare(r, refused, refused.track(r.memory().phases(), r.now()));
+        }
+        NodeMaintenanceStatus status = StatusReport.of(
+                r.resource(),
+                plan.situation(),
+                plan.details().with(decision),
+                plan.seen().flatMap(Observation::wanted),
+                stalled,
+                pace.overdue(),
+                TimeText.of(r.now()));
+        return new Report(plan, phase, status, !status.equals(r.resource().getStatus()));
+    }
+
+    /** Returns whether the API server has the status now. */
+    boolean publish(Reconciliation r, Report report) throws KubernetesException {
+        PodPlan plan = report.plan();
+        DrainableLabeler.update(kubernetes, r, plan.situation(), plan.decision());
+        StatusWriter writer = new StatusWriter(kubernetes);
+        boolean written = writer.write(r.resource(), report.status(), r.memory().errors());
+        listener.seen(r.resource(), report.status());
+        listener.decided(r.resource(), plan.decision());
+        MoveEvents.publish(kubernetes, r);
+        return written;
+    }
+
+    /** Returns whether {@code Ready} may stay while gossip spreads. It may not if the machine could hold a needed copy by now. */
+    boolean viewsSettle(Reconciliation r, PodPlan plan, Phase phase) {
+        if (!Reported.settled(r.resource()) || plan.decision().reason() != Reason.WaitingForViews) {
+            return false;
+        }
+        Situation s = plan.situation();
+        List<Member> owners = s.ownersOfShard();
+        Optional<SlotRanges> claimed =
+                s.target().flatMap(Member::report).map(report -> report.own().slots());
+        boolean ownsSlots = s.target().filter(Member::voter).isPresent()
+                || !claimed.orElse(SlotRanges.NONE).isEmpty();
+        return phase.waited(r.now()).compareTo(pace.gossip()) < 0
+                && !ownsSlots
+                && !owners.isEmpty()
+                && owners.stream().allMatch(Member::reachable);
+    }
+
+    private boolean isStalled(Reconciliation r, PodPlan plan, Phase phase) {
+        boolean waits = plan.decision() instanceof Decision.Wait
+                && !plan.working()
+                && !StallDetector.waitsForMaintenanceOnly(plan.decision(), plan.situation());
+        return (waits || phase.failure().isPresent()) && StallDetector.isStalled(r, phase, pace);
+    }
+
+    private boolean begun(Reconciliation r, PodPlan plan) throws KubernetesException {
+        if (plan.seen().isPresent() || !r.resource().getSpec().isGiveUpWhenRefused()) {
+            return plan.situation().begun();
+        }
+        try {
+            return StoredChanges.exist(kubernetes, r.resource());
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            return false;
+        }
+    }
+}
