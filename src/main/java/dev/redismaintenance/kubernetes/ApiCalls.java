@@ -1,21 +1,25 @@
 package dev.redismaintenance.kubernetes;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Status;
+import io.fabric8.kubernetes.api.model.StatusCause;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Gettable;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.net.HttpURLConnection;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** What all calls to the API server have in common: how patches are written, and what its refusals mean. */
+/** Makes calls to the API server, and turns their failures into {@link KubernetesException}s. */
 public final class ApiCalls {
-    /** The name under which the API server knows our fields. */
+    /** The operator's name in {@code managedFields}. */
     public static final String FIELD_MANAGER = "redis-maintenance-operator";
 
-    public static final PatchContext MERGE = new PatchContext.Builder()
+    private static final PatchContext MERGE = new PatchContext.Builder()
             .withPatchType(PatchType.JSON_MERGE)
             .withFieldManager(FIELD_MANAGER)
             .build();
@@ -23,39 +27,61 @@ public final class ApiCalls {
 
     private ApiCalls() {}
 
-    /** The pod of this uid is no more: there is none, or another one of its name, whose uid cannot be changed (422; run on 1.34). */
-    public static boolean gone(KubernetesClientException e) {
+    /** Returns whether a patch failed because the pod was deleted or replaced. A changed uid gives 422 (seen on Kubernetes 1.34). */
+    public static boolean podIsGone(KubernetesClientException e) {
         return e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
                 || e.getCode() == HttpURLConnection.HTTP_CONFLICT
                 || (e.getCode() == UNPROCESSABLE
                         && String.valueOf(e.getMessage()).contains("metadata.uid"));
     }
 
-    /** With its nulls, which in a merge patch mean: take away. */
-    public static String json(Map<String, Object> patch) {
+    /** Returns the object, or empty if it does not exist. */
+    public static <T> Optional<T> get(String resource, Gettable<T> object) throws KubernetesException {
+        return Optional.ofNullable(call("get", resource, object::get));
+    }
+
+    /** Creates the object, unless one with its name exists. */
+    public static void createIfAbsent(KubernetesClient client, HasMetadata object) throws KubernetesException {
         try {
-            return new ObjectMapper().writeValueAsString(patch);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
+            client.resource(object).create();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                throw failure("create", object.getPlural(), e);
+            }
         }
+    }
+
+    /** Sends a merge patch of the given fields. A null label or annotation is removed, and a resourceVersion is a precondition. */
+    public static void patch(KubernetesClient client, HasMetadata fields, ObjectMetaBuilder metadata) throws KubernetesException {
+        fields.setMetadata(metadata.build());
+        call("patch", fields.getPlural(), () -> client.resource(fields).patch(MERGE));
+    }
+
+    public static ObjectMetaBuilder named(String namespace, String name) {
+        return new ObjectMetaBuilder().withNamespace(namespace).withName(name);
     }
 
     public static <T> T call(String verb, String resource, Supplier<T> call) throws KubernetesException {
         try {
             return call.get();
         } catch (KubernetesClientException e) {
-            throw told(verb, resource, e);
+            throw failure(verb, resource, e);
         }
     }
 
-    /** As the API server's admission NamespaceLifecycle says it. */
+    /** Returns whether the admission plugin NamespaceLifecycle refused the call. */
     public static boolean namespaceEnds(KubernetesClientException e) {
-        return Optional.ofNullable(e.getStatus()).map(s -> s.getDetails()).stream()
-                .flatMap(d -> d.getCauses().stream())
-                .anyMatch(c -> "NamespaceTerminating".equals(c.getReason()));
+        return causes(e, "NamespaceTerminating").findAny().isPresent();
     }
 
-    public static KubernetesException told(String verb, String resource, KubernetesClientException e) {
+    /** Returns the causes of the failure that have this reason. */
+    public static Stream<StatusCause> causes(KubernetesClientException e, String reason) {
+        return Optional.ofNullable(e.getStatus()).map(Status::getDetails).stream()
+                .flatMap(details -> details.getCauses().stream())
+                .filter(cause -> reason.equals(cause.getReason()));
+    }
+
+    public static KubernetesException failure(String verb, String resource, KubernetesClientException e) {
         if (namespaceEnds(e)) {
             return KubernetesException.inEndingNamespace(
                     "the namespace is being deleted, and nothing can be created in it any more ("
@@ -65,7 +91,7 @@ public final class ApiCalls {
         }
         Optional<String> forbidden = ForbiddenText.of(e, verb, resource);
         String message = forbidden.orElse("could not " + verb + " " + resource + ": " + e.getMessage());
-        // a policy answers the one, a webhook that names no code the other
+        // an admission policy answers 422, and a webhook that sets no code 400
         boolean invalid = e.getCode() == UNPROCESSABLE || e.getCode() == HttpURLConnection.HTTP_BAD_REQUEST;
         return invalid
                 ? KubernetesException.ofInvalid(message, e)

@@ -3,25 +3,26 @@ package dev.redismaintenance.kubernetes;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.KubernetesResourceUtil;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Which custom resource is behind a pod, and which program says of itself that it manages it?
+ * The custom resource or the program that manages a pod.
  *
- * @param name  in a person's words
- * @param pause the command that pauses its operator for this cluster alone, where that is known
+ * @param name  a description for messages
+ * @param pause the command that pauses its operator for this cluster only, if it is known
  */
 public record ManagingOperator(String name, Optional<String> pause) {
     private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
-    /** Helm installs, and does not come back to what is installed. */
+    /** Helm does not count, because it does not reconcile what it has installed. */
     private static final String HELM = "Helm";
-    /** Of the pods of a ValkeyCluster (valkey-io/valkey-operator). */
+    /** The label on the pods of a ValkeyCluster (valkey-io/valkey-operator). */
     private static final String VALKEY_CLUSTER = "valkey.io/cluster";
-    /** Of a RedisCluster (OT-CONTAINER-KIT/redis-operator). */
+    /** The API group of a RedisCluster (OT-CONTAINER-KIT/redis-operator). */
     private static final String REDIS_GROUP = "redis.redis.opstreelabs.in/";
 
-    /** @param statefulSet by its name, where it may be read */
+    /** @param statefulSet finds a StatefulSet by its name, or returns empty if it may not be read */
     public static Optional<ManagingOperator> of(
             Pod pod, Function<String, Optional<? extends HasMetadata>> statefulSet) {
         Optional<OwnerReference> controller = controller(pod);
@@ -54,10 +55,9 @@ public record ManagingOperator(String name, Optional<String> pause) {
                 || owner.getApiVersion().equals("v1");
     }
 
-    private static Optional<OwnerReference> controller(HasMetadata object) {
-        return object.getMetadata().getOwnerReferences().stream()
-                .filter(o -> Boolean.TRUE.equals(o.getController()))
-                .findFirst();
+    /** Returns the owner that is the object's controller. */
+    public static Optional<OwnerReference> controller(HasMetadata object) {
+        return Optional.ofNullable(KubernetesResourceUtil.getControllerUid(object));
     }
 
     private static Optional<String> label(HasMetadata object, String name) {

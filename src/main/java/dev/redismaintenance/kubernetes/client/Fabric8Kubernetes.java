@@ -31,9 +31,11 @@ import dev.redismaintenance.snapshot.LoansText;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import dev.redismaintenance.snapshot.TransfersText;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
@@ -69,11 +71,9 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     /** Of a Lease that does not say how long it is held. */
     private static final int LEASE_SECONDS = 15;
 
-    private final KubernetesClient client;
     private final SharedNodes sharedNodes;
     private final RecentReads reads;
     private final PodSource podSource;
-    private final boolean selectsPods;
 
     /** Everything is read anew each time, with all pods of the namespace. */
     public Fabric8Kubernetes(KubernetesClient client) {
@@ -87,10 +87,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     private Fabric8Kubernetes(KubernetesClient client, Optional<Informers> informers, RecentReads reads) {
         super(client, informers);
-        this.client = client;
         this.reads = reads;
         this.podSource = new PodSource(client, informers, reads);
-        this.selectsPods = informers.isPresent();
         this.sharedNodes = new SharedNodes(new ListedNodes(new NodeReader(client), informers, reads), System::nanoTime);
     }
 
@@ -101,7 +99,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public boolean selectsPods() {
-        return selectsPods;
+        return informers.isPresent();
     }
 
     @Override
@@ -129,18 +127,17 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public Optional<ManagingOperator> keeper(String namespace, String pod) throws KubernetesException {
-        return ApiCalls.call("get", "pods", () -> Optional.ofNullable(client.pods().inNamespace(namespace).withName(pod).get())
-                .flatMap(p -> ManagingOperator.of(p, name -> statefulSet(namespace, name))));
+        Optional<Pod> found = wholePod(namespace, pod);
+        return ApiCalls.call("get", "pods", () -> found.flatMap(p -> ManagingOperator.of(p, name -> permittedSet(namespace, name))));
     }
 
     @Override
     public PodHints hints(String namespace, String pod) throws KubernetesException {
-        return Optional.ofNullable(ApiCalls.call("get", "pods", () -> client.pods().inNamespace(namespace).withName(pod).get()))
-                .filter(p -> p.getSpec() != null).map(p -> PodHintsReader.read(p, Instant.now())).orElse(PodHints.NONE);
+        return wholePod(namespace, pod).filter(p -> p.getSpec() != null).map(p -> PodHintsReader.read(p, Instant.now())).orElse(PodHints.NONE);
     }
 
     /** Not everybody lets this operator read them. */
-    private Optional<StatefulSet> statefulSet(String namespace, String name) {
+    private Optional<StatefulSet> permittedSet(String namespace, String name) {
         try {
             return Optional.ofNullable(client.apps().statefulSets().inNamespace(namespace).withName(name).get());
         } catch (KubernetesClientException e) {
@@ -153,23 +150,24 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public Optional<PodFacts> pod(String namespace, String name) throws KubernetesException {
-        return Optional.ofNullable(ApiCalls.call("get", "pods", () -> client.pods().inNamespace(namespace).withName(name).get()))
-                .filter(p -> p.getSpec() != null).map(p -> PodReader.read(p, Map.of()));
+        return wholePod(namespace, name).flatMap(PodReader::readIfComplete);
     }
 
     /** Conditions are merged by their type, so the others of the pod, which are the kubelet's, are not touched. */
     @Override
     public void sayInService(String namespace, PodFacts pod, boolean inService) throws KubernetesException {
         String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        Map<String, Object> condition = Map.of("type", PodReader.IN_SERVICE, "status", inService ? "True" : "False", "lastTransitionTime", now,
-                "reason", inService ? "Open" : "Maintenance",
-                "message", inService ? "no maintenance keeps the pod out of service" : "the pod's node is in maintenance or not yet restored");
-        String patch = ApiCalls.json(Map.of("metadata", Map.of("uid", pod.uid()), "status", Map.of("conditions", List.of(condition))));
+        Pod patch = new PodBuilder().withMetadata(ApiCalls.named(namespace, pod.name()).withUid(pod.uid()).build())
+                .withNewStatus().addNewCondition().withType(PodReader.IN_SERVICE).withLastTransitionTime(now)
+                .withStatus(inService ? "True" : "False").withReason(inService ? "Open" : "Maintenance")
+                .withMessage(inService ? "no maintenance keeps the pod out of service"
+                        : "the pod's node is in maintenance or not yet restored")
+                .endCondition().endStatus().build();
         try {
-            client.pods().inNamespace(namespace).withName(pod.name()).subresource("status").patch(STRATEGIC, patch);
+            client.resource(patch).subresource("status").patch(STRATEGIC);
         } catch (KubernetesClientException e) {
-            if (!ApiCalls.gone(e)) {
-                throw ApiCalls.told("patch", "pods/status", e);
+            if (!ApiCalls.podIsGone(e)) {
+                throw ApiCalls.failure("patch", "pods/status", e);
             }
         }
     }
@@ -192,20 +190,16 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public void sayDrainable(String namespace, String podName, boolean drainable) throws KubernetesException {
-        Map<String, Object> label = Collections.singletonMap(MarkText.DRAINABLE, drainable ? "true" : null);
-        String patch = ApiCalls.json(Map.of("metadata", Map.of("labels", label)));
-        ApiCalls.call("patch", "pods", () -> client.pods().inNamespace(namespace).withName(podName).patch(ApiCalls.MERGE, patch));
+        Map<String, String> label = Collections.singletonMap(MarkText.DRAINABLE, drainable ? "true" : null);
+        ApiCalls.patch(client, new Pod(), ApiCalls.named(namespace, podName).withLabels(label));
     }
 
     private void patchPod(String namespace, String podName, String label, String annotation) throws KubernetesException {
-        Map<String, Object> metadata = new HashMap<>();
-        Map<String, Object> labels = new HashMap<>();
+        Map<String, String> labels = new HashMap<>();
         labels.put(MarkText.LABEL, label);
         labels.put(MarkText.DRAINABLE, null);
-        metadata.put("labels", labels);
-        metadata.put("annotations", Collections.singletonMap(MarkText.ANNOTATION, annotation));
-        String patch = ApiCalls.json(Map.of("metadata", metadata));
-        ApiCalls.call("patch", "pods", () -> client.pods().inNamespace(namespace).withName(podName).patch(ApiCalls.MERGE, patch));
+        ApiCalls.patch(client, new Pod(), ApiCalls.named(namespace, podName).withLabels(labels)
+                .withAnnotations(Collections.singletonMap(MarkText.ANNOTATION, annotation)));
     }
 
     @Override
@@ -224,20 +218,12 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public Optional<Snapshot> snapshot(String namespace, String name) throws KubernetesException {
-        return Optional.ofNullable(ApiCalls.call("get", "configmaps", () -> client.configMaps().inNamespace(namespace).withName(name)
-                .get()))
-                .map(SnapshotMap::read);
+        return ApiCalls.get("configmaps", client.configMaps().inNamespace(namespace).withName(name)).map(SnapshotMap::read);
     }
 
     @Override
     public void createSnapshot(String namespace, String name, String kind, Placement placement) throws KubernetesException {
-        try {
-            client.configMaps().resource(SnapshotMap.of(namespace, name, kind, placement)).create();
-        } catch (KubernetesClientException e) {
-            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
-                throw ApiCalls.told("create", "configmaps", e);
-            }
-        }
+        ApiCalls.createIfAbsent(client, SnapshotMap.of(namespace, name, kind, placement));
     }
 
     @Override
@@ -256,9 +242,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     private void annotate(String namespace, String snapshotName, String annotation, String text) throws KubernetesException {
-        String patch = ApiCalls.json(Map.of("metadata", Map.of("annotations", Map.of(annotation, text))));
-        ApiCalls.call("patch", "configmaps", () -> client.configMaps().inNamespace(namespace).withName(snapshotName).patch(ApiCalls.MERGE,
-                patch));
+        ApiCalls.patch(client, new ConfigMap(), ApiCalls.named(namespace, snapshotName).addToAnnotations(annotation, text));
     }
 
     @Override
@@ -268,29 +252,24 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public Optional<Map<String, String>> secret(String namespace, String name) throws KubernetesException {
-        return Optional.ofNullable(ApiCalls.call("get", "secrets", () -> client.secrets().inNamespace(namespace).withName(name).get()))
+        return ApiCalls.get("secrets", client.secrets().inNamespace(namespace).withName(name))
                 .map(s -> Optional.ofNullable(s.getData()).orElse(Map.of()).entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey,
                         e -> new String(Base64.getMimeDecoder().decode(e.getValue()), StandardCharsets.UTF_8))));
     }
 
     @Override
     public Optional<String> connectionOf(String namespace, String statefulSet) throws KubernetesException {
-        return Optional.ofNullable(ApiCalls.call("get", "statefulsets", () -> client.apps().statefulSets().inNamespace(namespace)
-                .withName(statefulSet).get()))
-                .map(s -> s.getMetadata().getAnnotations()).map(a -> a.get(PodReader.CONNECTION));
+        return statefulSet(namespace, statefulSet).map(s -> s.getMetadata().getAnnotations()).map(a -> a.get(PodReader.CONNECTION));
     }
 
     @Override
     public Optional<UpdatePlan> updateOf(String namespace, String statefulSet) throws KubernetesException {
-        return Optional.ofNullable(ApiCalls.call("get", "statefulsets", () -> client.apps().statefulSets().inNamespace(namespace)
-                .withName(statefulSet).get()))
-                .flatMap(UpdatePlanReader::read);
+        return statefulSet(namespace, statefulSet).flatMap(UpdatePlanReader::read);
     }
 
     @Override
     public Optional<LeaseState> lease(String namespace, String name) throws KubernetesException {
-        return Optional.ofNullable(ApiCalls.call("get", "leases.coordination.k8s.io", () -> client.leases().inNamespace(namespace)
-                .withName(name).get())).map(lease -> {
+        return ApiCalls.get("leases.coordination.k8s.io", client.leases().inNamespace(namespace).withName(name)).map(lease -> {
             Optional<LeaseSpec> spec = Optional.ofNullable(lease.getSpec());
             return new LeaseState(spec.map(LeaseSpec::getHolderIdentity).orElse(""),
                     Duration.ofSeconds(spec.map(LeaseSpec::getLeaseDurationSeconds).orElse(LEASE_SECONDS)),
@@ -311,7 +290,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
             return written != null;
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_CONFLICT && e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
-                throw ApiCalls.told(create ? "create" : "update", "leases.coordination.k8s.io", e);
+                throw ApiCalls.failure(create ? "create" : "update", "leases.coordination.k8s.io", e);
             }
             return false;
         }
@@ -321,8 +300,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public void writeStatus(NodeMaintenance resource, NodeMaintenanceStatus status) throws KubernetesException {
         NodeMaintenance fresh = new NodeMaintenance();
-        fresh.setMetadata(new ObjectMetaBuilder().withNamespace(resource.getMetadata().getNamespace())
-                .withName(resource.getMetadata().getName()).build());
+        fresh.setMetadata(ApiCalls.named(resource.getMetadata().getNamespace(), resource.getMetadata().getName()).build());
         fresh.setStatus(status);
         ApiCalls.call("patch", "nodemaintenances/status", () -> client.resource(fresh).subresource("status").patch(APPLY));
     }
@@ -342,10 +320,10 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
                 .withNewSource().withComponent(FIELD_MANAGER).endSource().withReportingComponent(FIELD_MANAGER)
                 .build();
         try {
-            client.v1().events().inNamespace(meta.getNamespace()).resource(object).create();
-        } catch (KubernetesClientException e) {
-            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT && !ApiCalls.namespaceEnds(e)) {
-                throw ApiCalls.told("create", "events", e);
+            ApiCalls.createIfAbsent(client, object);
+        } catch (KubernetesException e) {
+            if (!e.namespaceEnds()) {
+                throw e;
             }
         }
     }
@@ -361,7 +339,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
             return false;
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN && e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
-                throw ApiCalls.told("create", "events", e);
+                throw ApiCalls.failure("create", "events", e);
             }
             return ApiCalls.namespaceEnds(e);
         }

@@ -20,15 +20,15 @@ import dev.redismaintenance.kubernetes.scheduling.ReschedulingCheck;
 import dev.redismaintenance.kubernetes.watch.AffinityPods;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeSpecBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.net.HttpURLConnection;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +39,8 @@ import java.util.stream.Collectors;
 /** {@link Machines} with the fabric8 client. The cordon and for whom it is are changed in one patch: never one without the other. */
 class Fabric8Machines implements Machines {
 
-    private final KubernetesClient client;
-    private final Optional<Informers> informers;
+    final KubernetesClient client;
+    final Optional<Informers> informers;
     private final EvictionClient removal;
 
     Fabric8Machines(KubernetesClient client, Optional<Informers> informers) {
@@ -55,7 +55,7 @@ class Fabric8Machines implements Machines {
     }
 
     private Optional<Node> node(String name) throws KubernetesException {
-        return Optional.ofNullable(ApiCalls.call("get", "nodes", () -> client.nodes().withName(name).get()));
+        return ApiCalls.get("nodes", client.nodes().withName(name));
     }
 
     private static Cordon cordon(Node node) {
@@ -81,17 +81,17 @@ class Fabric8Machines implements Machines {
         if (!cordon(node.get()).equals(seen)) {
             throw new KubernetesException("Kubernetes Node " + kubernetesNode + " has changed meanwhile", false, null);
         }
-        Map<String, Object> metadata = new HashMap<>();
-        metadata.put("resourceVersion", node.get().getMetadata().getResourceVersion());
-        metadata.put("annotations", Collections.singletonMap(CORDONED_FOR,
-                wanted.holders().isEmpty() ? null : wanted.holders().stream().sorted().collect(Collectors.joining(","))));
-        Map<String, Object> patch = new LinkedHashMap<>();
-        patch.put("metadata", metadata);
+        Node patch = new Node();
         if (wanted.unschedulable() != seen.unschedulable()) {
-            patch.put("spec", Collections.singletonMap("unschedulable", wanted.unschedulable() ? true : null));
+            patch.setSpec(new NodeSpecBuilder().withUnschedulable(wanted.unschedulable()).build());
         }
-        String text = ApiCalls.json(patch);
-        ApiCalls.call("patch", "nodes", () -> client.nodes().withName(kubernetesNode).patch(ApiCalls.MERGE, text));
+        ApiCalls.patch(client, patch, annotated(node.get(), CORDONED_FOR, wanted.holders()));
+    }
+
+    /** Returns metadata that sets the annotation to these words, or removes it. The patch fails if the Node has changed since its read. */
+    private static ObjectMetaBuilder annotated(Node node, String annotation, Set<String> words) {
+        return new ObjectMetaBuilder().withName(node.getMetadata().getName()).withResourceVersion(node.getMetadata().getResourceVersion())
+                .withAnnotations(Collections.singletonMap(annotation, words.isEmpty() ? null : String.join(",", new TreeSet<>(words))));
     }
 
     @Override
@@ -100,12 +100,8 @@ class Fabric8Machines implements Machines {
         Set<String> namespaces = new TreeSet<>(node.map(n -> words(note(n, DECLINED))).orElse(Set.of()));
         boolean news = declined ? namespaces.add(namespace) : namespaces.remove(namespace);
         if (node.isPresent() && news) {
-            Map<String, Object> metadata = new HashMap<>();
             // another namespace's may be noted at the same time
-            metadata.put("resourceVersion", node.get().getMetadata().getResourceVersion());
-            metadata.put("annotations", Collections.singletonMap(DECLINED, namespaces.isEmpty() ? null : String.join(",", namespaces)));
-            String patch = ApiCalls.json(Map.of("metadata", metadata));
-            ApiCalls.call("patch", "nodes", () -> client.nodes().withName(kubernetesNode).patch(ApiCalls.MERGE, patch));
+            ApiCalls.patch(client, new Node(), annotated(node.get(), DECLINED, namespaces));
         }
     }
 
@@ -128,8 +124,7 @@ class Fabric8Machines implements Machines {
     /** Who may only watch them has seen one that asks, and cannot tell which here. */
     private boolean asks(String namespace, String set) throws KubernetesException {
         try {
-            return Optional.ofNullable(ApiCalls.call("get", "statefulsets", () -> client.apps().statefulSets().inNamespace(namespace)
-                    .withName(set).get())).filter(s -> AutomaticOptIn.of(s.getMetadata().getAnnotations())).isPresent();
+            return statefulSet(namespace, set).filter(s -> AutomaticOptIn.of(s.getMetadata().getAnnotations())).isPresent();
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return true;
@@ -138,13 +133,7 @@ class Fabric8Machines implements Machines {
 
     @Override
     public void createMaintenance(NodeMaintenance maintenance) throws KubernetesException {
-        try {
-            client.resource(maintenance).create();
-        } catch (KubernetesClientException e) {
-            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
-                throw ApiCalls.told("create", "nodemaintenances", e);
-            }
-        }
+        ApiCalls.createIfAbsent(client, maintenance);
     }
 
     /** The spec as a whole: what is not in it any more goes. */
@@ -163,16 +152,12 @@ class Fabric8Machines implements Machines {
     @Override
     public void annotateMaintenance(NodeMaintenance maintenance, String name, String value) throws KubernetesException {
         var meta = maintenance.getMetadata();
-        String patch = ApiCalls.json(Map.of("metadata", Map.of("annotations", Map.of(name, value))));
-        ApiCalls.call("patch", "nodemaintenances", () -> client.resources(NodeMaintenance.class).inNamespace(meta.getNamespace())
-                .withName(meta.getName()).patch(ApiCalls.MERGE, patch));
+        ApiCalls.patch(client, new NodeMaintenance(), ApiCalls.named(meta.getNamespace(), meta.getName()).addToAnnotations(name, value));
     }
 
     @Override
     public void deleteMaintenance(NodeMaintenance maintenance) throws KubernetesException {
-        var meta = maintenance.getMetadata();
-        ApiCalls.call("delete", "nodemaintenances",
-                () -> client.resources(NodeMaintenance.class).inNamespace(meta.getNamespace()).withName(meta.getName()).delete());
+        ApiCalls.call("delete", "nodemaintenances", () -> client.resource(maintenance).delete());
     }
 
     @Override
@@ -186,21 +171,21 @@ class Fabric8Machines implements Machines {
         Optional<List<Node>> watched = informers.flatMap(Informers::nodes);
         List<Node> nodes = watched.isPresent() ? watched.get()
                 : PagedList.list("nodes", client.nodes(), node -> Optional.of(NodeReducer.of(node)));
-        return new ReschedulingCheck(found, nodes, new AffinityPods(client, informers).of(found), volumes).answer();
+        return new ReschedulingCheck(found, nodes, new AffinityPods(client, informers).of(found), volumes).verdict();
     }
 
-    private Optional<Pod> wholePod(String namespace, String name) throws KubernetesException {
-        return Optional.ofNullable(ApiCalls.call("get", "pods", () -> client.pods().inNamespace(namespace).withName(name).get()));
+    Optional<Pod> wholePod(String namespace, String name) throws KubernetesException {
+        return ApiCalls.get("pods", client.pods().inNamespace(namespace).withName(name));
+    }
+
+    Optional<StatefulSet> statefulSet(String namespace, String name) throws KubernetesException {
+        return ApiCalls.get("statefulsets", client.apps().statefulSets().inNamespace(namespace).withName(name));
     }
 
     private Optional<PersistentVolume> volume(String namespace, String claim) throws KubernetesException {
-        Optional<String> name = Optional.ofNullable(ApiCalls.call("get", "persistentvolumeclaims",
-                        () -> client.persistentVolumeClaims().inNamespace(namespace).withName(claim).get()))
+        Optional<String> name = ApiCalls.get("persistentvolumeclaims", client.persistentVolumeClaims().inNamespace(namespace).withName(claim))
                 .map(found -> found.getSpec().getVolumeName()).filter(volume -> !volume.isEmpty());
-        if (name.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.ofNullable(ApiCalls.call("get", "persistentvolumes", () -> client.persistentVolumes().withName(name.get()).get()));
+        return name.isEmpty() ? Optional.empty() : ApiCalls.get("persistentvolumes", client.persistentVolumes().withName(name.get()));
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import io.fabric8.kubernetes.api.model.DeleteOptions;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
-import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.StatusCause;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
@@ -21,11 +20,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Evicts or deletes a pod, and no other one that has taken its name meanwhile. The requests are written here, since the client's own
- * methods take no uid for a deletion, and do not tell why an eviction was refused.
+ * Evicts or deletes a pod by its uid, so that a new pod with the same name is safe. The requests are raw because the typed calls of fabric8
+ * 7.5.2 fall short: {@code delete} has no uid precondition ({@code OperationSupport.handleDelete}), and {@code evict} turns a 429 into
+ * {@code false}, which loses the name of the PodDisruptionBudget ({@code PodOperationsImpl.handleEvict}).
  */
 public final class EvictionClient {
-    /** The reason of a cause, as the API server writes it. */
+    /** The reason of the status cause when a PodDisruptionBudget refuses an eviction. */
     private static final String BUDGET = "DisruptionBudget";
 
     private static final String SEVERAL_BUDGETS = "more than one PodDisruptionBudget";
@@ -38,11 +38,8 @@ public final class EvictionClient {
 
     public EvictionResult evict(String namespace, String pod, String uid) throws KubernetesException {
         var eviction = new EvictionBuilder()
-                .withNewMetadata()
-                .withNamespace(namespace)
-                .withName(pod)
-                .endMetadata()
-                .withDeleteOptions(only(uid))
+                .withMetadata(ApiCalls.named(namespace, pod).build())
+                .withDeleteOptions(ifUid(uid))
                 .build();
         try {
             withoutRetries().raw(path(namespace, pod) + "/eviction", "POST", eviction);
@@ -53,19 +50,19 @@ public final class EvictionClient {
                 return new EvictionResult(
                         Answer.REFUSED_BY_BUDGET, "pod " + pod + " may not be evicted now: " + refusal.get());
             }
-            if (gone(namespace, pod, uid, e)) {
+            if (isGone(namespace, pod, uid, e)) {
                 return new EvictionResult(Answer.ANOTHER_POD, "pod " + pod + " is gone, or another one has its name");
             }
-            throw ApiCalls.told("create", "pods/eviction", e);
+            throw ApiCalls.failure("create", "pods/eviction", e);
         }
     }
 
     public void delete(String namespace, String pod, String uid) throws KubernetesException {
         try {
-            client.raw(path(namespace, pod), "DELETE", only(uid));
+            client.raw(path(namespace, pod), "DELETE", ifUid(uid));
         } catch (KubernetesClientException e) {
-            if (!gone(namespace, pod, uid, e)) {
-                throw ApiCalls.told("delete", "pods", e);
+            if (!isGone(namespace, pod, uid, e)) {
+                throw ApiCalls.failure("delete", "pods", e);
             }
         }
     }
@@ -74,49 +71,41 @@ public final class EvictionClient {
         return "/api/v1/namespaces/" + namespace + "/pods/" + pod;
     }
 
-    private static DeleteOptions only(String uid) {
+    private static DeleteOptions ifUid(String uid) {
         return new DeleteOptionsBuilder()
-                .withNewPreconditions()
-                .withUid(uid)
-                .endPreconditions()
+                .withNewPreconditions(null, uid)
                 .build();
     }
 
-    /** What the client would try again for many seconds is an answer here: the budget does not allow it. */
+    /** Returns a client without retries. The usual one repeats a 429 for many seconds, but here 429 means that a budget refuses. */
     private Client withoutRetries() {
-        Config known = client.getConfiguration();
-        RequestConfig once = new RequestConfigBuilder(known.getRequestConfig())
+        Config config = client.getConfiguration();
+        RequestConfig once = new RequestConfigBuilder(config.getRequestConfig())
                 .withRequestRetryBackoffLimit(0)
                 .build();
-        // the builder leaves these out
-        once.setImpersonateUsername(known.getImpersonateUsername());
-        once.setImpersonateGroups(known.getImpersonateGroups());
-        once.setImpersonateExtras(known.getImpersonateExtras());
+        // the builder does not copy the impersonation
+        once.setImpersonateUsername(config.getImpersonateUsername());
+        once.setImpersonateGroups(config.getImpersonateGroups());
+        once.setImpersonateExtras(config.getImpersonateExtras());
         return client.newClient(once);
     }
 
-    /** The name of the budget is in the cause. Of several for one pod the API server evaluates none. */
+    /** Returns why a PodDisruptionBudget prevents the eviction. The API server also refuses a pod that has several budgets. */
     private static Optional<String> refusal(KubernetesClientException e) {
-        Optional<Status> status = Optional.ofNullable(e.getStatus());
-        return status.map(Status::getDetails).stream()
-                .flatMap(d -> d.getCauses().stream())
-                .filter(c -> BUDGET.equals(c.getReason()))
+        return ApiCalls.causes(e, BUDGET)
                 .map(StatusCause::getMessage)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .or(() -> status.map(Status::getMessage).filter(m -> m.contains(SEVERAL_BUDGETS)));
+                .or(() -> Optional.ofNullable(e.getStatus()).map(Status::getMessage).filter(m -> m.contains(SEVERAL_BUDGETS)));
     }
 
-    /** A conflict may have another reason, and a path may be unknown: so the pod is looked for. */
-    private boolean gone(String namespace, String pod, String uid, KubernetesClientException e)
+    /** Returns whether the pod was deleted or replaced. The pod is read, because 404 and 409 can have other causes. */
+    private boolean isGone(String namespace, String pod, String uid, KubernetesClientException e)
             throws KubernetesException {
         if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND && e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
             return false;
         }
-        Pod now = ApiCalls.call(
-                "get",
-                "pods",
-                () -> client.pods().inNamespace(namespace).withName(pod).get());
-        return now == null || !uid.equals(now.getMetadata().getUid());
+        return ApiCalls.get("pods", client.pods().inNamespace(namespace).withName(pod))
+                .filter(found -> uid.equals(found.getMetadata().getUid())).isEmpty();
     }
 }

@@ -4,7 +4,7 @@ import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.Revision;
-import dev.redismaintenance.kubernetes.node.SharedNodes;
+import dev.redismaintenance.kubernetes.ManagingOperator;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Reads from a pod, and the Kubernetes Node it is bound to, what matters for maintenance. */
+/** Reads from a pod what matters for maintenance. */
 public final class PodReader {
     /** How the servers of the pod's cluster are reached, for all maintenances that do not say it themselves. */
     public static final String CONNECTION = "redis-maintenance.dev/connection";
@@ -32,15 +32,18 @@ public final class PodReader {
     private PodReader() {
     }
 
-    public static PodFacts read(Pod pod, Map<String, SharedNodes.Facts> nodes) {
+    /** Returns empty for a pod without a spec. */
+    public static Optional<PodFacts> readIfComplete(Pod pod) {
+        return pod.getSpec() == null ? Optional.empty() : Optional.of(read(pod));
+    }
+
+    /** Leaves out zone and cordon, which {@link PodFacts#onNode} adds. */
+    public static PodFacts read(Pod pod) {
         var meta = pod.getMetadata();
         var status = Optional.ofNullable(pod.getStatus());
-        Optional<String> machine = machine(pod);
-        Optional<SharedNodes.Facts> node = machine.map(nodes::get);
         ServerStatus server = ServerStatus.of(pod);
         return new PodFacts(meta.getName(), Optional.ofNullable(meta.getUid()).orElse(""),
-                status.map(s -> s.getPodIP()).filter(ip -> !ip.isEmpty()), machine,
-                node.flatMap(SharedNodes.Facts::zone), node.map(SharedNodes.Facts::cordoned).orElse(false),
+                status.map(s -> s.getPodIP()).filter(ip -> !ip.isEmpty()), machine(pod), Optional.empty(), false,
                 server.started(), ready(pod, server), meta.getDeletionTimestamp() != null, claims(pod),
                 MarkText.read(orEmpty(meta.getLabels()), orEmpty(meta.getAnnotations())), memoryLimit(pod),
                 Optional.ofNullable(orEmpty(meta.getAnnotations()).get(CONNECTION)), inService(pod), reach(pod, server), revision(pod),
@@ -52,13 +55,9 @@ public final class PodReader {
         return Optional.ofNullable(pod.getSpec().getNodeName()).filter(n -> !n.isEmpty());
     }
 
-    private static Optional<OwnerReference> controller(Pod pod) {
-        return pod.getMetadata().getOwnerReferences().stream().filter(o -> Boolean.TRUE.equals(o.getController())).findFirst();
-    }
-
     private static Reach reach(Pod pod, ServerStatus server) {
         return new Reach(Optional.ofNullable(pod.getStatus()).stream().flatMap(s -> s.getPodIPs().stream()).map(PodIP::getIp).toList(),
-                controller(pod).map(o -> keeper(pod, o)), ListeningReader.read(pod.getSpec().getContainers()),
+                ManagingOperator.controller(pod).map(o -> keeper(pod, o)), ListeningReader.read(pod.getSpec().getContainers()),
                 Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), started(pod), Optional.empty(), label(pod, INSTANCE),
                 server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()));
     }
@@ -83,7 +82,7 @@ public final class PodReader {
     }
 
     private static Optional<Revision> revision(Pod pod) {
-        return label(pod, REVISION).flatMap(h -> controller(pod).map(o -> new Revision(o.getKind() + " " + o.getName(), h)));
+        return label(pod, REVISION).flatMap(h -> ManagingOperator.controller(pod).map(o -> new Revision(o.getKind() + " " + o.getName(), h)));
     }
 
     public static boolean declaresGate(Pod pod) {

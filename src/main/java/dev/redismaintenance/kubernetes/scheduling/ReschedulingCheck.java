@@ -2,6 +2,7 @@ package dev.redismaintenance.kubernetes.scheduling;
 
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict.Kind;
+import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
@@ -39,8 +40,8 @@ public final class ReschedulingCheck {
         this.filter = new NodeFilter(pod, nodes, pods, volumes.values());
     }
 
-    public ReschedulingVerdict answer() {
-        if (pod.getMetadata().getOwnerReferences().stream().noneMatch(o -> Boolean.TRUE.equals(o.getController()))) {
+    public ReschedulingVerdict verdict() {
+        if (ManagingOperator.controller(pod).isEmpty()) {
             return new ReschedulingVerdict(
                     Kind.NO_MACHINE,
                     "pod " + name(pod)

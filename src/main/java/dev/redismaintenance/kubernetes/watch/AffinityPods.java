@@ -47,8 +47,7 @@ public final class AffinityPods {
                 .filter(name -> !found.containsKey(name))
                 .toList();
         for (String name : avoiding) {
-            Optional.ofNullable(ApiCalls.call(
-                            "get", "pods", () -> pods.withName(name).get()))
+            ApiCalls.get("pods", pods.withName(name))
                     .flatMap(AffinityPods::lean)
                     .ifPresent(other -> found.put(name, other));
         }

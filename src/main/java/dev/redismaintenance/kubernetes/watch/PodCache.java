@@ -91,7 +91,7 @@ public final class PodCache {
         Set<Reach.Controller> controllers = followedControllers.getOrDefault(namespace, Set.of());
         return followedNames.contains(new PodName(namespace, pod.getMetadata().getName()))
                 || (!controllers.isEmpty()
-                        && PodReader.read(pod, Map.of())
+                        && PodReader.read(pod)
                                 .reach()
                                 .controller()
                                 .filter(own -> controllers.stream().anyMatch(own::like))
@@ -106,7 +106,7 @@ public final class PodCache {
         boolean avoidsOthers = ServerPods.avoidsOthers(pod);
         return server || avoidsOthers
                 ? Optional.of(
-                        new Entry(PodReader.read(pod, Map.of()), ServerPods.recognised(pod), avoidsOthers, server))
+                        new Entry(PodReader.read(pod), ServerPods.recognised(pod), avoidsOthers, server))
                 : Optional.empty();
     }
 

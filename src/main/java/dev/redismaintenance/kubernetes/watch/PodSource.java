@@ -84,12 +84,12 @@ public final class PodSource {
     /** Returns the pods in the order of their names. */
     public List<PodFacts> read(String namespace, PodQuery query) throws KubernetesException {
         if (informers.isEmpty()) {
-            return list(namespace, PodSource::facts);
+            return list(namespace, PodReader::readIfComplete);
         }
         PodCache cache = informers.get().pods();
         if (query.all()) {
             return reads.of(
-                    Informers.Kind.PODS, "all pods", namespace, LIST_KEPT, () -> list(namespace, PodSource::facts));
+                    Informers.Kind.PODS, "all pods", namespace, LIST_KEPT, () -> list(namespace, PodReader::readIfComplete));
         }
         try {
             if (informers.get().watching(Informers.Kind.PODS, namespace)) {
@@ -99,7 +99,7 @@ public final class PodSource {
             e.unlessForbidden();
             LOG.debug("the namespace is listed instead: {}", e.getMessage());
         }
-        return list(namespace, pod -> facts(pod).filter(facts -> query.matches(facts) || cache.matters(pod)));
+        return list(namespace, pod -> PodReader.readIfComplete(pod).filter(facts -> query.matches(facts) || cache.matters(pod)));
     }
 
     private List<PodFacts> readWatched(String namespace, PodQuery query, PodCache cache) throws KubernetesException {
@@ -142,7 +142,7 @@ public final class PodSource {
                 .collect(Collectors.toSet());
         if (!recognised.containsAll(added)) {
             List<PodFacts> unknown = list(
-                    namespace, pod -> facts(pod).filter(facts -> cache.matters(pod) && !ServerPods.recognised(pod)));
+                    namespace, pod -> PodReader.readIfComplete(pod).filter(facts -> cache.matters(pod) && !ServerPods.recognised(pod)));
             unknown.forEach(pod -> cache.follow(namespace, pod.name()));
             // a get, unlike a long list, cannot bring back a pod whose deletion the informer has reported meanwhile
             getAll(namespace, unknown.stream().map(PodFacts::name).toList(), cache);
@@ -167,7 +167,7 @@ public final class PodSource {
                 namespace,
                 LIST_KEPT,
                 () -> PagedList.list(
-                        "pods", client.pods().inNamespace(namespace).withField(field, value), PodSource::facts));
+                        "pods", client.pods().inNamespace(namespace).withField(field, value), PodReader::readIfComplete));
         // a server that does not know the selector answers with all
         return listed.stream().filter(query::matches).toList();
     }
@@ -198,7 +198,7 @@ public final class PodSource {
         } catch (CompletionException e) {
             answers.values().forEach(answer -> answer.cancel(false));
             if (e.getCause() instanceof KubernetesClientException refusal) {
-                throw ApiCalls.told("get", "pods", refusal);
+                throw ApiCalls.failure("get", "pods", refusal);
             }
             throw e;
         }
@@ -208,10 +208,6 @@ public final class PodSource {
         Optional<Pod> pod = Optional.ofNullable(
                 client.pods().inNamespace(namespace).withName(name).get());
         pod.ifPresent(cache::offer);
-        return pod.flatMap(PodSource::facts);
-    }
-
-    private static Optional<PodFacts> facts(Pod pod) {
-        return pod.getSpec() == null ? Optional.empty() : Optional.of(PodReader.read(pod, Map.of()));
+        return pod.flatMap(PodReader::readIfComplete);
     }
 }

@@ -233,6 +233,7 @@ class PodReaderTest {
     }
 
     private static PodFacts read(Pod whole, Map<String, SharedNodes.Facts> nodes) {
-        return PodReader.read(whole, nodes);
+        PodFacts facts = PodReader.read(whole);
+        return facts.kubernetesNode().map(nodes::get).map(node -> facts.onNode(node.zone(), node.cordoned())).orElse(facts);
     }
 }

@@ -68,7 +68,7 @@ class ReschedulingCheckTest {
         Pod pod = pod("cache-0", "worker-1", spec);
         List<Pod> all = new ArrayList<>(pods);
         all.add(pod);
-        return new ReschedulingCheck(pod, nodes, all, volumes).answer();
+        return new ReschedulingCheck(pod, nodes, all, volumes).verdict();
     }
 
     private void assertNowhere(String spec, String message) {
@@ -84,7 +84,7 @@ class ReschedulingCheckTest {
     void a_pod_that_nothing_would_recreate_stays() {
         Pod bare = pod("cache-0", "worker-1", "");
         bare.getMetadata().setOwnerReferences(List.of());
-        ReschedulingVerdict answer = new ReschedulingCheck(bare, nodes, pods, Map.of()).answer();
+        ReschedulingVerdict answer = new ReschedulingCheck(bare, nodes, pods, Map.of()).verdict();
         assertEquals(Kind.NO_MACHINE, answer.kind());
         assertTrue(answer.message().contains("no controller"), answer::message);
     }
