@@ -9,7 +9,9 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.reply.NeededCommand;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.tier.Core;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -187,9 +189,20 @@ class AccountIT {
             }
             String wrong = "errorstat_WRONGPASS:count=";
             assertFalse(errors(same, asInTheSecret).contains(wrong));
-            assertTrue(errors(byHand, asInTheSecret).contains(wrong + "1"), "who counts the logins that fail is not alarmed again and "
+            assertTrue(errors(byHand, withPassword(PASSWORD)).contains(wrong + "1"), "who counts the logins that fail is not alarmed again and "
                     + "again");
             Refused.as(Kind.AuthenticationFailed, () -> servers.report(same.endpoint(withPassword(PASSWORD))), "refuses the login");
+        }
+    }
+
+    @Test
+    void connections_for_slots_do_not_repeat_a_failed_login() throws Exception {
+        try (LocalServer server = LocalServer.start(Flavour.values()[0], withPassword(PASSWORD), "--requirepass", PASSWORD)) {
+            Exchange exchange = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10));
+            for (int i = 0; i < 3; i++) {
+                exchange.open(server.endpoint(withPassword(PASSWORD + "\n"))).close();
+            }
+            assertTrue(errors(server, withPassword(PASSWORD)).contains("errorstat_WRONGPASS:count=1"));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.redismaintenance.server;
 
 import dev.redismaintenance.server.reply.Reply;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ final class ClusterLines implements AutoCloseable {
 
     ClusterLines(List<LocalServer> servers) throws ServerException {
         for (LocalServer server : servers) {
-            lines.put(server.address(), Line.open(server.endpoint(), Duration.ofSeconds(2), Duration.ofSeconds(10)));
+            lines.put(server.address(), new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(server.endpoint()));
         }
         first = servers.get(0).address();
     }

@@ -14,6 +14,7 @@ import dev.redismaintenance.server.SlotWork.Order;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.keybykey.KeyByKeyMove;
 import dev.redismaintenance.server.slots.KeyCount;
+import dev.redismaintenance.server.wire.Exchange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,8 +57,8 @@ class Ipv6IT {
             }
             NodeId source = own(a).id();
             NodeId target = own(b).id();
-            new KeyByKeyMove(Duration.ofSeconds(2), Duration.ofSeconds(3)).move(new Order(new Transfer(source, target, SlotRanges.of(5, 7)), a.endpoint(), b.endpoint(), List.of(),
-                    Optional.of(new KeyCount(Duration.ofSeconds(2), Duration.ofSeconds(3)).count(a.endpoint(), source, SlotRanges.of(5, 7), new Steps()))), new Steps());
+            new KeyByKeyMove(new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(3))).move(new Order(new Transfer(source, target, SlotRanges.of(5, 7)), a.endpoint(), b.endpoint(), List.of(),
+                    Optional.of(new KeyCount(new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(3))).count(a.endpoint(), source, SlotRanges.of(5, 7), new Steps()))), new Steps());
             assertEquals(50, servers.keysInSlot(b.endpoint(), 5));
             assertTrue(own(b).slots().contains(5));
             servers.replicate(c.endpoint(), target);

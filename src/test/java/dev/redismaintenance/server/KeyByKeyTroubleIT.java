@@ -17,6 +17,7 @@ import dev.redismaintenance.ground.Traffic;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.keybykey.KeyByKeyMove;
 import dev.redismaintenance.server.reply.InfoText;
+import dev.redismaintenance.server.wire.Exchange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,7 @@ class KeyByKeyTroubleIT {
     @Parameter
     Flavour flavour;
 
-    private final KeyByKeyMove mover = new KeyByKeyMove(Duration.ofSeconds(2), Duration.ofSeconds(3));
+    private final KeyByKeyMove mover = new KeyByKeyMove(new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(3)));
 
     @Test
     void a_target_without_room_is_refused_before_a_slot_is_opened_and_one_that_evicts_too() throws Exception {

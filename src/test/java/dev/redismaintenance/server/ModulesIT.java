@@ -12,10 +12,12 @@ import dev.redismaintenance.server.atomic.UnderWay;
 import dev.redismaintenance.server.atomic.ValkeyJobs;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,8 +71,8 @@ class ModulesIT {
                     MoveWay.KEY_BY_KEY,
                     new JedisServers().report(cluster.source.endpoint()).way());
             // what is decided by without that: the server's refusal
-            try (Line source = Line.open(cluster.source.endpoint(), Line.CONNECT, Line.ANSWER);
-                    Line target = Line.open(cluster.target.endpoint(), Line.CONNECT, Line.ANSWER)) {
+            try (Line source = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(cluster.source.endpoint());
+                    Line target = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(cluster.target.endpoint())) {
                 ServerException refusal = Refused.as(
                         Kind.Refused,
                         () -> new ValkeyJobs(source, target).issue(slots, cluster.id(cluster.target)),
@@ -96,8 +98,8 @@ class ModulesIT {
             SlotWork.Order order = cluster.order(slots);
             UnderWay underWay = new UnderWay();
             underWay.begins(order);
-            try (Line source = Line.open(order.source(), Line.CONNECT, Line.ANSWER);
-                    Line target = Line.open(order.target(), Line.CONNECT, Line.ANSWER)) {
+            try (Line source = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(order.source());
+                    Line target = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(order.target())) {
                 ServerException refusal = Refused.as(
                         Kind.Refused, () -> new AtomicMove(source, target, order, new Steps(), underWay).run());
                 assertTrue(ValkeyJobs.refusedForModule(refusal.getMessage()), refusal::getMessage);

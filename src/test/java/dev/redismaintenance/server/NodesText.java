@@ -23,6 +23,6 @@ public final class NodesText {
 
     /** One after the other, as {@code JedisServers} reads them. */
     public static List<List<NodeRow>> parse(List<String> texts) {
-        return texts.stream().map(ClusterNodesText::parse).toList();
+        return texts.stream().map(new ClusterNodesText()::parse).toList();
     }
 }

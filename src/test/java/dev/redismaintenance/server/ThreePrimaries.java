@@ -9,6 +9,7 @@ import dev.redismaintenance.server.SlotWork.Order;
 import dev.redismaintenance.server.keybykey.ForeignKeys;
 import dev.redismaintenance.server.reply.ClusterNodesText;
 import dev.redismaintenance.server.reply.Reply;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ public final class ThreePrimaries implements AutoCloseable {
     }
 
     public List<NodeRow> rows(LocalServer server) {
-        return ClusterNodesText.parse(tell(server, "CLUSTER", "NODES"));
+        return new ClusterNodesText().parse(tell(server, "CLUSTER", "NODES"));
     }
 
     public NodeRow own(LocalServer server) {
@@ -120,7 +121,7 @@ public final class ThreePrimaries implements AutoCloseable {
 
     /** Keys that a primary has of the slots, whoever owns them. */
     public long held(LocalServer server, SlotRanges slots) throws ServerException {
-        try (Line line = Line.open(server.endpoint(settings), Duration.ofSeconds(2), Duration.ofSeconds(20))) {
+        try (Line line = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(20)).open(server.endpoint(settings))) {
             return ForeignKeys.at(line).count(slots).values().stream().mapToLong(Long::longValue).sum();
         }
     }
@@ -140,7 +141,7 @@ public final class ThreePrimaries implements AutoCloseable {
 
     /** Fills some keys into each of the slots. */
     public void fill(SlotRanges slots, int keysPerSlot, int bytes) throws ServerException {
-        try (Line line = Line.open(source.endpoint(settings), Duration.ofSeconds(2), Duration.ofSeconds(20))) {
+        try (Line line = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(20)).open(source.endpoint(settings))) {
             for (int slot : slots.stream().toArray()) {
                 List<byte[][]> sets = new ArrayList<>();
                 for (int i = 0; i < keysPerSlot; i++) {

@@ -12,7 +12,6 @@ import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.keybykey.ForeignKeys;
-import dev.redismaintenance.server.reply.ClusterNodesText;
 import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.NeededCommand;
 import dev.redismaintenance.server.reply.Refusals;
@@ -41,8 +40,6 @@ public final class JedisServers implements Servers {
     static final String UNKNOWN_NODE = "ERR Unknown node";
 
     private final Exchange exchange;
-    private final Duration connectTimeout;
-    private final Duration readTimeout;
 
     /** Two seconds to connect, three for an answer. */
     public JedisServers() {
@@ -55,8 +52,6 @@ public final class JedisServers implements Servers {
      */
     public JedisServers(Duration connectTimeout, Duration readTimeout) {
         this.exchange = new Exchange(connectTimeout, readTimeout);
-        this.connectTimeout = connectTimeout;
-        this.readTimeout = readTimeout;
     }
 
     @Override
@@ -81,7 +76,7 @@ public final class JedisServers implements Servers {
             }
         }
         try {
-            return ReportQuestions.report(replies);
+            return ReportQuestions.report(replies, exchange.nodesParser());
         } catch (IllegalArgumentException e) {
             throw new ServerException(Kind.Refused, server + " gave an answer that cannot be read: " + e.getMessage(), e);
         }
@@ -194,14 +189,14 @@ public final class JedisServers implements Servers {
 
     @Override
     public long keysInSlot(Endpoint server, int slot) throws ServerException {
-        try (Line line = Line.open(server, connectTimeout, readTimeout)) {
+        try (Line line = exchange.open(server)) {
             return Databases.of(line).count(SlotRanges.of(slot, slot)).getOrDefault(slot, 0L);
         }
     }
 
     @Override
     public long keysInUnownedSlot(Endpoint server, int slot) throws ServerException {
-        try (Line line = Line.open(server, connectTimeout, readTimeout)) {
+        try (Line line = exchange.open(server)) {
             return ForeignKeys.at(line).count(SlotRanges.of(slot, slot)).getOrDefault(slot, 0L);
         }
     }
@@ -264,7 +259,8 @@ public final class JedisServers implements Servers {
             throw Refusals.of(server, NODES, failure);
         }
         try {
-            return ClusterNodesText.parse(reply instanceof Reply.Text text ? text.text() : "").stream().filter(NodeRow::myself).findFirst()
+            return exchange.nodesParser().parse(reply instanceof Reply.Text text ? text.text() : "").stream()
+                    .filter(NodeRow::myself).findFirst()
                     .orElseThrow(() -> new IllegalArgumentException("CLUSTER NODES has no line of the server itself"));
         } catch (IllegalArgumentException e) {
             throw new ServerException(Kind.Refused, server + " gave an answer that cannot be read: " + e.getMessage(), e);

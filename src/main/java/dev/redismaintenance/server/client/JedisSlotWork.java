@@ -21,6 +21,7 @@ import dev.redismaintenance.server.keybykey.KeyByKeyMove;
 import dev.redismaintenance.server.slots.Databases;
 import dev.redismaintenance.server.slots.KeyCount;
 import dev.redismaintenance.server.slots.SlotCount;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import java.util.List;
@@ -29,17 +30,11 @@ import java.util.stream.Stream;
 /** {@link SlotWork} over the network: asks both servers which way they know, and takes the best that both do. For any number of threads. */
 public final class JedisSlotWork implements SlotWork {
 
-    private final Servers servers;
+    private final Servers servers = new JedisServers();
+    /** Waits ten seconds for an answer: a server that deletes the keys of a job answers nothing meanwhile. */
+    private final Exchange exchange = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10));
     private final UnderWay underWay = new UnderWay();
     private final WaysInUse ways = new WaysInUse();
-
-    public JedisSlotWork() {
-        this(new JedisServers());
-    }
-
-    JedisSlotWork(Servers servers) {
-        this.servers = servers;
-    }
 
     /**
      * Before an atomic move each slot's share of the data is enough. Not where servers drop keys to make room, which are set alike in a cluster: one
@@ -49,7 +44,7 @@ public final class JedisSlotWork implements SlotWork {
     public Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
         NodeReport report = servers.report(server);
         if (report.way().atomic() && !report.evicts()) {
-            try (Line line = Line.open(server, Line.CONNECT, Line.ANSWER)) {
+            try (Line line = exchange.open(server)) {
                 return SlotCount.inventory(line, node, slots);
             }
         }
@@ -60,7 +55,7 @@ public final class JedisSlotWork implements SlotWork {
 
     @Override
     public Inventory countEveryKey(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
-        return new KeyCount(Line.CONNECT, Line.ANSWER).count(server, node, slots, listener);
+        return new KeyCount(exchange).count(server, node, slots, listener);
     }
 
     /**
@@ -117,7 +112,7 @@ public final class JedisSlotWork implements SlotWork {
             if (way.atomic()) {
                 moveAtomically(order, way, listener);
             } else {
-                new KeyByKeyMove(Line.CONNECT, Line.ANSWER).move(order, listener);
+                new KeyByKeyMove(exchange).move(order, listener);
             }
         } finally {
             ways.ended(order.transfer());
@@ -131,7 +126,7 @@ public final class JedisSlotWork implements SlotWork {
      */
     private SlotRanges leftOver(Order order, NodeReport target) throws ServerException {
         SlotRanges some;
-        try (Line line = Line.open(order.target(), Line.CONNECT, Line.ANSWER)) {
+        try (Line line = exchange.open(order.target())) {
             some = SlotRanges.of(Databases.of(line).count(order.transfer().slots().minus(target.own().slots())).keySet());
         }
         if (some.isEmpty()) {
@@ -154,8 +149,7 @@ public final class JedisSlotWork implements SlotWork {
 
     private void moveAtomically(Order order, MoveWay way, Listener listener) throws ServerException {
         underWay.begins(order);
-        try (Line source = Line.open(order.source(), Line.CONNECT, Line.ANSWER); Line target = Line.open(order.target(), Line.CONNECT,
-                Line.ANSWER)) {
+        try (Line source = exchange.open(order.source()); Line target = exchange.open(order.target())) {
             if (way == MoveWay.ATOMIC_FROM_SOURCE) {
                 new AtomicMove(source, target, order, listener, underWay).run();
             } else {

@@ -4,6 +4,7 @@ import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.reply.InfoText;
 import dev.redismaintenance.server.wire.Answers;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,14 +30,14 @@ final class Fan implements AutoCloseable {
     }
 
     /** As wide as this server needs it. */
-    static Fan open(Endpoint server, Duration connectTimeout, Duration readTimeout) throws ServerException {
+    static Fan open(Exchange exchange, Endpoint server, Duration readTimeout) throws ServerException {
         Fan fan = new Fan();
         try {
-            fan.lines.add(Line.open(server, connectTimeout, readTimeout));
+            fan.lines.add(exchange.open(server, readTimeout));
             fan.look();
             if (fan.valkey && fan.replicas) {
                 while (fan.lines.size() < WIDTH) {
-                    fan.lines.add(Line.open(server, connectTimeout, readTimeout));
+                    fan.lines.add(exchange.open(server, readTimeout));
                 }
             }
             return fan;

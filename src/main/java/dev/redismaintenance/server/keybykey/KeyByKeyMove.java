@@ -12,6 +12,7 @@ import dev.redismaintenance.server.slots.BlockingEstimate;
 import dev.redismaintenance.server.slots.Databases;
 import dev.redismaintenance.server.slots.IncompatibleTarget;
 import dev.redismaintenance.server.slots.Libraries;
+import dev.redismaintenance.server.wire.Exchange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,19 +55,17 @@ public final class KeyByKeyMove {
     private static final Duration SOURCE_ANSWERS = Duration.ofSeconds(20);
     private static final Duration UNCOUNTED = Duration.ofSeconds(60);
 
-    private final Duration connectTimeout;
-    private final Duration readTimeout;
+    private final Exchange exchange;
 
-    public KeyByKeyMove(Duration connectTimeout, Duration readTimeout) {
-        this.connectTimeout = connectTimeout;
-        this.readTimeout = readTimeout;
+    public KeyByKeyMove(Exchange exchange) {
+        this.exchange = exchange;
     }
 
     /** As {@code SlotWork.move}. */
     public void move(Order order, Listener listener) throws ServerException {
-        try (Fan source = Fan.open(order.source(), connectTimeout, sourceAnswers(order));
-                Fan target = Fan.open(order.target(), connectTimeout, readTimeout.plus(SOURCE_ANSWERS));
-                Witnesses witnesses = new Witnesses(order.witnesses(), order.transfer().to(), connectTimeout, readTimeout)) {
+        try (Fan source = Fan.open(exchange, order.source(), sourceAnswers(order));
+                Fan target = Fan.open(exchange, order.target(), exchange.readTimeout().plus(SOURCE_ANSWERS));
+                Witnesses witnesses = new Witnesses(order.witnesses(), order.transfer().to(), exchange)) {
             new Going(order, listener, source, target, witnesses).go();
         }
     }

@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.slots.SlotCommands;
+import dev.redismaintenance.server.wire.Exchange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,10 +29,10 @@ final class Witnesses implements AutoCloseable {
     private final NodeId owner;
     private final Duration timeout;
 
-    Witnesses(List<Endpoint> servers, NodeId owner, Duration connectTimeout, Duration readTimeout) {
+    Witnesses(List<Endpoint> servers, NodeId owner, Exchange exchange) {
         this.owner = owner;
-        this.timeout = connectTimeout.plus(readTimeout);
-        Thread thread = new Thread(() -> tell(servers, connectTimeout, readTimeout), "slot-witnesses");
+        this.timeout = exchange.connectTimeout().plus(exchange.readTimeout());
+        Thread thread = new Thread(() -> tell(servers, exchange), "slot-witnesses");
         thread.setDaemon(true);
         thread.start();
     }
@@ -61,12 +62,12 @@ final class Witnesses implements AutoCloseable {
         told().forEach(Fan::close);
     }
 
-    private void tell(List<Endpoint> servers, Duration connectTimeout, Duration readTimeout) {
+    private void tell(List<Endpoint> servers, Exchange exchange) {
         List<Fan> lines = new ArrayList<>();
         try {
             for (Endpoint server : servers) {
                 try {
-                    lines.add(Fan.open(server, connectTimeout, readTimeout));
+                    lines.add(Fan.open(exchange, server, exchange.readTimeout()));
                 } catch (ServerException down) {
                     // the others go on telling it
                 }

@@ -18,15 +18,13 @@ import java.util.regex.Pattern;
  */
 public final class ClusterNodesText {
     private static final int FIXED_FIELDS = 8;
-    private static final ParsedLineCache KNOWN = new ParsedLineCache(ClusterNodesText::row);
     /** An IPv6 address stands without brackets, so the port is what follows the last colon. */
     private static final Pattern ADDRESS = Pattern.compile("(.*):(\\d+)(?:@(\\d+))?");
 
-    private ClusterNodesText() {
-    }
+    private final ParsedLineCache known = new ParsedLineCache(ClusterNodesText::row);
 
     /** Fails with {@link IllegalArgumentException} and the line that cannot be read. */
-    public static List<NodeRow> parse(String text) {
+    public List<NodeRow> parse(String text) {
         List<NodeRow> rows = new ArrayList<>();
         for (int begin = 0; begin < text.length(); ) {
             int end = text.indexOf('\n', begin);
@@ -40,7 +38,7 @@ public final class ClusterNodesText {
                 first++;
             }
             if (first < last) {
-                rows.add(KNOWN.row(text, first, last));
+                rows.add(known.row(text, first, last));
             }
             begin = end + 1;
         }

@@ -34,8 +34,8 @@ public final class ReportQuestions {
     }
 
     /** @param replies those to {@link #COMMANDS}, none of the required ones an error; {@link IllegalArgumentException} when they cannot be read */
-    public static NodeReport report(List<Reply> replies) {
-        List<NodeRow> rows = ClusterNodesText.parse(text(replies.get(0)));
+    public static NodeReport report(List<Reply> replies, ClusterNodesText parser) {
+        List<NodeRow> rows = parser.parse(text(replies.get(0)));
         if (rows.stream().noneMatch(NodeRow::myself)) {
             throw new IllegalArgumentException("CLUSTER NODES has no line of the server itself");
         }

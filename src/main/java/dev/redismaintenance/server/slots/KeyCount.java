@@ -9,6 +9,7 @@ import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.SlotWork.Listener;
 import dev.redismaintenance.server.wire.Answers;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,17 +40,15 @@ public final class KeyCount {
     /** The type of a key that has expired meanwhile. */
     private static final String GONE = "none";
 
-    private final Duration connectTimeout;
-    private final Duration readTimeout;
+    private final Exchange exchange;
 
-    public KeyCount(Duration connectTimeout, Duration readTimeout) {
-        this.connectTimeout = connectTimeout;
-        this.readTimeout = readTimeout;
+    public KeyCount(Exchange exchange) {
+        this.exchange = exchange;
     }
 
     /** As {@code SlotWork.count}. */
     public Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
-        try (Line line = Line.open(server, connectTimeout, readTimeout)) {
+        try (Line line = exchange.open(server)) {
             Counting counting = new Counting(line, listener);
             Databases.of(line).each(database -> counting.count(slots));
             return new Inventory(node, slots, counting.contents, true, counting.big, SlotCount.libraries(line));

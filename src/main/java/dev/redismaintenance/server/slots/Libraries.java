@@ -29,7 +29,7 @@ public final class Libraries {
         Set<String> lacking = new TreeSet<>(SlotCount.libraries(source));
         lacking.removeAll(SlotCount.libraries(target));
         for (int i = 0; i < others.size() && !lacking.isEmpty(); i++) {
-            try (Line other = Line.open(others.get(i), Line.CONNECT, Line.ANSWER)) {
+            try (Line other = source.exchange().open(others.get(i))) {
                 lacking.retainAll(SlotCount.libraries(other));
             } catch (ServerException silent) {
                 // what the rest have is reason enough

@@ -3,7 +3,6 @@ package dev.redismaintenance.server.wire;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
-import dev.redismaintenance.server.reply.ClusterNodesText;
 import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.InfoText;
 import dev.redismaintenance.server.reply.Refusals;
@@ -27,7 +26,7 @@ public final class Answers {
 
     public static List<NodeRow> nodes(Line line) throws ServerException {
         try {
-            return ClusterNodesText.parse(text(line, "CLUSTER NODES", line.ask("CLUSTER", "NODES")));
+            return line.exchange().nodesParser().parse(text(line, "CLUSTER NODES", line.ask("CLUSTER", "NODES")));
         } catch (IllegalArgumentException e) {
             throw new ServerException(Kind.Refused, line.server() + " gave an answer that cannot be read: " + e.getMessage(), e);
         }

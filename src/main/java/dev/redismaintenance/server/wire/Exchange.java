@@ -4,6 +4,7 @@ import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
+import dev.redismaintenance.server.reply.ClusterNodesText;
 import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.Refusals;
 import dev.redismaintenance.server.reply.Reply;
@@ -24,6 +25,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * What does a server answer to these commands? One connection: log in, send all at once, read all, close. Error replies are
  * answers here; only what kept the answers from coming is thrown. Jedis is told to send nothing of its own, so that an account
  * with no more than the commands themselves will do.
+ *
+ * <p>Keep an instance: it remembers {@link AcceptedPasswords} and parsed lines, also for the {@link Line}s that it opens.
  */
 public final class Exchange {
     // the servers' default is RESP2; naming it would make Jedis send HELLO
@@ -32,11 +35,35 @@ public final class Exchange {
 
     private final Duration connectTimeout;
     private final Duration readTimeout;
+    private final AcceptedPasswords accepted = new AcceptedPasswords();
+    private final ClusterNodesText nodesParser = new ClusterNodesText();
 
     /** @param readTimeout bounds each read; the whole exchange, once connected, gets twice that */
     public Exchange(Duration connectTimeout, Duration readTimeout) {
         this.connectTimeout = connectTimeout;
         this.readTimeout = readTimeout;
+    }
+
+    /** Opens a connection that is kept for many commands. */
+    public Line open(Endpoint server) throws ServerException {
+        return open(server, readTimeout);
+    }
+
+    /** @param timeout bounds each wait for an answer */
+    public Line open(Endpoint server, Duration timeout) throws ServerException {
+        return Line.logIn(this, server, Transport.open(server, connectTimeout, timeout));
+    }
+
+    public Duration connectTimeout() {
+        return connectTimeout;
+    }
+
+    public Duration readTimeout() {
+        return readTimeout;
+    }
+
+    public ClusterNodesText nodesParser() {
+        return nodesParser;
     }
 
     /** One reply for each command, in their order. */
@@ -75,17 +102,17 @@ public final class Exchange {
      *
      * @return the server with the password that it took
      */
-    static Endpoint logIn(Endpoint server, Connection connection) throws ServerException {
+    Endpoint logIn(Endpoint server, Connection connection) throws ServerException {
         ConnectionSettings settings = server.settings();
         if (settings.user().isEmpty() && settings.password().isEmpty()) {
             return server;
         }
-        List<String> passwords = settings.password().isEmpty() ? List.of("") : AcceptedPasswords.inOrder(server);
+        List<String> passwords = settings.password().isEmpty() ? List.of("") : accepted.inOrder(server);
         Optional<Reply.Failure> refusal = Optional.empty();
         for (String password : passwords) {
             Optional<Reply.Failure> failure = authenticate(connection, settings.user(), password);
             if (failure.isEmpty()) {
-                AcceptedPasswords.note(server, password);
+                accepted.remember(server, password);
                 return new Endpoint(server.host(), server.port(), settings.with(password));
             }
             refusal = refusal.or(() -> failure);

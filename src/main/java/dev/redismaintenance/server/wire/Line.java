@@ -8,7 +8,6 @@ import dev.redismaintenance.server.reply.Refusals;
 import dev.redismaintenance.server.reply.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -23,26 +22,22 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * Not for several threads.
  */
 public final class Line implements AutoCloseable {
-    /** For work on slots, within which a connection has to be there. */
-    public static final Duration CONNECT = Duration.ofSeconds(2);
-    /** The same for an answer: a server that deletes the keys of a job answers nothing meanwhile. */
-    public static final Duration ANSWER = Duration.ofSeconds(10);
+    private final Exchange exchange;
     private final Endpoint server;
     private final Transport transport;
     private final Pushed connection;
 
-    private Line(Endpoint server, Transport transport, Pushed connection) {
+    private Line(Exchange exchange, Endpoint server, Transport transport, Pushed connection) {
+        this.exchange = exchange;
         this.server = server;
         this.transport = transport;
         this.connection = connection;
     }
 
-    /** @param readTimeout for each wait for an answer */
-    public static Line open(Endpoint server, Duration connectTimeout, Duration readTimeout) throws ServerException {
-        Transport transport = Transport.open(server, connectTimeout, readTimeout);
+    static Line logIn(Exchange exchange, Endpoint server, Transport transport) throws ServerException {
         try {
             Pushed connection = new Pushed(transport);
-            return new Line(Exchange.logIn(server, connection), transport, connection);
+            return new Line(exchange, exchange.logIn(server, connection), transport, connection);
         } catch (JedisConnectionException e) {
             ServerException told = told(transport, e);
             transport.close();
@@ -51,6 +46,11 @@ public final class Line implements AutoCloseable {
             transport.close();
             throw e;
         }
+    }
+
+    /** Returns the exchange that opened this connection. */
+    public Exchange exchange() {
+        return exchange;
     }
 
     public Endpoint server() {

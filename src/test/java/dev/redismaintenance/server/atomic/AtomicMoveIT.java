@@ -161,7 +161,7 @@ class AtomicMoveIT {
     private void load(int keys, int bytes) throws ServerException {
         byte[] value = new byte[bytes];
         ThreadLocalRandom.current().nextBytes(value);
-        try (Line line = Line.open(x.endpoint(), Duration.ofSeconds(2), Duration.ofSeconds(20))) {
+        try (Line line = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(20)).open(x.endpoint())) {
             for (int i = 0; i < 3 * keys; i += BATCH) {
                 List<byte[][]> commands = new ArrayList<>();
                 for (int k = i; k < i + BATCH; k++) {
@@ -299,7 +299,7 @@ class AtomicMoveIT {
         AtomicBoolean ended = new AtomicBoolean();
         CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> {
             byte[] value = new byte[500];
-            try (Line line = Line.open((keys(x) > 0 ? x : a).endpoint(), Duration.ofSeconds(2), Duration.ofSeconds(20))) {
+            try (Line line = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(20)).open((keys(x) > 0 ? x : a).endpoint())) {
                 for (int i = 0; !ended.get(); i = (i + 20) % 60_000) {
                     List<byte[][]> commands = new ArrayList<>();
                     for (int k = i; k < i + 20; k++) {
@@ -563,7 +563,7 @@ class AtomicMoveIT {
     /** One write bigger than all that the source may hold back for a target: it cuts the stream, as it would under a flood of small ones. */
     private void outgrow(BooleanSupplier enough) {
         byte[] big = new byte[8 << 20];
-        try (Line line = Line.open(x.endpoint(), Duration.ofSeconds(2), Duration.ofSeconds(20))) {
+        try (Line line = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(20)).open(x.endpoint())) {
             while (!enough.getAsBoolean()) {
                 if (jobs(x).stream().anyMatch(SlotJob::active)) {
                     for (String tag : BIG) {

@@ -22,6 +22,7 @@ import dev.redismaintenance.server.Tags;
 import dev.redismaintenance.server.ThreePrimaries;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import dev.redismaintenance.tier.Core;
 import java.time.Duration;
@@ -181,7 +182,7 @@ class RedisAtomicMoveIT {
             }
         });
         byte[] big = new byte[8 << 20];
-        try (Line line = Line.open(cluster.source.endpoint(), Duration.ofSeconds(2), Duration.ofSeconds(20))) {
+        try (Line line = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(20)).open(cluster.source.endpoint())) {
             while (!move.isDone()) {
                 if (active(cluster.source)) {
                     line.ask(Line.bytes("SET"), Line.bytes(ThreePrimaries.key(0, 1)), big);

@@ -17,6 +17,7 @@ import dev.redismaintenance.server.SlotWork.Order;
 import dev.redismaintenance.server.Steps;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ class RedisAtomicMoveTest {
     }
 
     private void move(SlotRanges slots, BooleanSupplier stopped) throws ServerException {
-        try (Line source = Line.open(redis.source(), SOON, SOON); Line target = Line.open(redis.target(), SOON, SOON)) {
+        try (Line source = new Exchange(SOON, SOON).open(redis.source()); Line target = new Exchange(SOON, SOON).open(redis.target())) {
             new RedisAtomicMove(source, target, order(slots), new SlotWork.Listener() {
                 @Override
                 public boolean stopped() {

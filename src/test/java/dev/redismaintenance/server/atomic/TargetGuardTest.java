@@ -8,6 +8,7 @@ import dev.redismaintenance.server.FakeServer;
 import dev.redismaintenance.server.Refused;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.reply.InfoText;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class TargetGuardTest {
     private static final long MB = 1 << 20;
 
     private static void requireRoom(String policy, long megabytes) throws Exception {
-        try (FakeServer server = FakeServer.answering(words -> "+OK\r\n"); Line line = Line.open(server.endpoint(ConnectionSettings.PLAIN), PATIENCE, PATIENCE)) {
+        try (FakeServer server = FakeServer.answering(words -> "+OK\r\n"); Line line = new Exchange(PATIENCE, PATIENCE).open(server.endpoint(ConnectionSettings.PLAIN))) {
             TargetGuard.requireRoom(line, InfoText.parse("used_memory_dataset:0\nused_memory:" + 5 * MB + "\nmaxmemory:" + 1000 * MB + "\nmaxmemory_policy:" + policy),
                     megabytes * MB, KeyLoss.NONE);
         }

@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.FakeServer;
 import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,7 +36,7 @@ class TargetMemoryTest {
 
     @BeforeEach
     void open() throws ServerException {
-        line = Line.open(server.endpoint(ConnectionSettings.PLAIN), PATIENCE, PATIENCE);
+        line = new Exchange(PATIENCE, PATIENCE).open(server.endpoint(ConnectionSettings.PLAIN));
         memory = new TargetMemory(line, KeyLoss.NONE);
         asked.set(0);
     }

@@ -26,7 +26,7 @@ class ClusterNodesTextTest {
     private static final String OTHER = "67ed2db8d677e59ec4a4cefb06858cf2a1a89fa1";
 
     private static NodeRow row(String address, String rest) {
-        return ClusterNodesText.parse(ID + " " + address + " " + rest).get(0);
+        return new ClusterNodesText().parse(ID + " " + address + " " + rest).get(0);
     }
 
     private static NodeRow own(List<NodeRow> rows) {
@@ -36,7 +36,7 @@ class ClusterNodesTextTest {
     @ParameterizedTest
     @EnumSource
     void a_source_of_a_migration_shows_its_slots_and_the_open_one(Flavour flavour) {
-        NodeRow own = own(ClusterNodesText.parse(Fixtures.of(flavour, "nodes-migrating")));
+        NodeRow own = own(new ClusterNodesText().parse(Fixtures.of(flavour, "nodes-migrating")));
         assertEquals(Role.PRIMARY, own.role());
         assertEquals(SlotRanges.of(0, 8191), own.slots());
         assertEquals(1, own.openSlots().size());
@@ -47,7 +47,7 @@ class ClusterNodesTextTest {
     @ParameterizedTest
     @EnumSource
     void a_target_of_a_migration_shows_its_hostname_apart_and_a_node_being_met(Flavour flavour) {
-        List<NodeRow> rows = ClusterNodesText.parse(Fixtures.of(flavour, "nodes-importing"));
+        List<NodeRow> rows = new ClusterNodesText().parse(Fixtures.of(flavour, "nodes-importing"));
         NodeRow own = own(rows);
         assertTrue(own.address().host().startsWith("127.0."), own.address()::toString);
         assertEquals(6379, own.address().port());
@@ -60,7 +60,7 @@ class ClusterNodesTextTest {
     @ParameterizedTest
     @EnumSource
     void a_replica_names_its_primary_and_owns_no_slot(Flavour flavour) {
-        List<NodeRow> rows = ClusterNodesText.parse(Fixtures.of(flavour, "nodes-replica"));
+        List<NodeRow> rows = new ClusterNodesText().parse(Fixtures.of(flavour, "nodes-replica"));
         NodeRow own = own(rows);
         assertEquals(Role.REPLICA, own.role());
         NodeRow primary = rows.stream().filter(r -> Optional.of(r.id()).equals(own.primary())).findFirst().orElseThrow();
@@ -72,14 +72,14 @@ class ClusterNodesTextTest {
     @ParameterizedTest
     @EnumSource
     void valkey_replicas_show_the_open_slots_of_their_primary(Flavour flavour) {
-        NodeRow own = own(ClusterNodesText.parse(Fixtures.of(flavour, "nodes-replica")));
+        NodeRow own = own(new ClusterNodesText().parse(Fixtures.of(flavour, "nodes-replica")));
         assertEquals(flavour.product.equals("valkey") ? 1 : 0, own.openSlots().size());
     }
 
     @ParameterizedTest
     @EnumSource
     void a_lost_node_has_no_address_and_a_frozen_one_is_failing(Flavour flavour) {
-        List<NodeRow> rows = ClusterNodesText.parse(Fixtures.of(flavour, "nodes-noaddr"));
+        List<NodeRow> rows = new ClusterNodesText().parse(Fixtures.of(flavour, "nodes-noaddr"));
         NodeRow lost = rows.stream().filter(NodeRow::addressUnknown).findFirst().orElseThrow();
         assertEquals(new Address("", 0), lost.address());
         assertFalse(lost.linkUp());
@@ -90,7 +90,7 @@ class ClusterNodesTextTest {
     @ParameterizedTest
     @EnumSource
     void announced_addresses_hostnames_and_bus_ports_are_told_apart(Flavour flavour) {
-        List<NodeRow> rows = ClusterNodesText.parse(Fixtures.of(flavour, "nodes-announced"));
+        List<NodeRow> rows = new ClusterNodesText().parse(Fixtures.of(flavour, "nodes-announced"));
         assertEquals(3, rows.size());
         for (NodeRow row : rows) {
             String number = row.hostname().substring("cache-".length(), "cache-".length() + 1);
@@ -99,7 +99,7 @@ class ClusterNodesTextTest {
             assertEquals(Optional.of("cache-" + number), row.podByHostname());
             assertEquals(17_000, row.busPort());
         }
-        for (NodeRow row : ClusterNodesText.parse(Fixtures.of(flavour, "nodes-announced-port"))) {
+        for (NodeRow row : new ClusterNodesText().parse(Fixtures.of(flavour, "nodes-announced-port"))) {
             assertEquals(7001, row.address().port());
             assertEquals(16_379, row.busPort());
             assertEquals(Optional.empty(), row.podByHostname());
@@ -109,7 +109,7 @@ class ClusterNodesTextTest {
     @ParameterizedTest
     @EnumSource
     void ipv6_addresses_stand_without_brackets(Flavour flavour) {
-        List<NodeRow> rows = ClusterNodesText.parse(Fixtures.of(flavour, "nodes-ipv6"));
+        List<NodeRow> rows = new ClusterNodesText().parse(Fixtures.of(flavour, "nodes-ipv6"));
         assertEquals(Set.of(new Address("::1", 10_001), new Address("::1", 10_002)), Set.copyOf(rows.stream().map(NodeRow::address).toList()));
         rows.forEach(row -> assertEquals(row.address().port() + 9_000, row.busPort()));
     }
@@ -117,7 +117,7 @@ class ClusterNodesTextTest {
     @ParameterizedTest
     @EnumSource
     void before_anybody_has_met_it_a_server_knows_no_address_of_its_own(Flavour flavour) {
-        assertEquals(new Address("", 7001), own(ClusterNodesText.parse(Fixtures.of(flavour, "nodes-unmet"))).address());
+        assertEquals(new Address("", 7001), own(new ClusterNodesText().parse(Fixtures.of(flavour, "nodes-unmet"))).address());
     }
 
     @ParameterizedTest
@@ -161,7 +161,7 @@ class ClusterNodesTextTest {
     @Test
     void line_ends_of_both_kinds_and_empty_lines_are_passed_over() {
         String line = ID + " :6379@16379 myself,master - 0 0 0 connected";
-        assertEquals(2, ClusterNodesText.parse(line + "\r\n\r\n" + line + "\n").size());
+        assertEquals(2, new ClusterNodesText().parse(line + "\r\n\r\n" + line + "\n").size());
     }
 
     @ParameterizedTest
@@ -172,7 +172,7 @@ class ClusterNodesTextTest {
         ID + " 127.0.0.1:1@2 master - 0 0 1 connected 99999",
         "short 127.0.0.1:1@2 master - 0 0 1 connected"})
     void a_line_that_cannot_be_read_is_shown(String line) {
-        IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> ClusterNodesText.parse(line));
+        IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> new ClusterNodesText().parse(line));
         assertTrue(e.getMessage().endsWith(line), e::getMessage);
     }
 }

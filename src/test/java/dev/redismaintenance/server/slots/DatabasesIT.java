@@ -20,6 +20,7 @@ import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
 import dev.redismaintenance.server.keybykey.KeyByKeyMove;
 import dev.redismaintenance.server.wire.Answers;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import dev.redismaintenance.tier.Core;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +46,7 @@ class DatabasesIT {
     private static final int CROWD = 6000;
 
     private final ThreePrimaries cluster = new ThreePrimaries(Flavour.VALKEY_91, "--cluster-databases", "4");
-    private final KeyByKeyMove keyByKey = new KeyByKeyMove(CONNECT, READ);
+    private final KeyByKeyMove keyByKey = new KeyByKeyMove(new Exchange(CONNECT, READ));
 
     @AfterEach
     void end() {
@@ -53,7 +54,7 @@ class DatabasesIT {
     }
 
     private static Line in(LocalServer server, int database) throws ServerException {
-        Line line = Line.open(server.endpoint(), CONNECT, READ);
+        Line line = new Exchange(CONNECT, READ).open(server.endpoint());
         line.requireOk("SELECT", line.ask("SELECT", String.valueOf(database)));
         return line;
     }
@@ -118,7 +119,7 @@ class DatabasesIT {
     @Test
     void key_by_key_the_keys_of_all_databases_move() throws Exception {
         fill();
-        assertAllMove(new KeyCount(CONNECT, READ).count(cluster.source.endpoint(), cluster.id(cluster.source), SLOTS, new Steps()), keyByKey::move);
+        assertAllMove(new KeyCount(new Exchange(CONNECT, READ)).count(cluster.source.endpoint(), cluster.id(cluster.source), SLOTS, new Steps()), keyByKey::move);
     }
 
     @Test

@@ -13,7 +13,9 @@ import dev.redismaintenance.server.SlotWork.Order;
 import dev.redismaintenance.server.Steps;
 import dev.redismaintenance.server.ThreePrimaries;
 import dev.redismaintenance.server.client.JedisSlotWork;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,7 +53,7 @@ class IncompatibleTargetIT {
                         cluster.id(target).value());
             }
             // written by a client that was sent on
-            try (Line client = Line.open(target.endpoint(), Line.CONNECT, Line.ANSWER)) {
+            try (Line client = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(target.endpoint())) {
                 client.requireOk(
                         "SET",
                         client.askAll(List.of(Line.words("ASKING"), Line.words("SET", key(2, 100), "new")))
