@@ -57,9 +57,13 @@ public final class PodReader {
 
     private static Reach reach(Pod pod, ServerStatus server) {
         return new Reach(Optional.ofNullable(pod.getStatus()).stream().flatMap(s -> s.getPodIPs().stream()).map(PodIP::getIp).toList(),
-                ManagingOperator.controller(pod).map(o -> keeper(pod, o)), ListeningReader.read(pod.getSpec().getContainers()),
+                controller(pod), ListeningReader.read(pod.getSpec().getContainers()),
                 Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), started(pod), Optional.empty(), label(pod, INSTANCE),
                 server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()));
+    }
+
+    public static Optional<Reach.Controller> controller(Pod pod) {
+        return ManagingOperator.controller(pod).map(owner -> keeper(pod, owner));
     }
 
     /** A Deployment has another ReplicaSet for each version of its template, and is what stays. */

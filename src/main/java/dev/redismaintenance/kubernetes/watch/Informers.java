@@ -21,16 +21,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The operator's informers: one for each kind, or for each kind and namespace if the operator serves only some. They count the changes
+ * The operator's informers: one for each kind, or for each kind and namespace if the operator serves only some. They note the changes
  * that matter, so that nothing is read again while nothing has changed.
  *
  * <p>NodeMaintenances have the SDK's informer, which reports here. The others are fabric8's without the SDK around them: the SDK (5.3.2)
@@ -40,10 +41,15 @@ public final class Informers {
     /** Lists that run at the same time. */
     private static final int LISTS = 2;
 
+    private static final long EXPIRY_MINUTES = 10;
+
     private final ScheduledExecutorService executor =
             Executors.newScheduledThreadPool(LISTS, DaemonThreads.named("informer"));
     private final Map<Scope, RetryingInformer<?>> informers = new LinkedHashMap<>();
-    private final Map<Scope, Long> changes = new ConcurrentHashMap<>();
+    /** A change removes the version of its scope, and the next reader gets one that was never used before. */
+    private final ExpiringMap<Scope, Long> versions = new ExpiringMap<>();
+
+    private final AtomicLong lastVersion = new AtomicLong();
     private final PodCache pods = new PodCache(this::podChanged);
     private final ReducedCache<Node, Node> nodes =
             new ReducedCache<>(Node::new, node -> Optional.of(NodeReducer.of(node)), this::nodeChanged);
@@ -126,12 +132,19 @@ public final class Informers {
         maintenances = maintenanceInformers;
         gatedPods = gatedPodChanged;
         informers.values().forEach(RetryingInformer::start);
+        executor.scheduleWithFixedDelay(this::expire, EXPIRY_MINUTES, EXPIRY_MINUTES, TimeUnit.MINUTES);
         long end = System.nanoTime() + patience.toNanos();
         for (RetryingInformer<?> informer : informers.values()) {
             if (!informer.awaitAttempt(Duration.ofNanos(end - System.nanoTime()))) {
                 return;
             }
         }
+    }
+
+    /** Forgets the namespaces and the absent pods that nobody has asked for since the last call. That costs at most another read. */
+    void expire() {
+        pods.expire();
+        versions.expire(scope -> false);
     }
 
     public void stop() {
@@ -178,13 +191,13 @@ public final class Informers {
     }
 
     private void changed(Kind kind, String namespace) {
-        changes.merge(new Scope(kind, namespace), 1L, Long::sum);
+        versions.keys().remove(new Scope(kind, namespace));
     }
 
     /** Returns a number that stays the same while nothing that matters changes, or empty while changes would not be noticed. */
     Optional<Long> version(Kind kind, String namespace) {
         Scope scope = new Scope(kind, kind == Kind.NODES ? "" : namespace);
-        return watching(kind, namespace) ? Optional.of(changes.getOrDefault(scope, 0L)) : Optional.empty();
+        return watching(kind, namespace) ? Optional.of(versions.use(scope, lastVersion::incrementAndGet)) : Optional.empty();
     }
 
     public boolean watching(Kind kind, String namespace) {

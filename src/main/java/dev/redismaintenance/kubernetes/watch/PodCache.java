@@ -2,6 +2,7 @@ package dev.redismaintenance.kubernetes.watch;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashMap;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -22,8 +23,8 @@ import java.util.stream.Stream;
 public final class PodCache {
     private final ReducedCache<Pod, Entry> cache = new ReducedCache<>(Pod::new, this::keep, this::changed);
     private final BiConsumer<String, Optional<PodFacts>> listener;
-    private final Set<PodName> followedNames = ConcurrentHashMap.newKeySet();
-    private final Map<String, Set<Reach.Controller>> followedControllers = new ConcurrentHashMap<>();
+    private final ExpiringMap<PodName, Boolean> followedNames = new ExpiringMap<>();
+    private final ExpiringMap<Owner, AtomicBoolean> followedControllers = new ExpiringMap<>();
 
     /**
      * @param recognised   see {@link ServerPods#recognised}
@@ -33,6 +34,8 @@ public final class PodCache {
     record Entry(PodFacts facts, boolean recognised, boolean avoidsOthers, boolean server) {}
 
     private record PodName(String namespace, String name) {}
+
+    private record Owner(String namespace, Reach.Controller controller) {}
 
     /** @param listener is told the namespace of a pod that has changed, and the pod unless it is gone */
     PodCache(BiConsumer<String, Optional<PodFacts>> listener) {
@@ -64,21 +67,37 @@ public final class PodCache {
 
     /** Keeps the pod of this name from its next change on, until it is deleted. */
     void follow(String namespace, String pod) {
-        followedNames.add(new PodName(namespace, pod));
+        followedNames.use(new PodName(namespace, pod), () -> true);
     }
 
-    /** Keeps the pods of this controller, and of those like it, from their next change on. */
-    void follow(String namespace, Reach.Controller controller) {
-        followedControllers
-                .computeIfAbsent(namespace, none -> ConcurrentHashMap.newKeySet())
-                .add(controller);
+    /**
+     * Keeps the pods of this controller, and of those like it, from their next change on.
+     *
+     * @return a flag that the caller sets once the cache also has the controller's existing pods
+     */
+    AtomicBoolean follow(String namespace, Reach.Controller controller) {
+        return followedControllers.use(new Owner(namespace, controller), AtomicBoolean::new);
+    }
+
+    /**
+     * Stops following the names and controllers that have no pod, unless they were asked for since the last call. This counts as a
+     * change, so a maintenance that still waits for such a pod reads again, and thereby follows it again.
+     */
+    void expire() {
+        followedNames.expire(pod -> cache.get(pod.namespace(), pod.name()).isPresent())
+                .forEach(pod -> listener.accept(pod.namespace(), Optional.empty()));
+        followedControllers.expire(this::hasPods).forEach(owner -> listener.accept(owner.namespace(), Optional.empty()));
+    }
+
+    private boolean hasPods(Owner owner) {
+        return in(owner.namespace()).stream().anyMatch(PodQuery.ownedBy(List.of(owner.controller()))::matches);
     }
 
     /** Adds a followed pod that was read directly. A deletion ends the following, so a pod that is gone does not come back. */
     void offer(Pod pod) {
         PodName name =
                 new PodName(pod.getMetadata().getNamespace(), pod.getMetadata().getName());
-        cache.offer(pod, () -> followedNames.contains(name));
+        cache.offer(pod, () -> followedNames.keys().contains(name));
     }
 
     /** Returns whether the pod would be kept as a server. */
@@ -88,14 +107,9 @@ public final class PodCache {
 
     private boolean followed(Pod pod) {
         String namespace = pod.getMetadata().getNamespace();
-        Set<Reach.Controller> controllers = followedControllers.getOrDefault(namespace, Set.of());
-        return followedNames.contains(new PodName(namespace, pod.getMetadata().getName()))
-                || (!controllers.isEmpty()
-                        && PodReader.read(pod)
-                                .reach()
-                                .controller()
-                                .filter(own -> controllers.stream().anyMatch(own::like))
-                                .isPresent());
+        return followedNames.keys().contains(new PodName(namespace, pod.getMetadata().getName()))
+                || PodReader.controller(pod).stream().anyMatch(own -> followedControllers.keys().stream()
+                        .anyMatch(owner -> owner.namespace().equals(namespace) && own.like(owner.controller())));
     }
 
     private Optional<Entry> keep(Pod pod) {
@@ -112,7 +126,7 @@ public final class PodCache {
 
     private void changed(ReducedCache.Change<Entry> change) {
         boolean followedAndGone =
-                change.after().isEmpty() && followedNames.remove(new PodName(change.namespace(), change.name()));
+                change.after().isEmpty() && followedNames.keys().remove(new PodName(change.namespace(), change.name()));
         if (followedAndGone
                 || Stream.concat(change.before().stream(), change.after().stream())
                         .anyMatch(Entry::server)) {

@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -54,10 +55,6 @@ public final class PodSource {
     private final Executor getters = getters();
     /** One namespace is listed at a time, since each list holds a page in memory. */
     private final Object listing = new Object();
-
-    private final Set<Owner> introduced = ConcurrentHashMap.newKeySet();
-
-    private record Owner(String namespace, Reach.Controller controller) {}
 
     /** Pods as they were read by name; empty for a name that no pod has. */
     private record PodsByName(Map<String, Optional<PodFacts>> pods) {}
@@ -103,7 +100,7 @@ public final class PodSource {
     }
 
     private List<PodFacts> readWatched(String namespace, PodQuery query, PodCache cache) throws KubernetesException {
-        introduce(namespace, query.controllers(), cache);
+        followControllers(namespace, query.controllers(), cache);
         Map<String, PodFacts> selected = new HashMap<>();
         for (String machine : query.machines()) {
             select(namespace, "spec.nodeName", machine, query).forEach(pod -> selected.put(pod.name(), pod));
@@ -127,27 +124,26 @@ public final class PodSource {
      * Follows the pods of these controllers. Those that are not recognised and have not changed since are unknown to the cache, so the
      * namespace is listed once for such a controller.
      */
-    private void introduce(String namespace, Set<Reach.Controller> controllers, PodCache cache)
+    private void followControllers(String namespace, Set<Reach.Controller> controllers, PodCache cache)
             throws KubernetesException {
-        List<Reach.Controller> added = controllers.stream()
-                .filter(one -> !introduced.contains(new Owner(namespace, one)))
-                .toList();
+        Map<Reach.Controller, AtomicBoolean> added = new HashMap<>();
+        controllers.forEach(controller -> added.put(controller, cache.follow(namespace, controller)));
+        added.values().removeIf(AtomicBoolean::get);
         if (added.isEmpty()) {
             return;
         }
-        added.forEach(controller -> cache.follow(namespace, controller));
         Set<Reach.Controller> recognised = cache.cache().in(namespace).values().stream()
                 .filter(PodCache.Entry::recognised)
                 .flatMap(entry -> entry.facts().reach().controller().stream())
                 .collect(Collectors.toSet());
-        if (!recognised.containsAll(added)) {
+        if (!recognised.containsAll(added.keySet())) {
             List<PodFacts> unknown = list(
                     namespace, pod -> PodReader.readIfComplete(pod).filter(facts -> cache.matters(pod) && !ServerPods.recognised(pod)));
             unknown.forEach(pod -> cache.follow(namespace, pod.name()));
             // a get, unlike a long list, cannot bring back a pod whose deletion the informer has reported meanwhile
             getAll(namespace, unknown.stream().map(PodFacts::name).toList(), cache);
         }
-        added.forEach(controller -> introduced.add(new Owner(namespace, controller)));
+        added.values().forEach(complete -> complete.set(true));
     }
 
     private List<PodFacts> list(String namespace, Function<Pod, Optional<PodFacts>> keep) throws KubernetesException {

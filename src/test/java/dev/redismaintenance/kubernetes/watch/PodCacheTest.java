@@ -1,6 +1,7 @@
 package dev.redismaintenance.kubernetes.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
@@ -34,6 +35,10 @@ class PodCacheTest {
                 .withArgs(args)
                 .endContainer()
                 .endSpec();
+    }
+
+    private static PodBuilder ownedBy(String kind, String name, PodBuilder pod) {
+        return pod.editMetadata().addNewOwnerReference().withApiVersion("apps/v1").withKind(kind).withName(name).withController(true).endOwnerReference().endMetadata();
     }
 
     private void put(PodBuilder builder) {
@@ -95,17 +100,40 @@ class PodCacheTest {
         cache.follow("cache", "bare");
         cache.follow("cache", new Reach.Controller("StatefulSet", "shard-1", true));
         put(pod("bare", "own:1"));
-        put(pod("shard-2-0", "own:1")
-                .editMetadata()
-                .addNewOwnerReference()
-                .withApiVersion("apps/v1")
-                .withKind("StatefulSet")
-                .withName("shard-2")
-                .withController(true)
-                .endOwnerReference()
-                .endMetadata());
+        put(ownedBy("StatefulSet", "shard-2", pod("shard-2-0", "own:1")));
         put(pod("web", "own:1"));
         assertEquals(List.of("bare", "shard-2-0"), changes);
+    }
+
+    @Test
+    void a_thousand_names_and_controllers_without_a_pod_are_forgotten_and_each_counts_as_a_change() {
+        for (int i = 0; i < 1000; i++) {
+            cache.follow("cache", "gone-" + i);
+            cache.follow("cache", new Reach.Controller("Deployment", "gone-" + i, false));
+        }
+        cache.expire();
+        assertEquals(List.of(), changes);
+        cache.expire();
+        assertEquals(2000, changes.size());
+        put(pod("gone-7", "own:1"));
+        put(ownedBy("Deployment", "gone-7", pod("other", "own:1")));
+        assertEquals(List.of(), cache.in("cache"));
+    }
+
+    @Test
+    void a_name_or_a_controller_stays_followed_while_it_has_a_pod_or_is_asked_for() {
+        Reach.Controller set = new Reach.Controller("StatefulSet", "shard", true);
+        cache.follow("cache", set).set(true);
+        cache.follow("cache", "bare");
+        put(pod("bare", "own:1"));
+        put(ownedBy("StatefulSet", "shard", pod("shard-0", "own:1")));
+        for (int i = 0; i < 3; i++) {
+            cache.follow("cache", "awaited");
+            cache.expire();
+        }
+        put(pod("awaited", "own:1"));
+        assertEquals(List.of("bare", "shard-0", "awaited"), changes);
+        assertTrue(cache.follow("cache", set).get());
     }
 
     @Test
