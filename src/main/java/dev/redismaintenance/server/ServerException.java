@@ -52,6 +52,10 @@ public final class ServerException extends Exception {
         this.kind = kind;
     }
 
+    public static ServerException unreadable(Endpoint server, IllegalArgumentException why) {
+        return new ServerException(Kind.Refused, server + " gave an answer that cannot be read: " + why.getMessage(), why);
+    }
+
     /** The machine answers, and no process listens at that port. */
     public boolean nothingListens() {
         return causes(this).anyMatch(e -> e instanceof ConnectException && String.valueOf(e.getMessage()).contains("refused"));

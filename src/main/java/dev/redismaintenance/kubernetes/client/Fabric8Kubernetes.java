@@ -309,7 +309,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public void event(NodeMaintenance about, Event event) throws KubernetesException {
         var meta = about.getMetadata();
-        String now = java.time.Instant.now().truncatedTo(java.time.temporal.ChronoUnit.SECONDS).toString();
+        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
         String hash = Integer.toHexString((meta.getUid() + event.reason() + event.occasion() + event.message()).hashCode());
         var object = new EventBuilder()
                 .withNewMetadata().withNamespace(meta.getNamespace()).withName(cut(meta.getName(), 200) + "." + hash).endMetadata()

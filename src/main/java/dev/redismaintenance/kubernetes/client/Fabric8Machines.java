@@ -41,12 +41,10 @@ class Fabric8Machines implements Machines {
 
     final KubernetesClient client;
     final Optional<Informers> informers;
-    private final EvictionClient removal;
 
     Fabric8Machines(KubernetesClient client, Optional<Informers> informers) {
         this.client = client;
         this.informers = informers;
-        this.removal = new EvictionClient(client);
     }
 
     @Override
@@ -190,12 +188,12 @@ class Fabric8Machines implements Machines {
 
     @Override
     public EvictionResult evict(String namespace, String pod, String uid) throws KubernetesException {
-        return removal.evict(namespace, pod, uid);
+        return new EvictionClient(client).evict(namespace, pod, uid);
     }
 
     @Override
     public void deletePod(String namespace, String pod, String uid) throws KubernetesException {
-        removal.delete(namespace, pod, uid);
+        new EvictionClient(client).delete(namespace, pod, uid);
     }
 
     @Override

@@ -131,16 +131,15 @@ public final class PodHintsReader {
         String path = Optional.ofNullable(variable.getValue())
                 .filter(value -> variable.getName().endsWith(FILE))
                 .orElse("");
-        return container.getVolumeMounts().stream()
-                .filter(m -> path.startsWith(m.getMountPath() + "/"))
-                .flatMap(m -> secret(m)
-                        .map(s -> new Login(
-                                variable.getName(),
-                                s.getSecretName(),
-                                Optional.of(
-                                        key(s, path.substring(m.getMountPath().length() + 1)))))
-                        .stream())
-                .findFirst();
+        for (VolumeMount mount : container.getVolumeMounts()) {
+            String folder = mount.getMountPath() + "/";
+            Optional<SecretVolumeSource> secret = secret(mount);
+            if (path.startsWith(folder) && secret.isPresent()) {
+                String key = key(secret.get(), path.substring(folder.length()));
+                return Optional.of(new Login(variable.getName(), secret.get().getSecretName(), Optional.of(key)));
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<SecretVolumeSource> secret(VolumeMount mount) {

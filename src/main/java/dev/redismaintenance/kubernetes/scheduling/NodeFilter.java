@@ -1,14 +1,15 @@
 package dev.redismaintenance.kubernetes.scheduling;
 
+import static dev.redismaintenance.kubernetes.scheduling.Selectors.labels;
+
 import dev.redismaintenance.kubernetes.pod.PodReader;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -69,7 +70,7 @@ public final class NodeFilter {
 
     private boolean passes(SchedulingObstacle obstacle, Node node) {
         return switch (obstacle) {
-            case NOT_READY -> ready(node);
+            case NOT_READY -> Readiness.isNodeReady(node);
             case LABELS -> selected(node);
             case TAINT -> Tolerations.ofTaints(pod, node);
             case VOLUME -> volumes.stream().allMatch(v -> reaches(v, node));
@@ -77,14 +78,6 @@ public final class NodeFilter {
             case SPREAD -> pod.getSpec().getTopologySpreadConstraints().stream().allMatch(c -> spread(c, node));
             case CORDONED -> Tolerations.ofCordon(pod, node);
         };
-    }
-
-    static boolean ready(Node node) {
-        return node.getStatus() != null
-                && node.getStatus().getConditions().stream()
-                        .filter(c -> "Ready".equals(c.getType()))
-                        .map(NodeCondition::getStatus)
-                        .anyMatch("True"::equals);
     }
 
     private boolean selected(Node node) {
@@ -177,9 +170,5 @@ public final class NodeFilter {
                 && constraint.getMatchLabelKeys().stream()
                         .allMatch(key -> !labels(pod).containsKey(key)
                                 || labels(pod).get(key).equals(labels(other).get(key)));
-    }
-
-    private static Map<String, String> labels(HasMetadata object) {
-        return Selectors.labels(object);
     }
 }

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ public final class NodeReducer {
                 .withNewStatus()
                 .addNewCondition()
                 .withType("Ready")
-                .withStatus(NodeFilter.ready(node) ? "True" : "False")
+                .withStatus(Readiness.isNodeReady(node) ? "True" : "False")
                 .endCondition()
                 .endStatus()
                 .build();

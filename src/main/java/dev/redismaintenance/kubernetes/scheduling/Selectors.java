@@ -29,7 +29,7 @@ public final class Selectors {
                                 .entrySet())
                 && selector.getMatchExpressions().stream()
                         .allMatch(e ->
-                                holds(e.getOperator(), e.getValues(), Optional.ofNullable(labels.get(e.getKey()))));
+                                holds(e.getOperator(), e.getValues(), labels.get(e.getKey())));
     }
 
     /** One of its terms has to match as a whole. */
@@ -42,31 +42,33 @@ public final class Selectors {
         // metadata.name is the only field that there is
         List<NodeSelectorRequirement> ofName = term.getMatchFields();
         Map<String, String> labels = labels(node);
+        String name = node.getMetadata().getName();
         return !(ofLabels.isEmpty() && ofName.isEmpty())
                 && ofLabels.stream()
                         .allMatch(
-                                e -> holds(e.getOperator(), e.getValues(), Optional.ofNullable(labels.get(e.getKey()))))
+                                e -> holds(e.getOperator(), e.getValues(), labels.get(e.getKey())))
                 && ofName.stream()
                         .allMatch(e -> holds(
                                 e.getOperator(),
                                 e.getValues(),
-                                Optional.of(node.getMetadata().getName())));
+                                name));
     }
 
-    private static boolean holds(String operator, List<String> values, Optional<String> actual) {
+    /** @param actual null if the label is absent */
+    private static boolean holds(String operator, List<String> values, String actual) {
         return switch (operator) {
-            case "In" -> actual.filter(values::contains).isPresent();
-            case "NotIn" -> actual.filter(values::contains).isEmpty();
-            case "Exists" -> actual.isPresent();
-            case "DoesNotExist" -> actual.isEmpty();
-            case "Gt" ->
-                actual.filter(a -> a.matches(WHOLE_NUMBER) && Long.parseLong(a) > Long.parseLong(values.get(0)))
-                        .isPresent();
-            case "Lt" ->
-                actual.filter(a -> a.matches(WHOLE_NUMBER) && Long.parseLong(a) < Long.parseLong(values.get(0)))
-                        .isPresent();
+            case "In" -> actual != null && values.contains(actual);
+            case "NotIn" -> actual == null || !values.contains(actual);
+            case "Exists" -> actual != null;
+            case "DoesNotExist" -> actual == null;
+            case "Gt" -> isNumber(actual) && Long.parseLong(actual) > Long.parseLong(values.get(0));
+            case "Lt" -> isNumber(actual) && Long.parseLong(actual) < Long.parseLong(values.get(0));
             // of a newer Kubernetes: it cannot be told, so it does not exclude
             default -> true;
         };
+    }
+
+    private static boolean isNumber(String text) {
+        return text != null && text.matches(WHOLE_NUMBER);
     }
 }

@@ -27,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -88,21 +87,19 @@ public final class Informers {
                 map -> Optional.ofNullable(map.getMetadata().getResourceVersion()),
                 change -> changed(Kind.SNAPSHOTS, change.namespace()));
         for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {
-            add(new Scope(Kind.PODS, namespace), false, in(client.pods(), namespace), pods.cache());
-            add(
-                    new Scope(Kind.SNAPSHOTS, namespace),
+            add(Kind.PODS, namespace, false, in(client.pods(), namespace), pods.cache());
+            add(Kind.SNAPSHOTS, namespace,
                     true,
                     in(client.configMaps(), namespace).withLabel(SnapshotMap.LABEL),
                     snapshots);
             if (automatic) {
-                add(
-                        new Scope(Kind.STATEFUL_SETS, namespace),
+                add(Kind.STATEFUL_SETS, namespace,
                         false,
                         in(client.apps().statefulSets(), namespace),
                         askingSets);
             }
         }
-        add(new Scope(Kind.NODES, ""), !automatic, client.nodes(), nodes);
+        add(Kind.NODES, "", !automatic, client.nodes(), nodes);
     }
 
     private static <T, L, R extends Resource<T>> FilterWatchListDeletable<T, L, R> in(
@@ -111,11 +108,10 @@ public final class Informers {
     }
 
     private <T extends HasMetadata> void add(
-            Scope scope, boolean optional, FilterWatchListDeletable<T, ?, ?> source, ReducedCache<T, ?> cache) {
-        Optional<String> namespace = Optional.of(scope.namespace()).filter(name -> !name.isEmpty());
-        InformerState initial =
-                new InformerState(scope.kind().resource, namespace, optional, InformerState.Phase.CONNECTING);
-        informers.put(scope, new RetryingInformer<>(initial, source, cache, executor));
+            Kind kind, String namespace, boolean optional, FilterWatchListDeletable<T, ?, ?> source, ReducedCache<T, ?> cache) {
+        Optional<String> scope = Optional.of(namespace).filter(name -> !name.isEmpty());
+        InformerState initial = new InformerState(kind.resource, scope, optional, InformerState.Phase.CONNECTING);
+        informers.put(new Scope(kind, namespace), new RetryingInformer<>(initial, source, cache, executor));
     }
 
     /**
@@ -223,8 +219,6 @@ public final class Informers {
 
     /** Returns the names of the StatefulSets that ask for automatic maintenance, by namespace. */
     public Map<String, Set<String>> askingSets() {
-        return askingSets.namespaces().stream()
-                .collect(Collectors.toMap(
-                        namespace -> namespace, ns -> askingSets.in(ns).keySet()));
+        return askingSets.names(asks -> asks);
     }
 }

@@ -5,8 +5,6 @@ import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import io.fabric8.kubernetes.api.model.Pod;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,13 +54,7 @@ public final class PodCache {
 
     /** Returns the names of the matching pods by namespace, without namespaces that have none. */
     public Map<String, Set<String>> names(Predicate<PodFacts> which) {
-        Map<String, Set<String>> names = new HashMap<>();
-        cache.namespaces()
-                .forEach(namespace -> in(namespace).stream()
-                        .filter(which)
-                        .forEach(pod -> names.computeIfAbsent(namespace, none -> new HashSet<>())
-                                .add(pod.name())));
-        return names;
+        return cache.names(entry -> entry.server() && which.test(entry.facts()));
     }
 
     /** Keeps the pod of this name from its next change on, until it is deleted. */

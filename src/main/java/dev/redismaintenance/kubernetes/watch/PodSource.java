@@ -147,9 +147,6 @@ public final class PodSource {
     }
 
     private List<PodFacts> list(String namespace, Function<Pod, Optional<PodFacts>> keep) throws KubernetesException {
-        if (informers.isEmpty()) {
-            return PagedList.list("pods", client.pods().inNamespace(namespace), keep);
-        }
         synchronized (listing) {
             return PagedList.list("pods", client.pods().inNamespace(namespace), keep);
         }
@@ -157,13 +154,9 @@ public final class PodSource {
 
     private List<PodFacts> select(String namespace, String field, String value, PodQuery query)
             throws KubernetesException {
-        List<PodFacts> listed = reads.of(
-                Informers.Kind.PODS,
-                field + "=" + value,
-                namespace,
-                LIST_KEPT,
-                () -> PagedList.list(
-                        "pods", client.pods().inNamespace(namespace).withField(field, value), PodReader::readIfComplete));
+        var pods = client.pods().inNamespace(namespace).withField(field, value);
+        RecentReads.Reader<List<PodFacts>> reader = () -> PagedList.list("pods", pods, PodReader::readIfComplete);
+        List<PodFacts> listed = reads.of(Informers.Kind.PODS, field + "=" + value, namespace, LIST_KEPT, reader);
         // a server that does not know the selector answers with all
         return listed.stream().filter(query::matches).toList();
     }

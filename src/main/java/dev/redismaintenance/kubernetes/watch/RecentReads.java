@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Keeps what was read from the API server for as long as the {@link Informers} report no change of its kind. */
@@ -21,7 +22,7 @@ public final class RecentReads {
     /** @param what tells reads of the same kind apart */
     private record Key(String what, String namespace) {}
 
-    private record Known(long version, Object items, long read, long used) {}
+    private record Known(long version, Object items, long read, AtomicLong used) {}
 
     public interface Reader<T> {
         T read() throws KubernetesException;
@@ -49,16 +50,12 @@ public final class RecentReads {
         Optional<Known> valid = Optional.ofNullable(known.get(key))
                 .filter(last -> last.version() == version.get() && now - last.read() < maxAge.toNanos());
         if (valid.isPresent()) {
-            // replace, not put: what another thread has just made us forget must not come back
-            known.replace(
-                    key,
-                    valid.get(),
-                    new Known(version.get(), valid.get().items(), valid.get().read(), now));
+            valid.get().used().set(now);
             return (T) valid.get().items();
         }
         T items = reader.read();
-        known.values().removeIf(old -> now - old.used() > UNUSED.toNanos());
-        known.put(key, new Known(version.get(), items, now, now));
+        known.values().removeIf(old -> now - old.used().get() > UNUSED.toNanos());
+        known.put(key, new Known(version.get(), items, now, new AtomicLong(now)));
         return items;
     }
 

@@ -1,10 +1,11 @@
 package dev.redismaintenance.kubernetes.watch;
 
+import dev.redismaintenance.kubernetes.ApiCalls;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.informers.cache.ItemStore;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -48,7 +50,18 @@ final class ReducedCache<T extends HasMetadata, V> {
         return Optional.ofNullable(values.getOrDefault(namespace, Map.of()).get(name));
     }
 
-    synchronized Set<String> namespaces() {
+    /** Returns the names of the matching objects by namespace, without namespaces that have none. */
+    synchronized Map<String, Set<String>> names(Predicate<V> which) {
+        Map<String, Set<String>> names = new HashMap<>();
+        values.forEach((namespace, named) -> named.forEach((name, value) -> {
+            if (which.test(value)) {
+                names.computeIfAbsent(namespace, none -> new HashSet<>()).add(name);
+            }
+        }));
+        return names;
+    }
+
+    private synchronized Set<String> namespaces() {
         return Set.copyOf(values.keySet());
     }
 
@@ -77,16 +90,12 @@ final class ReducedCache<T extends HasMetadata, V> {
     }
 
     private void apply(Change<V> change) {
-        set(change.namespace(), change.name(), change.after());
-        listener.accept(change);
-    }
-
-    private void set(String namespace, String name, Optional<V> value) {
-        Map<String, V> named = values.computeIfAbsent(namespace, none -> new HashMap<>());
-        value.ifPresentOrElse(present -> named.put(name, present), () -> named.remove(name));
+        Map<String, V> named = values.computeIfAbsent(change.namespace(), none -> new HashMap<>());
+        named.compute(change.name(), (name, before) -> change.after().orElse(null));
         if (named.isEmpty()) {
-            values.remove(namespace);
+            values.remove(change.namespace());
         }
+        listener.accept(change);
     }
 
     private static String namespace(HasMetadata object) {
@@ -160,10 +169,7 @@ final class ReducedCache<T extends HasMetadata, V> {
         private T named(String key) {
             String[] names = key.split("/", 2);
             T object = blank.get();
-            object.setMetadata(new ObjectMetaBuilder()
-                    .withNamespace(names[0])
-                    .withName(names[1])
-                    .build());
+            object.setMetadata(ApiCalls.named(names[0], names[1]).build());
             return object;
         }
     }

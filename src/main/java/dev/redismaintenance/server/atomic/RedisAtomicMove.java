@@ -2,7 +2,6 @@ package dev.redismaintenance.server.atomic;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.SlotJob;
@@ -14,6 +13,7 @@ import dev.redismaintenance.server.SlotWork.Order;
 import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.reply.SlotJobsText;
+import dev.redismaintenance.server.reply.WayAnswers;
 import dev.redismaintenance.server.slots.Owners;
 import dev.redismaintenance.server.slots.SlotCount;
 import dev.redismaintenance.server.wire.Answers;
@@ -71,7 +71,8 @@ public final class RedisAtomicMove {
 
     public void run() throws ServerException {
         left = agreed(transfer.slots()).atSource(transfer.slots());
-        Optional<SlotJob> found = tasks(target).stream().filter(task -> !task.export() && task.active()).findFirst();
+        Optional<SlotJob> found = SlotJobsText.ofRedis(Answers.reply(target, WayAnswers.OF_REDIS)).stream()
+                .filter(task -> !task.export() && task.active()).findFirst();
         if (found.isPresent() && !ours(found.get())) {
             throw new ServerException(Kind.Refused, "someone else is moving slots " + found.get().slots() + " to " + target.server()
                     + ": wait for it to end, or cancel it there with CLUSTER MIGRATION CANCEL ID " + found.get().id());
@@ -98,7 +99,7 @@ public final class RedisAtomicMove {
     }
 
     private SlotRanges slotsOf(NodeId id) throws ServerException {
-        return Answers.nodes(target).stream().filter(row -> row.id().equals(id)).map(NodeRow::slots).findFirst().orElse(SlotRanges.NONE);
+        return Owners.slotsOf(Answers.nodes(target), id);
     }
 
     private String begin(SlotRanges slots) throws ServerException {
@@ -170,21 +171,7 @@ public final class RedisAtomicMove {
 
     /** Empty when the server does not know it: a target that was restarted. */
     private static Optional<SlotJob> task(Line line, String id) throws ServerException {
-        return SlotJobsText.ofRedis(tasksOf(line, "ID", id)).stream().findFirst();
-    }
-
-    private static List<SlotJob> tasks(Line line) throws ServerException {
-        return SlotJobsText.ofRedis(tasksOf(line, "ALL"));
-    }
-
-    private static Reply tasksOf(Line line, String... which) throws ServerException {
-        List<String> words = new ArrayList<>(List.of("CLUSTER", "MIGRATION", "STATUS"));
-        words.addAll(List.of(which));
-        Object answer = line.ask(words.toArray(String[]::new));
-        if (answer instanceof JedisDataException) {
-            throw Answers.unexpected(line, new Command(words), answer);
-        }
-        return Reply.of(answer);
+        return SlotJobsText.ofRedis(Answers.reply(line, Command.of("CLUSTER", "MIGRATION", "STATUS", "ID", id))).stream().findFirst();
     }
 
     private Owners agreed(SlotRanges slots) throws ServerException {

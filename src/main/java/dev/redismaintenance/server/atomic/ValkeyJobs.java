@@ -4,7 +4,6 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.server.ServerException;
-import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.reply.SlotJobsText;
 import dev.redismaintenance.server.reply.WayAnswers;
@@ -65,15 +64,11 @@ public final class ValkeyJobs {
     }
 
     private static List<SlotJob> jobs(Line line) throws ServerException {
-        Object answer = line.ask(Line.words(WayAnswers.OF_VALKEY.words().toArray(String[]::new)));
-        Reply reply = Reply.of(answer);
-        if (reply instanceof Reply.Failure) {
-            throw Answers.unexpected(line, WayAnswers.OF_VALKEY, answer);
-        }
+        Reply reply = Answers.reply(line, WayAnswers.OF_VALKEY);
         try {
             return SlotJobsText.ofValkey(reply);
         } catch (IllegalArgumentException e) {
-            throw new ServerException(Kind.Refused, line.server() + " gave an answer that cannot be read: " + e.getMessage(), e);
+            throw ServerException.unreadable(line.server(), e);
         }
     }
 }

@@ -78,7 +78,7 @@ public final class JedisServers implements Servers {
         try {
             return ReportQuestions.report(replies, exchange.nodesParser());
         } catch (IllegalArgumentException e) {
-            throw new ServerException(Kind.Refused, server + " gave an answer that cannot be read: " + e.getMessage(), e);
+            throw ServerException.unreadable(server, e);
         }
     }
 
@@ -226,7 +226,7 @@ public final class JedisServers implements Servers {
                 throw Refusals.of(server, WayAnswers.OF_REDIS, failure);
             }
         } catch (IllegalArgumentException e) {
-            throw new ServerException(Kind.Refused, server + " gave an answer that cannot be read: " + e.getMessage(), e);
+            throw ServerException.unreadable(server, e);
         }
     }
 
@@ -263,7 +263,7 @@ public final class JedisServers implements Servers {
                     .filter(NodeRow::myself).findFirst()
                     .orElseThrow(() -> new IllegalArgumentException("CLUSTER NODES has no line of the server itself"));
         } catch (IllegalArgumentException e) {
-            throw new ServerException(Kind.Refused, server + " gave an answer that cannot be read: " + e.getMessage(), e);
+            throw ServerException.unreadable(server, e);
         }
     }
 

@@ -6,7 +6,6 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.MoveWay;
-import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.Endpoint;
@@ -20,6 +19,7 @@ import dev.redismaintenance.server.atomic.ValkeyJobs;
 import dev.redismaintenance.server.keybykey.KeyByKeyMove;
 import dev.redismaintenance.server.slots.Databases;
 import dev.redismaintenance.server.slots.KeyCount;
+import dev.redismaintenance.server.slots.Owners;
 import dev.redismaintenance.server.slots.SlotCount;
 import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
@@ -71,7 +71,7 @@ public final class JedisSlotWork implements SlotWork {
             move(order, way, listener);
             return;
         }
-        SlotRanges first = open(source).plus(open(target)).common(order.transfer().slots());
+        SlotRanges first = Owners.openSlots(source.own()).plus(Owners.openSlots(target.own())).common(order.transfer().slots());
         if (way == MoveWay.ATOMIC_FROM_SOURCE) {
             first = first.plus(leftOver(order, target));
         }
@@ -136,10 +136,6 @@ public final class JedisSlotWork implements SlotWork {
         SlotRanges coming = Stream.of(servers.report(order.source()), now).flatMap(r -> r.jobs().stream()).filter(SlotJob::active).map(SlotJob::slots)
                 .reduce(SlotRanges.NONE, SlotRanges::plus);
         return some.minus(coming).minus(now.own().slots());
-    }
-
-    private static SlotRanges open(NodeReport report) {
-        return SlotRanges.of(report.own().openSlots().stream().map(text -> OpenSlot.parse(report.id(), text).slot()).toList());
     }
 
     private static Order part(Order order, SlotRanges slots) {

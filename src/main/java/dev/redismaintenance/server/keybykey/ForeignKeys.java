@@ -3,12 +3,12 @@ package dev.redismaintenance.server.keybykey;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeRow;
-import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.reply.WayAnswers;
 import dev.redismaintenance.server.slots.Databases;
+import dev.redismaintenance.server.slots.Owners;
 import dev.redismaintenance.server.slots.SlotCommands;
 import dev.redismaintenance.server.wire.Answers;
 import dev.redismaintenance.server.wire.Line;
@@ -38,7 +38,7 @@ public final class ForeignKeys {
 
     /** The servers that hide them are those that have {@code CLUSTER MIGRATION}; one that does not permit it has it. */
     public static ForeignKeys at(Line line) throws ServerException {
-        Reply reply = Reply.of(line.ask(Line.words(WayAnswers.OF_REDIS.words().toArray(String[]::new))));
+        Reply reply = Reply.of(line.ask(WayAnswers.OF_REDIS.words().toArray(String[]::new)));
         return new ForeignKeys(line, !(reply instanceof Reply.Failure failure && failure.unknownCommand()));
     }
 
@@ -57,11 +57,8 @@ public final class ForeignKeys {
         if (closed(SlotRanges.of(slot, slot)).isEmpty()) {
             return SlotCommands.keys(line, slot);
         }
-        return Answers.keys(
-                line,
-                SlotCommands.KEYS,
-                whileOpen(List.of(slot), one -> SlotCommands.keys(one, Integer.MAX_VALUE))
-                        .get(0));
+        List<Object> answers = whileOpen(List.of(slot), one -> SlotCommands.keys(one, Integer.MAX_VALUE));
+        return Answers.keys(line, SlotCommands.KEYS, answers.get(0));
     }
 
     /** Those whose keys the server hides. One that somebody has open there is not to be closed. */
@@ -69,15 +66,8 @@ public final class ForeignKeys {
         if (!hidden) {
             return SlotRanges.NONE;
         }
-        NodeRow own = Answers.nodes(line).stream()
-                .filter(NodeRow::myself)
-                .findFirst()
-                .orElseThrow(() ->
-                        new ServerException(Kind.Refused, line.server() + " has no line of itself in CLUSTER NODES"));
-        List<Integer> open = own.openSlots().stream()
-                .map(text -> OpenSlot.parse(own.id(), text).slot())
-                .toList();
-        return slots.minus(own.slots()).minus(SlotRanges.of(open));
+        NodeRow own = Answers.own(line, Answers.nodes(line));
+        return slots.minus(own.slots()).minus(Owners.openSlots(own));
     }
 
     /** @param question asked of each of the slots */

@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
+import dev.redismaintenance.server.slots.Owners;
 import dev.redismaintenance.server.wire.Answers;
 import dev.redismaintenance.server.wire.Line;
 import java.util.List;
@@ -53,13 +54,12 @@ record HalfWay(SlotRanges untold, SlotRanges open, SlotRanges unheard, SlotRange
         SlotRanges taking = open(target, to, leftToMove, true, other -> true);
         SlotRanges untold = from.role() == Role.PRIMARY ? done.common(from.slots().plus(open(source, from, done, false, other -> true))) : SlotRanges.NONE;
         SlotRanges open = giving.plus(taking);
-        SlotRanges heard = seenByTarget.stream().filter(r -> r.id().equals(transfer.from())).map(NodeRow::slots).findFirst().orElse(SlotRanges.NONE);
+        SlotRanges heard = Owners.slotsOf(seenByTarget, transfer.from());
         return new HalfWay(untold, open, open.minus(heard), leftToMove.minus(open));
     }
 
     private static NodeRow own(Line line, List<NodeRow> rows, NodeId expected) throws ServerException {
-        NodeRow own = rows.stream().filter(NodeRow::myself).findFirst()
-                .orElseThrow(() -> new ServerException(Kind.Refused, line.server() + " has no line of itself in CLUSTER NODES"));
+        NodeRow own = Answers.own(line, rows);
         if (!own.id().equals(expected)) {
             throw new ServerException(Kind.Refused, line.server() + " is node " + own.id().brief() + " and not " + expected.brief());
         }

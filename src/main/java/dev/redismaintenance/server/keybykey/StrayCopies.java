@@ -3,9 +3,9 @@ package dev.redismaintenance.server.keybykey;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeRow;
-import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.slots.Owners;
 import dev.redismaintenance.server.slots.SlotCommands;
 import dev.redismaintenance.server.wire.Answers;
 import dev.redismaintenance.server.wire.Line;
@@ -74,7 +74,7 @@ final class StrayCopies {
             if (row.id().equals(transfer.to())) {
                 slots = row.slots();
             }
-            open = open.plus(SlotRanges.of(row.openSlots().stream().map(text -> OpenSlot.parse(row.id(), text).slot()).toList()));
+            open = open.plus(Owners.openSlots(row));
         }
         return transfer.slots().common(slots).minus(open);
     }

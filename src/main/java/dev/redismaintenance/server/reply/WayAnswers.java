@@ -28,10 +28,6 @@ public record WayAnswers(MoveWay way, List<SlotJob> jobs) {
     private static final String MODULE = "module:";
     private static final String STANDS_IT = "handle-atomic-slot-migration";
 
-    static WayAnswers of(Reply valkey, Reply redis, String flavour, String version, String ioThreads) {
-        return of(valkey, redis, flavour, version, ioThreads, "no");
-    }
-
     /**
      * @param ioThreads the setting, as the server tells it
      * @param tls       {@code tls-replication}, the same: whether 9.0 has the mend for threads that speak TLS (#4559) could not be seen
@@ -62,15 +58,8 @@ public record WayAnswers(MoveWay way, List<SlotJob> jobs) {
 
     /** What cannot be read is not before: the server said that it knows the command. */
     private static boolean before(String version, List<Integer> other) {
-        if (!version.matches("\\d+\\.\\d+\\.\\d+")) {
-            return false;
-        }
-        List<Integer> numbers = Arrays.stream(version.split("\\.")).map(Integer::valueOf).toList();
-        for (int i = 0; i < other.size(); i++) {
-            if (!numbers.get(i).equals(other.get(i))) {
-                return numbers.get(i) < other.get(i);
-            }
-        }
-        return false;
+        return version.matches("\\d+\\.\\d+\\.\\d+")
+                && Arrays.compare(Arrays.stream(version.split("\\.")).map(Integer::valueOf).toArray(Integer[]::new),
+                        other.toArray(Integer[]::new)) < 0;
     }
 }

@@ -92,9 +92,7 @@ public final class Databases {
 
     /** Keys of all these slots, in all databases. */
     long sum(SlotRanges slots) throws ServerException {
-        long[] keys = {0};
-        each(database -> keys[0] += SlotCommands.sum(line, slots));
-        return keys[0];
+        return count(slots).values().stream().mapToLong(Long::longValue).sum();
     }
 
     private List<Integer> inUse() throws ServerException {

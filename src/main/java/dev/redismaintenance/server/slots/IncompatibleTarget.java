@@ -1,5 +1,6 @@
 package dev.redismaintenance.server.slots;
 
+import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.DataFormat;
 import dev.redismaintenance.cluster.slots.Transfer;
@@ -39,16 +40,12 @@ public final class IncompatibleTarget {
             throws ServerException {
         InfoText from = Answers.info(source, "server");
         InfoText to = Answers.info(target, "server");
-        boolean reads =
-                DataFormat.of(to.flavour(), to.version()).readsKeysOf(DataFormat.of(from.flavour(), from.version()));
-        return reads
-                ? Optional.empty()
-                : Optional.of(new IncompatibleTarget(
-                        transfer,
-                        source,
-                        target,
-                        target.server() + " runs " + to.flavour() + " " + to.version() + " and cannot read the keys of "
-                                + source.server() + " with " + from.flavour() + " " + from.version()));
+        if (DataFormat.of(to.flavour(), to.version()).readsKeysOf(DataFormat.of(from.flavour(), from.version()))) {
+            return Optional.empty();
+        }
+        String why = target.server() + " runs " + to.flavour() + " " + to.version() + " and cannot read the keys of "
+                + source.server() + " with " + from.flavour() + " " + from.version();
+        return Optional.of(new IncompatibleTarget(transfer, source, target, why));
     }
 
     /** Closes what can be closed, and says what is left. */
@@ -59,13 +56,8 @@ public final class IncompatibleTarget {
                 left.add(slot);
             }
         }
-        return new ServerException(
-                Kind.Refused,
-                why + ": update it"
-                        + (left.isEmpty()
-                                ? ""
-                                : ". Until then slots " + SlotRanges.of(left)
-                                        + " stay open, because some of their keys are there already"));
+        String stillOpen = ". Until then slots " + SlotRanges.of(left) + " stay open, because some of their keys are there already";
+        return new ServerException(Kind.Refused, why + ": update it" + (left.isEmpty() ? "" : stillOpen));
     }
 
     private boolean closed(int slot) throws ServerException {
@@ -78,12 +70,12 @@ public final class IncompatibleTarget {
         if (Answers.number(target, SlotCommands.COUNT, answers.get(0)) == 0) {
             return true;
         }
-        target.requireOk(
-                "CLUSTER SETSLOT " + slot + " IMPORTING",
-                target.ask(SlotCommands.setSlot(slot, "IMPORTING", transfer.from())));
-        source.requireOk(
-                "CLUSTER SETSLOT " + slot + " MIGRATING",
-                source.ask(SlotCommands.setSlot(slot, "MIGRATING", transfer.to())));
+        reopen(target, slot, "IMPORTING", transfer.from());
+        reopen(source, slot, "MIGRATING", transfer.to());
         return false;
+    }
+
+    private static void reopen(Line line, int slot, String state, NodeId other) throws ServerException {
+        line.requireOk("CLUSTER SETSLOT " + slot + " " + state, line.ask(SlotCommands.setSlot(slot, state, other)));
     }
 }

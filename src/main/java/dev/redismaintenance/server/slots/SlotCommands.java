@@ -70,17 +70,6 @@ public final class SlotCommands {
         return counts;
     }
 
-    /** Keys of all these slots. */
-    static long sum(Line line, SlotRanges slots) throws ServerException {
-        long keys = 0;
-        for (List<Integer> some : portions(slots, AT_ONCE)) {
-            for (Object answer : line.askAll(some.stream().map(SlotCommands::count).toList())) {
-                keys += Answers.number(line, COUNT, answer);
-            }
-        }
-        return keys;
-    }
-
     public static List<List<Integer>> portions(SlotRanges slots, int atOnce) {
         List<Integer> all = slots.stream().boxed().toList();
         return IntStream.range(0, (all.size() + atOnce - 1) / atOnce)

@@ -28,8 +28,23 @@ public final class Answers {
         try {
             return line.exchange().nodesParser().parse(text(line, "CLUSTER NODES", line.ask("CLUSTER", "NODES")));
         } catch (IllegalArgumentException e) {
-            throw new ServerException(Kind.Refused, line.server() + " gave an answer that cannot be read: " + e.getMessage(), e);
+            throw ServerException.unreadable(line.server(), e);
         }
+    }
+
+    /** Returns the server's own line among the lines of its {@code CLUSTER NODES}. */
+    public static NodeRow own(Line line, List<NodeRow> rows) throws ServerException {
+        return rows.stream().filter(NodeRow::myself).findFirst()
+                .orElseThrow(() -> new ServerException(Kind.Refused, line.server() + " has no line of itself in CLUSTER NODES"));
+    }
+
+    /** Sends the command, and returns its answer unless that is an error. */
+    public static Reply reply(Line line, Command command) throws ServerException {
+        Reply reply = Reply.of(line.ask(command.words().toArray(String[]::new)));
+        if (reply instanceof Reply.Failure failure) {
+            throw Refusals.of(line.server(), command, failure);
+        }
+        return reply;
     }
 
     public static Map<String, String> settings(Line line, String... names) throws ServerException {

@@ -1,6 +1,5 @@
 package dev.redismaintenance.server.wire;
 
-import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +16,7 @@ final class Deadline implements AutoCloseable {
         // closed from another thread: a read in progress ends at once
         done.orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).whenComplete((ok, late) -> {
             if (late != null) {
-                close(socket);
+                Transport.closeQuietly(socket);
             }
         });
     }
@@ -29,13 +28,5 @@ final class Deadline implements AutoCloseable {
     @Override
     public void close() {
         done.complete(null);
-    }
-
-    private static void close(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException ignored) {
-            // it is given up either way
-        }
     }
 }
