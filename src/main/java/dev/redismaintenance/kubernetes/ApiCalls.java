@@ -52,7 +52,8 @@ public final class ApiCalls {
     }
 
     /** Sends a merge patch of the given fields. A null label or annotation is removed, and a resourceVersion is a precondition. */
-    public static void patch(KubernetesClient client, HasMetadata fields, ObjectMetaBuilder metadata) throws KubernetesException {
+    public static void patch(KubernetesClient client, HasMetadata fields, ObjectMetaBuilder metadata)
+            throws KubernetesException {
         fields.setMetadata(metadata.build());
         call("patch", fields.getPlural(), () -> client.resource(fields).patch(MERGE));
     }

@@ -4,11 +4,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A Kubernetes Node, as far as it tells whether it is about to go.
+ * The signs that a Kubernetes Node is about to be drained or removed.
  *
- * @param cordoned by whomsoever
- * @param holders  the maintenances, as {@code namespace/name}, for which this operator keeps it cordoned; none where somebody else does
- * @param removal  what announces its removal, in words, such as a taint of an autoscaler
+ * @param cordoned whether anybody has cordoned it
+ * @param holders  the maintenances, as {@code namespace/name}, for which this operator has cordoned it; empty for another's cordon
+ * @param removal  a description of what announces its removal, such as a taint of an autoscaler
  * @param declined namespaces in which a person has ended the automatic maintenance for the present cordon
  */
 public record Machine(

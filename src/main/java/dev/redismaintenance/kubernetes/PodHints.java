@@ -3,12 +3,12 @@ package dev.redismaintenance.kubernetes;
 import java.util.Optional;
 
 /**
- * What a pod tells of why its server cannot be reached, or lets nobody in. In words for a person.
+ * Hints from a pod's spec and status on why its server is unreachable or refuses the login. They are used in messages.
  *
  * @param failing  why its server does not run, and what to do
- * @param pending  why no Kubernetes Node takes it
- * @param password where its own containers take a password from
- * @param mesh     the container by which it belongs to a service mesh
+ * @param pending  why the pod is not scheduled
+ * @param password the Secret from which its containers read a password
+ * @param mesh     the name of its service mesh sidecar
  */
 public record PodHints(
         Optional<String> failing, Optional<String> pending, Optional<Login> password, Optional<String> mesh) {
@@ -16,8 +16,8 @@ public record PodHints(
             new PodHints(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /**
-     * @param variable what the container calls it
-     * @param key      empty where the pod takes all keys of the Secret
+     * @param variable the name of the environment variable
+     * @param key      empty if the pod takes all keys of the Secret
      */
     public record Login(String variable, String secret, Optional<String> key) {}
 }

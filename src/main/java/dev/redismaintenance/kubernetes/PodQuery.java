@@ -8,12 +8,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The pods of a namespace that a decision rests on, and that are therefore read from the API server instead of a cache.
+ * The pods of a namespace that a decision depends on. They are read from the API server instead of a cache.
  *
- * @param controllers their pods are wanted
- * @param addresses   the pods with these IPs are wanted
- * @param machines    the pods on these Kubernetes Nodes are wanted
- * @param all         every pod is wanted, which costs as much as the namespace is big
+ * @param controllers selects the pods of these controllers
+ * @param addresses   selects the pods with these IPs
+ * @param machines    selects the pods on these Kubernetes Nodes
+ * @param all         selects every pod, which is expensive in a big namespace
  */
 public record PodQuery(
         Set<String> names,
@@ -65,7 +65,7 @@ public record PodQuery(
                 || pod.kubernetesNode().filter(machines::contains).isPresent();
     }
 
-    private static <T> Set<T> union(Set<T> some, Set<T> others) {
-        return Stream.concat(some.stream(), others.stream()).collect(Collectors.toSet());
+    private static <T> Set<T> union(Set<T> first, Set<T> second) {
+        return Stream.concat(first.stream(), second.stream()).collect(Collectors.toSet());
     }
 }

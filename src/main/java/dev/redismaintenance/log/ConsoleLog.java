@@ -13,7 +13,7 @@ import org.jboss.logmanager.handlers.ConsoleHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What Quarkus has no setting for, done before anything else starts and reads a user's text. */
+/** Configures the log where Quarkus has no setting. This runs first, before any text of a user can be logged. */
 @Singleton
 final class ConsoleLog {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleLog.class);

@@ -3,7 +3,7 @@ package dev.redismaintenance.log;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Characters that end a line, command a terminal or reorder text, written as the escapes of JSON. */
+/** Replaces characters that end a line, control a terminal or reorder text by their JSON escapes. */
 final class ControlCharacters {
     /** C0, DEL and C1; the separators of lines and paragraphs; the marks, embeddings, overrides and isolates of bidirectional text. */
     private static final Pattern ANY =
@@ -11,7 +11,7 @@ final class ControlCharacters {
 
     private ControlCharacters() {}
 
-    /** @param text null where a record or an exception has none */
+    /** @param text may be null, as the message of a log record or an exception can be */
     static boolean in(String text) {
         return text != null && ANY.matcher(text).find();
     }

@@ -7,21 +7,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What is logged in place of an exception with control characters in its text, since the message of an exception cannot be changed. */
+/** A copy of an exception with its control characters escaped. It is needed because the message of an exception cannot be changed. */
 final class EscapedException extends Exception {
     private EscapedException(Throwable original) {
         super(ControlCharacters.escaped(original.toString()));
         setStackTrace(original.getStackTrace());
     }
 
-    /** The exception itself where neither it, nor a cause, nor a suppressed one has any: a log of JSON then names its class. */
+    /** Returns a copy only if the exception, a cause or a suppressed exception needs one. A JSON log thus keeps the real class. */
     static Throwable of(Throwable thrown) {
         return needed(thrown, Collections.newSetFromMap(new IdentityHashMap<>()))
                 ? copy(thrown, new IdentityHashMap<>())
                 : thrown;
     }
 
-    /** @param seen causes can form a circle */
+    /** @param seen stops the search, because causes can form a cycle */
     private static boolean needed(Throwable thrown, Set<Throwable> seen) {
         return seen.add(thrown)
                 && (ControlCharacters.in(thrown.toString())

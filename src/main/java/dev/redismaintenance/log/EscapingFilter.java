@@ -9,8 +9,8 @@ import org.jboss.logmanager.ExtLogRecord;
 import org.jboss.logmanager.formatters.PatternFormatter;
 
 /**
- * Escapes the control characters of every record on its way to the console, as text or as JSON. Users write reasons, annotations and
- * snapshots, servers write errors, and libraries log them too: no call has to know whose text it has.
+ * Escapes the control characters of every log record, for text and JSON output. Users write reasons, annotations and snapshots, servers
+ * write errors, and libraries log these too. With one filter, no caller has to escape anything.
  */
 @LoggingFilter(name = "escape-control-characters")
 public final class EscapingFilter implements Filter {
@@ -20,7 +20,7 @@ public final class EscapingFilter implements Filter {
     public boolean isLoggable(LogRecord entry) {
         // the console's handler wraps every record before it asks its filter
         ExtLogRecord line = (ExtLogRecord) entry;
-        // the text is fixed here even where it is harmless: a parameter may say something else when it is asked again
+        // harmless text is formatted here too, because a parameter could give another text the next time
         line.setMessage(ControlCharacters.escaped(messages.formatMessage(line)), ExtLogRecord.FormatStyle.NO_FORMAT);
         line.setParameters(null);
         line.setResourceBundle(null);

@@ -1,2 +1,2 @@
-/** What holds for every line of the log, whoever writes it: no control characters, and UTF-8. */
+/** Makes every line of the log UTF-8, without control characters. */
 package dev.redismaintenance.log;

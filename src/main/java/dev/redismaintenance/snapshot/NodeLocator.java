@@ -15,59 +15,61 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * In which pod is the node that a snapshot recorded? Mostly in the one of the recorded name. Those of a Deployment, and of many custom
- * controllers, are made anew under another one, with their volume or without; then it is, in this order:
+ * Finds the pod of the node that a snapshot recorded. Usually the pod still has the recorded name. Deployments and many custom controllers
+ * recreate a pod under another name, with or without its volume. The candidates are then, in this order:
  * <ol>
- * <li>the one in which the recorded node id answers;</li>
- * <li>the one that carries the mark of this maintenance, so that who was found once stays it;</li>
- * <li>the one with the recorded volume claims;</li>
- * <li>one that the same controller has made and that is nobody else of the recorded cluster. Where there are several, nothing tells them
- *     apart, and the first by name is as good as any.</li>
+ * <li>the pod whose server has the recorded node id;</li>
+ * <li>the pod with the mark of this maintenance, so that an earlier choice stays;</li>
+ * <li>the pod with the recorded volume claims;</li>
+ * <li>a pod of the same controller that holds no other node of the recorded cluster. Several such pods cannot be distinguished, so the
+ * first by name is taken.</li>
  * </ol>
  */
 public final class NodeLocator {
-    /** As a StatefulSet numbers its pods; what a ReplicaSet appends is longer. */
+    /** Matches the name of a StatefulSet's pod. The suffix that a ReplicaSet appends is longer. */
     private static final Pattern ORDINAL = Pattern.compile("(.*)-\\d{1,4}");
 
     private final Snapshot snapshot;
-    private final Placement was;
-    private final Function<String, Optional<NodeId>> answers;
+    private final Placement recorded;
+    private final Function<String, Optional<NodeId>> nodeIds;
 
-    private NodeLocator(Snapshot snapshot, Function<String, Optional<NodeId>> answers) {
+    private NodeLocator(Snapshot snapshot, Function<String, Optional<NodeId>> nodeIds) {
         this.snapshot = snapshot;
-        this.was = snapshot.placement().orElseThrow();
-        this.answers = answers;
+        this.recorded = snapshot.placement().orElseThrow();
+        this.nodeIds = nodeIds;
     }
 
     /**
-     * @param snapshot one that can be read
-     * @param answers  by pod, the id that its server gives; empty while it has not been asked
+     * @param snapshot must be readable
+     * @param nodeIds  returns the node id of a pod's server, or empty if it has not been asked
      */
     public static Optional<PodFacts> of(
-            Snapshot snapshot, Collection<PodFacts> pods, Function<String, Optional<NodeId>> answers) {
+            Snapshot snapshot, Collection<PodFacts> pods, Function<String, Optional<NodeId>> nodeIds) {
         List<PodFacts> all = pods.stream()
                 .sorted(Comparator.comparing(PodFacts::terminating).thenComparing(PodFacts::name))
                 .toList();
-        return new NodeLocator(snapshot, answers).in(all);
+        return new NodeLocator(snapshot, nodeIds).in(all);
     }
 
     private Optional<PodFacts> in(List<PodFacts> pods) {
-        Predicate<PodFacts> named = p -> p.name().equals(was.podName());
+        Predicate<PodFacts> named = p -> p.name().equals(recorded.podName());
         return first(
                         pods,
-                        p -> answers.apply(p.name()).filter(was.node()::equals).isPresent())
-                // an evicted pod may stay there for long after it has ended, beside the one that was made for it
+                        p -> nodeIds.apply(p.name())
+                                .filter(recorded.node()::equals)
+                                .isPresent())
+                // an evicted pod can remain for a long time beside its replacement
                 .or(() -> first(pods, p -> named.test(p) && p.running() && !p.terminating()))
                 .or(() -> first(pods, p -> marked(p) && !p.terminating()))
-                .or(() -> first(pods, p -> hasClaims(p) && free(p)))
-                .or(() -> first(pods, p -> named.negate().test(p) && hasController(p) && free(p)))
+                .or(() -> first(pods, p -> hasClaims(p) && available(p)))
+                .or(() -> first(pods, p -> named.negate().test(p) && hasController(p) && available(p)))
                 .or(() -> first(pods, named));
     }
 
-    /** Without a look at the others: could the node be in this pod, which has another name? */
+    /** Returns whether the node could be in this pod of another name, without comparing it with other pods. */
     public static boolean mayBeIn(Snapshot snapshot, PodFacts pod) {
         NodeLocator one = new NodeLocator(snapshot, name -> Optional.empty());
-        return one.free(pod) && (one.hasClaims(pod) || one.hasController(pod));
+        return one.available(pod) && (one.hasClaims(pod) || one.hasController(pod));
     }
 
     private static Optional<PodFacts> first(List<PodFacts> pods, Predicate<PodFacts> which) {
@@ -79,33 +81,34 @@ public final class NodeLocator {
     }
 
     private boolean hasClaims(PodFacts pod) {
-        return !was.volumes().isEmpty() && pod.volumes().containsAll(was.volumes());
+        return !recorded.volumes().isEmpty() && pod.volumes().containsAll(recorded.volumes());
     }
 
-    /** With a volume of its own it would have come back with that. */
+    /** The controller counts only for a node without volumes, because any other node comes back with its volumes. */
     private boolean hasController(PodFacts pod) {
-        return was.volumes().isEmpty()
-                && !inOneSeries(pod.name(), was.podName())
+        return recorded.volumes().isEmpty()
+                && !sameStatefulSet(pod.name(), recorded.podName())
                 && pod.reach()
                         .controller()
-                        .filter(c ->
-                                was.controller().filter(c.toString()::equals).isPresent())
+                        .filter(c -> recorded.controller()
+                                .filter(c.toString()::equals)
+                                .isPresent())
                         .isPresent();
     }
 
-    /** Numbered pods have names that stay: another number is another pod. */
-    private static boolean inOneSeries(String one, String other) {
+    /** Returns whether the names differ only in their ordinal. Such names are stable, so another ordinal is another pod. */
+    private static boolean sameStatefulSet(String one, String other) {
         Matcher a = ORDINAL.matcher(one);
         Matcher b = ORDINAL.matcher(other);
         return a.matches() && b.matches() && a.group(1).equals(b.group(1));
     }
 
-    /** No other node of the recorded cluster is in it, and no other maintenance has to do with it. */
-    private boolean free(PodFacts pod) {
-        List<Position> others = was.positions().values().stream()
-                .filter(p -> !p.id().equals(was.node()))
+    /** Returns whether the pod holds no other node of the recorded cluster, and belongs to no other maintenance. */
+    private boolean available(PodFacts pod) {
+        List<Position> others = recorded.positions().values().stream()
+                .filter(p -> !p.id().equals(recorded.node()))
                 .toList();
-        Optional<NodeId> id = answers.apply(pod.name());
+        Optional<NodeId> id = nodeIds.apply(pod.name());
         return !pod.terminating()
                 && (pod.mark().isEmpty() || marked(pod))
                 && others.stream()

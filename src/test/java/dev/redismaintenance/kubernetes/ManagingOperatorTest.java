@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Is a person told whose operator is at work, and how it is paused? */
+/** Tests that the operator of a pod is named, with the command that pauses it. */
 class ManagingOperatorTest {
     private static Pod pod(String version, String kind, String owner) {
         return new PodBuilder()
@@ -51,7 +51,7 @@ class ManagingOperatorTest {
     }
 
     @Test
-    void so_is_a_valkey_cluster_which_the_pods_name_in_a_label() {
+    void a_valkey_cluster_is_found_by_the_label_of_its_pods_and_annotated() {
         Pod pod = new PodBuilder(pod("valkey.io/v1alpha1", "ValkeyNode", "cache-1-0"))
                 .editMetadata()
                 .addToLabels("valkey.io/cluster", "cache")
@@ -66,7 +66,7 @@ class ManagingOperatorTest {
     }
 
     @Test
-    void of_another_one_it_is_not_known() {
+    void no_pause_command_is_known_for_other_operators() {
         assertEquals(
                 Optional.of(new ManagingOperator("CacheCluster cache", Optional.empty())),
                 ManagingOperator.of(pod("example.com/v1", "CacheCluster", "cache"), name -> Optional.empty()));

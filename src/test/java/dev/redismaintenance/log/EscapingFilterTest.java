@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Can a text end a line of the log or command a terminal, wherever in a record it stands? */
+/** Tests that no part of a log record can end a line or control a terminal. */
 class EscapingFilterTest {
     private static ExtLogRecord line(String message, FormatStyle style, Object... parameters) {
         ExtLogRecord line = new ExtLogRecord(Level.INFO, message, style, EscapingFilterTest.class.getName());

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Valkey 9 with a module that has not declared that it stands atomic migrations, as those of valkey-bundle. */
+/** Valkey 9 with a module that does not declare support for atomic migrations, like the modules of valkey-bundle. */
 class ModulesIT {
-    /** All that a module has to do: to say its name. */
+    /** The smallest module: it only registers its name. */
     private static final String SOURCE = """
             typedef int (*Find)(const char *name, void *function);
             typedef void (*Name)(void *context, const char *name, int version, int api);
@@ -70,9 +70,11 @@ class ModulesIT {
             assertEquals(
                     MoveWay.KEY_BY_KEY,
                     new JedisServers().report(cluster.source.endpoint()).way());
-            // what is decided by without that: the server's refusal
-            try (Line source = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(cluster.source.endpoint());
-                    Line target = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(cluster.target.endpoint())) {
+            // without that check, the server's refusal decides
+            try (Line source = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10))
+                            .open(cluster.source.endpoint());
+                    Line target = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10))
+                            .open(cluster.target.endpoint())) {
                 ServerException refusal = Refused.as(
                         Kind.Refused,
                         () -> new ValkeyJobs(source, target).issue(slots, cluster.id(cluster.target)),
@@ -84,9 +86,9 @@ class ModulesIT {
         }
     }
 
-    /** The same where only the target has it: {@code INFO} of a server is asked first, and what it does not tell its refusal does. */
+    /** Only the target has the module. {@code INFO} is read first, and a refusal by the server reveals what it does not show. */
     @Test
-    void also_where_only_the_target_has_the_module() throws Exception {
+    void slots_move_key_by_key_if_only_the_target_has_the_module() throws Exception {
         try (ThreePrimaries cluster = new ThreePrimaries(Flavour.VALKEY_91)) {
             SlotRanges slots = SlotRanges.of(0, 20);
             cluster.fill(slots, 5, 10);

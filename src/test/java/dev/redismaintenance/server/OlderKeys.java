@@ -3,14 +3,14 @@ package dev.redismaintenance.server;
 import java.util.Arrays;
 import java.util.Base64;
 
-/** Private keys as {@code openssl}, cert-manager and Helm write them by default: in the forms from before PKCS#8, which wraps them. */
+/** Converts PKCS#8 keys to the older formats that {@code openssl}, cert-manager and Helm write by default. */
 public final class OlderKeys {
     private static final int SEQUENCE = 0x30;
     private static final int LONG_FORM = 0x80;
 
     private OlderKeys() {}
 
-    /** Of the PEM of a PKCS#8 key as Java writes it. An EC key does not name its curve then. */
+    /** Converts the PEM of a PKCS#8 key that Java wrote. An EC key then does not name its curve. */
     public static String of(String pkcs8Pem) {
         byte[] key = inside(Base64.getMimeDecoder().decode(pkcs8Pem.replaceAll("-----.*-----", "")));
         // PKCS#1 has version 0, SEC 1 has version 1
@@ -18,7 +18,7 @@ public final class OlderKeys {
         return Certificates.pem(rsa ? "RSA PRIVATE KEY" : "EC PRIVATE KEY", key);
     }
 
-    /** The sequence that is not the whole and ends with it. */
+    /** Returns the inner sequence that ends where the whole key ends. */
     private static byte[] inside(byte[] der) {
         for (int i = 1; i < der.length; i++) {
             if (der[i] == SEQUENCE && header(der, i) + length(der, i) == der.length) {
@@ -28,7 +28,7 @@ public final class OlderKeys {
         throw new IllegalArgumentException("no key in this");
     }
 
-    /** Where the content of the element at this place begins. */
+    /** Returns the index at which the content of this element begins. */
     private static int header(byte[] der, int at) {
         int first = der[at + 1] & 0xFF;
         return at + 2 + (first > LONG_FORM ? first - LONG_FORM : 0);

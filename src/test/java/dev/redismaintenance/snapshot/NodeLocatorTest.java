@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** In which pod is the node of a maintenance that has begun, however its pods are kept? */
+/** Tests that a maintenance finds its node's pod under every kind of controller. */
 class NodeLocatorTest {
     private static final NodeId NODE = id('a');
     private static final NodeId OTHER = id('b');
@@ -31,7 +31,7 @@ class NodeLocatorTest {
     private final Map<String, NodeId> answers = new HashMap<>();
 
     @Test
-    void in_the_one_of_its_name_also_while_that_is_away_for_a_moment() {
+    void the_node_is_in_the_pod_of_the_recorded_name_even_while_that_is_down() {
         pods.addAll(List.of(
                 pod("cache-1", "StatefulSet cache").build(),
                 pod("cache-2", "StatefulSet cache").build()));
@@ -43,7 +43,7 @@ class NodeLocatorTest {
     }
 
     @Test
-    void in_the_one_in_which_its_id_answers_before_all() {
+    void the_pod_with_the_recorded_node_id_comes_first() {
         pods.addAll(List.of(
                 pod("node-1", "Deployment node").build(),
                 pod("node-x", "Deployment node").build()));
@@ -52,7 +52,7 @@ class NodeLocatorTest {
     }
 
     @Test
-    void in_the_one_with_its_volume_and_beside_one_of_its_name_that_has_ended() {
+    void the_pod_with_the_volume_comes_before_an_ended_pod_of_the_recorded_name() {
         pods.addAll(List.of(
                 pod("node-1-abcde", "Deployment node-1").with("data-1").ending().build(),
                 pod("node-1-fghij", "Deployment node-1").with("data-1").down().build(),
@@ -69,7 +69,7 @@ class NodeLocatorTest {
     }
 
     @Test
-    void without_a_volume_in_one_of_the_same_controller_that_is_nobody_else() {
+    void a_node_without_a_volume_is_in_an_unused_pod_of_the_same_controller() {
         pods.addAll(List.of(
                 pod("other", "Deployment node").build(),
                 pod("node-renamed", "Deployment node").build(),
@@ -80,7 +80,7 @@ class NodeLocatorTest {
     }
 
     @Test
-    void in_the_one_that_was_marked_for_it_before_and_never_in_one_that_is_marked_for_another() {
+    void a_pod_marked_for_this_maintenance_is_chosen_and_one_marked_for_another_is_not() {
         pods.addAll(List.of(
                 pod("node-a", "SomeCluster cache").marked("another").build(),
                 pod("node-b", "SomeCluster cache").build(),
@@ -91,7 +91,7 @@ class NodeLocatorTest {
     }
 
     @Test
-    void pods_with_numbers_have_names_that_stay_whoever_keeps_them() {
+    void numbered_pods_have_stable_names_under_any_controller() {
         pods.add(pod("cache-6", "SomeCluster cache").build());
         assertEquals("", found(recorded("cache-1", "SomeCluster cache")));
     }

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which programs announce that they will remove a Kubernetes Node, and how? Only what is set when its pods are to leave: marks of
- * candidates come and go, and so do those of machines that wait for their turn.
+ * Recognises that an autoscaler or a cloud provider is about to remove a Kubernetes Node. Only taints that are set when the pods must leave
+ * count. Taints of candidates, and of Nodes that wait for their turn, are often taken back.
  */
 public final class RemovalTaints {
     /**
-     * Keys of taints; their values and effects vary. {@code aws-node-termination-handler/rebalance-recommendation} is none of them: by
-     * default that program only cordons the machine then, which may run on for hours.
+     * The keys of the taints; values and effects vary. {@code aws-node-termination-handler/rebalance-recommendation} is left out: by
+     * default that handler then only cordons the Node, which may run for hours more.
      */
     static final Set<String> TAINTS = Set.of(
             "ToBeDeletedByClusterAutoscaler",
@@ -27,7 +27,7 @@ public final class RemovalTaints {
 
     private RemovalTaints() {}
 
-    /** In words; empty where nothing announces it. */
+    /** Returns why the Node will be removed, or empty. */
     public static Optional<String> of(Node node) {
         if (node.getMetadata().getDeletionTimestamp() != null) {
             return Optional.of("is being deleted");

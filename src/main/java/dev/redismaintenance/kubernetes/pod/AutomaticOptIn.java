@@ -2,14 +2,14 @@ package dev.redismaintenance.kubernetes.pod;
 
 import java.util.Map;
 
-/** Does a cluster ask for automatic maintenance? It says so on its StatefulSet, or on its pods by their template. */
+/** The annotation by which a cluster opts in to automatic maintenance, on its StatefulSet or in its pod template. */
 public final class AutomaticOptIn {
-    /** {@code "true"} asks. */
+    /** Only the value {@code "true"} opts in. */
     public static final String ANNOTATION = "redis-maintenance.dev/automatic";
 
     private AutomaticOptIn() {}
 
-    /** @param annotations those of the object; may be null, as the client has it where there are none */
+    /** @param annotations may be null, as fabric8 returns it for an object without any */
     public static boolean of(Map<String, String> annotations) {
         return annotations != null && "true".equals(annotations.get(ANNOTATION));
     }

@@ -72,9 +72,7 @@ public final class EvictionClient {
     }
 
     private static DeleteOptions ifUid(String uid) {
-        return new DeleteOptionsBuilder()
-                .withNewPreconditions(null, uid)
-                .build();
+        return new DeleteOptionsBuilder().withNewPreconditions(null, uid).build();
     }
 
     /** Returns a client without retries. The usual one repeats a 429 for many seconds, but here 429 means that a budget refuses. */
@@ -96,7 +94,9 @@ public final class EvictionClient {
                 .map(StatusCause::getMessage)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .or(() -> Optional.ofNullable(e.getStatus()).map(Status::getMessage).filter(m -> m.contains(SEVERAL_BUDGETS)));
+                .or(() -> Optional.ofNullable(e.getStatus())
+                        .map(Status::getMessage)
+                        .filter(m -> m.contains(SEVERAL_BUDGETS)));
     }
 
     /** Returns whether the pod was deleted or replaced. The pod is read, because 404 and 409 can have other causes. */
@@ -106,6 +106,7 @@ public final class EvictionClient {
             return false;
         }
         return ApiCalls.get("pods", client.pods().inNamespace(namespace).withName(pod))
-                .filter(found -> uid.equals(found.getMetadata().getUid())).isEmpty();
+                .filter(found -> uid.equals(found.getMetadata().getUid()))
+                .isEmpty();
     }
 }

@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads {@link PodHints}. Of several containers only those count that may be the server's, and those that have to end before it starts:
- * what becomes of another one does not keep the server from answering. Of Secrets only names are told, which the pod's spec has.
+ * Reads {@link PodHints} from a pod. Only the failures of init containers and of containers that may be the server count, because other
+ * containers do not keep the server from answering. Secrets are named, but not read.
  */
 public final class PodHintsReader {
     private static final String CRASH_LOOP = "CrashLoopBackOff";
@@ -33,7 +33,7 @@ public final class PodHintsReader {
 
     private static final Pattern PASSWORD = Pattern.compile("(?i).*(?:pass|_auth).*");
     private static final String FILE = "_FILE";
-    /** Istio, Linkerd, Kuma, Consul, and what others name after the proxy that most of them run. */
+    /** The sidecars of Istio, Linkerd, Kuma and Consul, and the usual names of a plain Envoy. */
     private static final Set<String> MESHES =
             Set.of("istio-proxy", "linkerd-proxy", "kuma-sidecar", "consul-dataplane", "envoy", "envoy-sidecar");
 
@@ -59,19 +59,18 @@ public final class PodHintsReader {
     }
 
     private Optional<String> failing(PodStatus status) {
-        Stream<ContainerStatus> before = status.getInitContainerStatuses().stream();
-        Stream<ContainerStatus> own = status.getContainerStatuses().stream()
+        Stream<ContainerStatus> init = status.getInitContainerStatuses().stream();
+        Stream<ContainerStatus> server = status.getContainerStatuses().stream()
                 .filter(c -> servers.stream().anyMatch(s -> s.getName().equals(c.getName())));
-        Optional<String> why = Stream.concat(before, own)
-                .flatMap(
-                        c -> UnreadyCause.of(c).or(() -> startedAgain(c)).map(words -> words + "; " + more(c)).stream())
+        Optional<String> why = Stream.concat(init, server)
+                .flatMap(c -> UnreadyCause.of(c).or(() -> recentCrash(c)).map(text -> text + "; " + advice(c)).stream())
                 .findFirst();
         return why.or(() -> evicted(status))
-                .map(words -> "pod " + pod.getMetadata().getName() + ": " + words);
+                .map(text -> "pod " + pod.getMetadata().getName() + ": " + text);
     }
 
-    /** Between two ends of a crash loop; one that ended long ago has another trouble now. */
-    private Optional<String> startedAgain(ContainerStatus c) {
+    /** Describes a container that runs between two crashes. An old crash is ignored, because it does not explain the present fault. */
+    private Optional<String> recentCrash(ContainerStatus c) {
         return Optional.ofNullable(c.getLastState())
                 .map(ContainerState::getTerminated)
                 .filter(t -> !Boolean.TRUE.equals(c.getReady()) && t.getExitCode() != 0 && t.getFinishedAt() != null)
@@ -81,7 +80,7 @@ public final class PodHintsReader {
                         + " and was restarted");
     }
 
-    private String more(ContainerStatus c) {
+    private String advice(ContainerStatus c) {
         String where = " -n " + pod.getMetadata().getNamespace() + " "
                 + pod.getMetadata().getName();
         ContainerState state = Optional.ofNullable(c.getState()).orElseGet(ContainerState::new);
@@ -93,7 +92,7 @@ public final class PodHintsReader {
                 : "fix what it names; kubectl describe pod" + where + " has the details";
     }
 
-    /** Nothing starts such a pod again. */
+    /** Describes a pod that has failed for good, for example after an eviction by the kubelet. */
     private static Optional<String> evicted(PodStatus status) {
         return Optional.of(status)
                 .filter(s -> "Failed".equals(s.getPhase()) && s.getReason() != null)
@@ -101,7 +100,7 @@ public final class PodHintsReader {
                         + "; delete it, so that it is recreated");
     }
 
-    /** Exporters and the like log in as well. */
+    /** Returns the first password source. The server's containers come first, but exporters and other sidecars log in too. */
     private Optional<Login> password() {
         return Stream.concat(servers.stream(), pod.getSpec().getContainers().stream())
                 .flatMap(this::logins)
@@ -111,22 +110,22 @@ public final class PodHintsReader {
     private Stream<Login> logins(Container container) {
         Stream<Login> named = container.getEnv().stream()
                 .filter(e -> PASSWORD.matcher(e.getName()).matches())
-                .flatMap(e -> Stream.concat(reference(e).stream(), file(container, e).stream()));
-        Stream<Login> whole = container.getEnvFrom().stream()
+                .flatMap(e -> Stream.concat(secretKeyRef(e).stream(), file(container, e).stream()));
+        Stream<Login> fromSecret = container.getEnvFrom().stream()
                 .map(EnvFromSource::getSecretRef)
                 .filter(ref -> ref != null && ref.getName() != null)
                 .map(ref -> new Login("its environment", ref.getName(), Optional.empty()));
-        return Stream.concat(named, whole);
+        return Stream.concat(named, fromSecret);
     }
 
-    private static Optional<Login> reference(EnvVar variable) {
+    private static Optional<Login> secretKeyRef(EnvVar variable) {
         return Optional.ofNullable(variable.getValueFrom())
                 .map(EnvVarSource::getSecretKeyRef)
                 .filter(ref -> ref.getName() != null)
                 .map(ref -> new Login(variable.getName(), ref.getName(), Optional.ofNullable(ref.getKey())));
     }
 
-    /** The variable names a file, and a Secret is mounted there. */
+    /** Returns the Secret that is mounted at the path in a {@code *_FILE} variable. */
     private Optional<Login> file(Container container, EnvVar variable) {
         String path = Optional.ofNullable(variable.getValue())
                 .filter(value -> variable.getName().endsWith(FILE))

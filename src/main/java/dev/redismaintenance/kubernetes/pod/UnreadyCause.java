@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Why does a pod that is not ready not become so? As its scheduler and its kubelet say. */
+/** Explains why a pod does not become ready, from what the scheduler and the kubelet report. */
 public final class UnreadyCause {
-    /** The kubelet is at work. */
-    private static final Set<String> ON_ITS_WAY = Set.of("ContainerCreating", "PodInitializing");
+    /** Reasons for waiting that belong to a normal start. */
+    private static final Set<String> STARTING = Set.of("ContainerCreating", "PodInitializing");
 
     private UnreadyCause() {}
 
@@ -40,7 +40,7 @@ public final class UnreadyCause {
     private static Optional<String> waiting(ContainerStatus container) {
         return Optional.ofNullable(container.getState())
                 .map(s -> s.getWaiting())
-                .filter(w -> w.getReason() != null && !ON_ITS_WAY.contains(w.getReason()))
+                .filter(w -> w.getReason() != null && !STARTING.contains(w.getReason()))
                 .map(w -> "container " + container.getName() + " waits: " + text(w.getReason(), w.getMessage())
                         + lastExit(container));
     }
@@ -52,7 +52,7 @@ public final class UnreadyCause {
                 .orElse("");
     }
 
-    /** Without the container's own last words: what a program writes may be confidential. */
+    /** Describes a failed container. Its termination message is left out, because it may be confidential. */
     private static Optional<String> ended(ContainerStatus container) {
         return Optional.ofNullable(container.getState())
                 .map(s -> s.getTerminated())

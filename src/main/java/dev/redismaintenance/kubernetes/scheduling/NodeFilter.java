@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Could a Kubernetes Node take a pod? Answered as the scheduler does, by what is required: labels, taints, volumes, and anti-affinity and
- * spread among the pods of the namespace. What is not looked at, such as free memory, excludes no Node.
+ * Predicts whether the scheduler would place a pod on a Kubernetes Node. It checks the required rules: labels, taints, volumes, and
+ * anti-affinity and spread within the namespace. Other limits, such as free memory, exclude no Node.
  */
 public final class NodeFilter {
     private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
@@ -30,16 +30,16 @@ public final class NodeFilter {
     private final List<Node> nodes;
     private final List<Neighbour> neighbours;
     private final Collection<PersistentVolume> volumes;
-    /** The counts are the same for each of thousands of Nodes. */
+    /** Pods per topology domain, cached because they are the same for each of thousands of Nodes. */
     private final Map<TopologySpreadConstraint, Map<String, Long>> domains = new HashMap<>();
 
-    /** Another pod, which runs or is going to. */
+    /** Another pod that runs or will run, with its Node. */
     private record Neighbour(Pod pod, Node node) {}
 
     /**
-     * @param nodes   all there are
-     * @param pods    of the pod's namespace
-     * @param volumes the pod's
+     * @param nodes   all Kubernetes Nodes
+     * @param pods    the pods of the namespace that can affect the placement
+     * @param volumes the volumes of the pod
      */
     NodeFilter(Pod pod, List<Node> nodes, List<Pod> pods, Collection<PersistentVolume> volumes) {
         this.pod = pod;
@@ -48,12 +48,12 @@ public final class NodeFilter {
         Map<String, Node> byName =
                 nodes.stream().collect(Collectors.toMap(n -> n.getMetadata().getName(), n -> n));
         this.neighbours = pods.stream()
-                .filter(p -> !p.getMetadata().getName().equals(pod.getMetadata().getName()) && stays(p))
+                .filter(p -> !p.getMetadata().getName().equals(pod.getMetadata().getName()) && active(p))
                 .flatMap(p -> PodReader.machine(p).map(byName::get).map(node -> new Neighbour(p, node)).stream())
                 .toList();
     }
 
-    private static boolean stays(Pod pod) {
+    private static boolean active(Pod pod) {
         return pod.getMetadata().getDeletionTimestamp() == null
                 && Optional.ofNullable(pod.getStatus())
                         .map(s -> s.getPhase())
@@ -61,7 +61,7 @@ public final class NodeFilter {
                         .isEmpty();
     }
 
-    /** The first that there is. */
+    /** Returns the first rule that keeps the pod off the Node, or empty. */
     Optional<SchedulingObstacle> obstacle(Node node) {
         return Stream.of(SchedulingObstacle.values())
                 .filter(o -> !passes(o, node))
@@ -71,16 +71,16 @@ public final class NodeFilter {
     private boolean passes(SchedulingObstacle obstacle, Node node) {
         return switch (obstacle) {
             case NOT_READY -> Readiness.isNodeReady(node);
-            case LABELS -> selected(node);
+            case LABELS -> matchesNodeRules(node);
             case TAINT -> Tolerations.ofTaints(pod, node);
             case VOLUME -> volumes.stream().allMatch(v -> reaches(v, node));
-            case ANTI_AFFINITY -> neighbours.stream().noneMatch(other -> apart(other, node));
-            case SPREAD -> pod.getSpec().getTopologySpreadConstraints().stream().allMatch(c -> spread(c, node));
+            case ANTI_AFFINITY -> neighbours.stream().noneMatch(other -> conflicts(other, node));
+            case SPREAD -> pod.getSpec().getTopologySpreadConstraints().stream().allMatch(c -> keepsSpread(c, node));
             case CORDONED -> Tolerations.ofCordon(pod, node);
         };
     }
 
-    private boolean selected(Node node) {
+    private boolean matchesNodeRules(Node node) {
         Map<String, String> wanted =
                 Optional.ofNullable(pod.getSpec().getNodeSelector()).orElse(Map.of());
         return labels(node).entrySet().containsAll(wanted.entrySet())
@@ -98,8 +98,8 @@ public final class NodeFilter {
                 .isEmpty();
     }
 
-    /** Either of the two may exclude the other. */
-    private boolean apart(Neighbour other, Node node) {
+    /** Returns whether the anti-affinity of either pod keeps this pod off the Node. */
+    private boolean conflicts(Neighbour other, Node node) {
         return Stream.concat(excluding(pod, other.pod()), excluding(other.pod(), pod))
                 .map(PodAffinityTerm::getTopologyKey)
                 .anyMatch(key -> labels(node).containsKey(key)
@@ -121,7 +121,7 @@ public final class NodeFilter {
                 .filter(term -> ofOwnNamespace(term, one) && Selectors.matches(term.getLabelSelector(), labels(other)));
     }
 
-    /** Which namespaces a selector selects by their labels cannot be told without reading them. */
+    /** Returns whether the term covers the pod's namespace. A selector by labels does not count, because Namespaces are not read. */
     private static boolean ofOwnNamespace(PodAffinityTerm term, Pod pod) {
         LabelSelector selector = term.getNamespaceSelector();
         boolean all =
@@ -131,8 +131,8 @@ public final class NodeFilter {
                 || term.getNamespaces().contains(pod.getMetadata().getNamespace());
     }
 
-    /** With the pod there, its domain may have at most maxSkew pods more than the domain that has the fewest. */
-    private boolean spread(TopologySpreadConstraint constraint, Node node) {
+    /** Returns whether the Node's domain, with the pod, would have at most maxSkew pods more than the emptiest domain. */
+    private boolean keepsSpread(TopologySpreadConstraint constraint, Node node) {
         if (!required(constraint)) {
             return true;
         }
@@ -141,31 +141,31 @@ public final class NodeFilter {
         long fewest = tooFewDomains
                 ? 0
                 : counts.values().stream().mapToLong(Long::longValue).min().orElse(0);
-        long most = fewest + constraint.getMaxSkew() - (alike(constraint, pod) ? 1 : 0);
+        long limit = fewest + constraint.getMaxSkew() - (matchesSelector(constraint, pod) ? 1 : 0);
         Optional<String> domain = Optional.ofNullable(labels(node).get(constraint.getTopologyKey()));
-        return domain.filter(d -> counts.getOrDefault(d, 0L) <= most).isPresent();
+        return domain.filter(d -> counts.getOrDefault(d, 0L) <= limit).isPresent();
     }
 
     private Map<String, Long> podsByDomain(TopologySpreadConstraint constraint) {
         Map<String, Long> counts = new HashMap<>();
         nodes.stream()
-                .filter(n -> counts(constraint, n))
+                .filter(n -> countsForSpread(constraint, n))
                 .forEach(n -> counts.put(labels(n).get(constraint.getTopologyKey()), 0L));
         neighbours.stream()
-                .filter(other -> counts(constraint, other.node()) && alike(constraint, other.pod()))
+                .filter(other -> countsForSpread(constraint, other.node()) && matchesSelector(constraint, other.pod()))
                 .forEach(other -> counts.merge(labels(other.node()).get(constraint.getTopologyKey()), 1L, Long::sum));
         return counts;
     }
 
-    /** A cordoned Node does, unless the constraint says otherwise: its few pods then keep others from being placed elsewhere. */
-    private boolean counts(TopologySpreadConstraint constraint, Node node) {
+    /** Returns whether the Node counts for the spread. By default a cordoned Node does, so its low count can block other domains. */
+    private boolean countsForSpread(TopologySpreadConstraint constraint, Node node) {
         return labels(node).containsKey(constraint.getTopologyKey())
-                && ("Ignore".equals(constraint.getNodeAffinityPolicy()) || selected(node))
+                && ("Ignore".equals(constraint.getNodeAffinityPolicy()) || matchesNodeRules(node))
                 && (!"Honor".equals(constraint.getNodeTaintsPolicy())
                         || (Tolerations.ofTaints(pod, node) && Tolerations.ofCordon(pod, node)));
     }
 
-    private boolean alike(TopologySpreadConstraint constraint, Pod other) {
+    private boolean matchesSelector(TopologySpreadConstraint constraint, Pod other) {
         return Selectors.matches(constraint.getLabelSelector(), labels(other))
                 && constraint.getMatchLabelKeys().stream()
                         .allMatch(key -> !labels(pod).containsKey(key)

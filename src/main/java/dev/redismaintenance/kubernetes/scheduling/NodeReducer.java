@@ -16,22 +16,22 @@ import java.util.stream.Collectors;
 
 /** Reduces a Kubernetes Node to what {@link Machine} and {@link NodeFilter} read. A whole one is 10 to 20 KB. */
 public final class NodeReducer {
-    private static final Set<String> NOTES = Set.of(Machines.CORDONED_FOR, Machines.DECLINED);
+    private static final Set<String> ANNOTATIONS = Set.of(Machines.CORDONED_FOR, Machines.DECLINED);
 
     private NodeReducer() {}
 
     public static Node of(Node node) {
         ObjectMeta meta = node.getMetadata();
-        Map<String, String> notes =
+        Map<String, String> annotations =
                 new HashMap<>(Optional.ofNullable(meta.getAnnotations()).orElse(Map.of()));
-        notes.keySet().retainAll(NOTES);
+        annotations.keySet().retainAll(ANNOTATIONS);
         // most labels are the same on all Nodes of a pool
         Map<String, String> labels = Selectors.labels(node).entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(
                         label -> label.getKey().intern(),
                         label -> label.getValue().intern()));
         List<Taint> taints = node.getSpec() == null ? List.of() : node.getSpec().getTaints();
-        Node lean = new NodeBuilder()
+        Node reduced = new NodeBuilder()
                 .withNewMetadata()
                 .withName(meta.getName())
                 .withDeletionTimestamp(meta.getDeletionTimestamp())
@@ -47,8 +47,8 @@ public final class NodeReducer {
                 .endCondition()
                 .endStatus()
                 .build();
-        lean.getMetadata().setLabels(labels);
-        lean.getMetadata().setAnnotations(Map.copyOf(notes));
-        return lean;
+        reduced.getMetadata().setLabels(labels);
+        reduced.getMetadata().setAnnotations(Map.copyOf(annotations));
+        return reduced;
     }
 }

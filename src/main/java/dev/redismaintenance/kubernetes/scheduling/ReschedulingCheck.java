@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Which other Kubernetes Nodes could take a pod if it were recreated now, and if none, what is in the way? */
+/** Finds the other Kubernetes Nodes that could take a pod if it were recreated now, or explains why there is none. */
 public final class ReschedulingCheck {
-    private static final int NAMED = 5;
+    private static final int MAX_NAMES = 5;
 
     private final Pod pod;
     private final List<Node> others;
@@ -26,9 +26,9 @@ public final class ReschedulingCheck {
     private final NodeFilter filter;
 
     /**
-     * @param nodes   all there are
-     * @param pods    the pod's {@link Neighbours}
-     * @param volumes those that the pod's claims are bound to, by the name of the claim
+     * @param nodes   all Kubernetes Nodes
+     * @param pods    the pods of the namespace that can affect the placement
+     * @param volumes the volumes of the pod, by the name of their claim
      */
     public ReschedulingCheck(Pod pod, List<Node> nodes, List<Pod> pods, Map<String, PersistentVolume> volumes) {
         this.pod = pod;
@@ -49,7 +49,7 @@ public final class ReschedulingCheck {
         }
         Optional<String> claim = volumes.keySet().stream()
                 .sorted()
-                .filter(c -> bound(volumes.get(c)))
+                .filter(c -> pinsPod(volumes.get(c)))
                 .findFirst();
         if (claim.isPresent()) {
             return new ReschedulingVerdict(
@@ -65,15 +65,15 @@ public final class ReschedulingCheck {
                 .orElse(free)
                 .add(name(n)));
         return free.isEmpty()
-                ? new ReschedulingVerdict(Kind.NO_MACHINE, nowhere(excluded))
-                : new ReschedulingVerdict(Kind.POSSIBLE, "pod " + name(pod) + " can run on " + some(free));
+                ? new ReschedulingVerdict(Kind.NO_MACHINE, explain(excluded))
+                : new ReschedulingVerdict(Kind.POSSIBLE, "pod " + name(pod) + " can run on " + abbreviated(free));
     }
 
-    private boolean bound(PersistentVolume volume) {
+    private boolean pinsPod(PersistentVolume volume) {
         return !others.isEmpty() && others.stream().noneMatch(n -> NodeFilter.reaches(volume, n));
     }
 
-    private String nowhere(Map<SchedulingObstacle, List<String>> excluded) {
+    private String explain(Map<SchedulingObstacle, List<String>> excluded) {
         Optional<List<String>> cordoned = Optional.ofNullable(excluded.get(SchedulingObstacle.CORDONED));
         if (excluded.isEmpty()) {
             return "there is no other Kubernetes Node that pod " + name(pod) + " could run on; add one";
@@ -81,18 +81,18 @@ public final class ReschedulingCheck {
         if (cordoned.isPresent() && excluded.size() == 1) {
             return "pod " + name(pod)
                     + " can run on no other machine, because every other Kubernetes Node is cordoned: "
-                    + some(cordoned.get()) + "; uncordon one of them";
+                    + abbreviated(cordoned.get()) + "; uncordon one of them";
         }
         return "no other Kubernetes Node can take pod " + name(pod) + ": "
                 + excluded.entrySet().stream()
-                        .map(e -> some(e.getValue()) + " (" + e.getKey().text + ")")
+                        .map(e -> abbreviated(e.getValue()) + " (" + e.getKey().text + ")")
                         .collect(Collectors.joining(", "))
                 + cordoned.map(names -> "; uncordon " + names.get(0)).orElse("; add one that can");
     }
 
-    private static String some(List<String> names) {
-        String first = String.join(", ", names.subList(0, Math.min(NAMED, names.size())));
-        return names.size() > NAMED ? first + " and " + (names.size() - NAMED) + " more" : first;
+    private static String abbreviated(List<String> names) {
+        String first = String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())));
+        return names.size() > MAX_NAMES ? first + " and " + (names.size() - MAX_NAMES) + " more" : first;
     }
 
     private static String name(HasMetadata object) {

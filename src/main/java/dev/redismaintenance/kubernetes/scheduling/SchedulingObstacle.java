@@ -1,6 +1,6 @@
 package dev.redismaintenance.kubernetes.scheduling;
 
-/** Why does a Kubernetes Node not take a pod? The first is told that there is: one that is told as cordoned has no other obstacle. */
+/** A rule that keeps a pod off a Kubernetes Node. Only the first in this order is reported, so CORDONED means that no other applies. */
 enum SchedulingObstacle {
     NOT_READY("not ready"),
     LABELS("excluded by the pod's nodeSelector or node affinity"),

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Does a selector of Kubernetes match an object? As the scheduler answers it. */
+/** Evaluates label selectors and node selectors as the scheduler does. */
 public final class Selectors {
     private static final String WHOLE_NUMBER = "-?\\d{1,18}";
 
@@ -20,7 +20,7 @@ public final class Selectors {
         return Optional.ofNullable(object.getMetadata().getLabels()).orElse(Map.of());
     }
 
-    /** An empty selector matches all, none at all matches nothing. */
+    /** An empty selector matches everything, and a null selector matches nothing. */
     public static boolean matches(LabelSelector selector, Map<String, String> labels) {
         return selector != null
                 && labels.entrySet()
@@ -28,30 +28,23 @@ public final class Selectors {
                                 .orElse(Map.of())
                                 .entrySet())
                 && selector.getMatchExpressions().stream()
-                        .allMatch(e ->
-                                holds(e.getOperator(), e.getValues(), labels.get(e.getKey())));
+                        .allMatch(e -> holds(e.getOperator(), e.getValues(), labels.get(e.getKey())));
     }
 
-    /** One of its terms has to match as a whole. */
+    /** Returns whether the Node meets all requirements of at least one term. */
     public static boolean matches(NodeSelector selector, Node node) {
         return selector.getNodeSelectorTerms().stream().anyMatch(term -> matches(term, node));
     }
 
     private static boolean matches(NodeSelectorTerm term, Node node) {
         List<NodeSelectorRequirement> ofLabels = term.getMatchExpressions();
-        // metadata.name is the only field that there is
+        // metadata.name is the only field that Kubernetes allows here
         List<NodeSelectorRequirement> ofName = term.getMatchFields();
         Map<String, String> labels = labels(node);
         String name = node.getMetadata().getName();
         return !(ofLabels.isEmpty() && ofName.isEmpty())
-                && ofLabels.stream()
-                        .allMatch(
-                                e -> holds(e.getOperator(), e.getValues(), labels.get(e.getKey())))
-                && ofName.stream()
-                        .allMatch(e -> holds(
-                                e.getOperator(),
-                                e.getValues(),
-                                name));
+                && ofLabels.stream().allMatch(e -> holds(e.getOperator(), e.getValues(), labels.get(e.getKey())))
+                && ofName.stream().allMatch(e -> holds(e.getOperator(), e.getValues(), name));
     }
 
     /** @param actual null if the label is absent */
@@ -63,7 +56,7 @@ public final class Selectors {
             case "DoesNotExist" -> actual == null;
             case "Gt" -> isNumber(actual) && Long.parseLong(actual) > Long.parseLong(values.get(0));
             case "Lt" -> isNumber(actual) && Long.parseLong(actual) < Long.parseLong(values.get(0));
-            // of a newer Kubernetes: it cannot be told, so it does not exclude
+            // an operator of a newer Kubernetes cannot be evaluated, so it excludes nothing
             default -> true;
         };
     }

@@ -8,12 +8,12 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import java.util.Objects;
 import java.util.Set;
 
-/** Does a pod tolerate what keeps others away from a Kubernetes Node? */
+/** Checks whether a pod tolerates the taints and the cordon of a Kubernetes Node. */
 final class Tolerations {
-    /** Kubernetes adds it to a Node that is cordoned, a moment later. */
+    /** Kubernetes adds this taint shortly after a Node is cordoned. */
     private static final Taint CORDON = new Taint("NoSchedule", "node.kubernetes.io/unschedulable", null, "");
 
-    private static final Set<String> KEEPING_AWAY = Set.of("NoSchedule", "NoExecute");
+    private static final Set<String> BLOCKING_EFFECTS = Set.of("NoSchedule", "NoExecute");
 
     private Tolerations() {}
 
@@ -21,11 +21,11 @@ final class Tolerations {
         return !NodeReader.cordoned(node) || tolerates(pod, CORDON);
     }
 
-    /** All but the one of the cordon. */
+    /** Returns whether the pod tolerates all taints, apart from the cordon's. */
     static boolean ofTaints(Pod pod, Node node) {
         return node.getSpec() == null
                 || node.getSpec().getTaints().stream()
-                        .filter(t -> KEEPING_AWAY.contains(t.getEffect())
+                        .filter(t -> BLOCKING_EFFECTS.contains(t.getEffect())
                                 && !t.getKey().equals(CORDON.getKey()))
                         .allMatch(t -> tolerates(pod, t));
     }
@@ -34,17 +34,17 @@ final class Tolerations {
         return pod.getSpec().getTolerations().stream().anyMatch(t -> matches(t, taint));
     }
 
-    /** Without effect all effects are meant, without key all keys. */
+    /** An empty effect matches all effects, and an empty key matches all keys. */
     private static boolean matches(Toleration toleration, Taint taint) {
         boolean equal =
                 toleration.getOperator() == null || toleration.getOperator().equals("Equal");
-        return means(toleration.getEffect(), taint.getEffect())
-                && means(toleration.getKey(), taint.getKey())
+        return emptyOrEqual(toleration.getEffect(), taint.getEffect())
+                && emptyOrEqual(toleration.getKey(), taint.getKey())
                 && (!equal || text(toleration.getValue()).equals(text(taint.getValue())));
     }
 
-    private static boolean means(String said, String actual) {
-        return text(said).isEmpty() || said.equals(actual);
+    private static boolean emptyOrEqual(String wanted, String actual) {
+        return text(wanted).isEmpty() || wanted.equals(actual);
     }
 
     private static String text(String text) {

@@ -28,17 +28,17 @@ public final class AffinityPods {
         this.informers = informers;
     }
 
-    /** Returns them with only the fields that {@link NodeFilter} reads. */
+    /** Returns those pods, with only the fields that {@link NodeFilter} reads. */
     public List<Pod> of(Pod pod) throws KubernetesException {
         String namespace = pod.getMetadata().getNamespace();
         var pods = client.pods().inNamespace(namespace);
         Optional<Informers> watching = informers.filter(all -> all.watching(Informers.Kind.PODS, namespace));
         if (watching.isEmpty()) {
-            return PagedList.list("pods", pods, AffinityPods::lean);
+            return PagedList.list("pods", pods, AffinityPods::reduce);
         }
         Map<String, Pod> found = new TreeMap<>();
         for (LabelSelector selector : selectors(pod)) {
-            PagedList.list("pods", pods.withLabelSelector(selector), AffinityPods::lean)
+            PagedList.list("pods", pods.withLabelSelector(selector), AffinityPods::reduce)
                     .forEach(other -> found.put(other.getMetadata().getName(), other));
         }
         List<String> avoiding = watching.get().pods().cache().in(namespace).values().stream()
@@ -48,7 +48,7 @@ public final class AffinityPods {
                 .toList();
         for (String name : avoiding) {
             ApiCalls.get("pods", pods.withName(name))
-                    .flatMap(AffinityPods::lean)
+                    .flatMap(AffinityPods::reduce)
                     .ifPresent(other -> found.put(name, other));
         }
         return List.copyOf(found.values());
@@ -65,7 +65,7 @@ public final class AffinityPods {
                 .toList();
     }
 
-    private static Optional<Pod> lean(Pod pod) {
+    private static Optional<Pod> reduce(Pod pod) {
         ObjectMeta meta = pod.getMetadata();
         return Optional.ofNullable(pod.getSpec())
                 .map(spec -> new PodBuilder()

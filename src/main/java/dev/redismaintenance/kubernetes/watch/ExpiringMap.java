@@ -16,7 +16,8 @@ final class ExpiringMap<K, V> {
 
     /** Returns the value of the key, which is created if it is absent. */
     V use(K key, Supplier<V> create) {
-        return slots.compute(key, (same, old) -> new Slot<>(old == null ? create.get() : old.value(), true)).value();
+        return slots.compute(key, (same, old) -> new Slot<>(old == null ? create.get() : old.value(), true))
+                .value();
     }
 
     /** Returns a live view. */

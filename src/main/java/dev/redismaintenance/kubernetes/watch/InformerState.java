@@ -5,9 +5,9 @@ import java.util.Optional;
 /**
  * The state of one informer, for the health checks.
  *
- * @param resource  its kind, as a Role names it
+ * @param resource  the watched resource, as a Role names it
  * @param namespace empty for an informer of the whole Kubernetes cluster
- * @param optional  whether the operator works without the permission for it
+ * @param optional  whether the operator works without the permission to watch it
  */
 public record InformerState(String resource, Optional<String> namespace, boolean optional, Phase phase) {
     public enum Phase {

@@ -37,13 +37,13 @@ import java.util.stream.Stream;
  * gives the informers of all namespaces one store, from which each then deletes the objects of the others.
  */
 public final class Informers {
-    /** Lists that run at the same time. */
-    private static final int LISTS = 2;
+    /** The number of lists that may run at the same time. */
+    private static final int PARALLEL_LISTS = 2;
 
     private static final long EXPIRY_MINUTES = 10;
 
     private final ScheduledExecutorService executor =
-            Executors.newScheduledThreadPool(LISTS, DaemonThreads.named("informer"));
+            Executors.newScheduledThreadPool(PARALLEL_LISTS, DaemonThreads.named("informer"));
     private final Map<Scope, RetryingInformer<?>> informers = new LinkedHashMap<>();
     /** A change removes the version of its scope, and the next reader gets one that was never used before. */
     private final ExpiringMap<Scope, Long> versions = new ExpiringMap<>();
@@ -88,15 +88,14 @@ public final class Informers {
                 change -> changed(Kind.SNAPSHOTS, change.namespace()));
         for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {
             add(Kind.PODS, namespace, false, in(client.pods(), namespace), pods.cache());
-            add(Kind.SNAPSHOTS, namespace,
+            add(
+                    Kind.SNAPSHOTS,
+                    namespace,
                     true,
                     in(client.configMaps(), namespace).withLabel(SnapshotMap.LABEL),
                     snapshots);
             if (automatic) {
-                add(Kind.STATEFUL_SETS, namespace,
-                        false,
-                        in(client.apps().statefulSets(), namespace),
-                        askingSets);
+                add(Kind.STATEFUL_SETS, namespace, false, in(client.apps().statefulSets(), namespace), askingSets);
             }
         }
         add(Kind.NODES, "", !automatic, client.nodes(), nodes);
@@ -108,28 +107,32 @@ public final class Informers {
     }
 
     private <T extends HasMetadata> void add(
-            Kind kind, String namespace, boolean optional, FilterWatchListDeletable<T, ?, ?> source, ReducedCache<T, ?> cache) {
+            Kind kind,
+            String namespace,
+            boolean optional,
+            FilterWatchListDeletable<T, ?, ?> source,
+            ReducedCache<T, ?> cache) {
         Optional<String> scope = Optional.of(namespace).filter(name -> !name.isEmpty());
         InformerState initial = new InformerState(kind.resource, scope, optional, InformerState.Phase.CONNECTING);
         informers.put(new Scope(kind, namespace), new RetryingInformer<>(initial, source, cache, executor));
     }
 
     /**
-     * Starts the informers. Those that take longer than {@code patience}, or fail, continue in the background.
+     * Starts the informers. Those that take longer than {@code timeout}, or fail, continue in the background.
      *
      * @param maintenanceInformers returns the states of the SDK's informers of NodeMaintenances
-     * @param gatedPodChanged      is told namespace and name of a new or changed pod that declares the readiness gate; it must not block
+     * @param gatedPodChanged      receives namespace and name of a new or changed pod that declares the readiness gate; it must not block
      */
     public void start(
             Supplier<List<InformerState>> maintenanceInformers,
             BiConsumer<String, String> gatedPodChanged,
-            Duration patience)
+            Duration timeout)
             throws InterruptedException {
         maintenances = maintenanceInformers;
         gatedPods = gatedPodChanged;
         informers.values().forEach(RetryingInformer::start);
         executor.scheduleWithFixedDelay(this::expire, EXPIRY_MINUTES, EXPIRY_MINUTES, TimeUnit.MINUTES);
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + timeout.toNanos();
         for (RetryingInformer<?> informer : informers.values()) {
             if (!informer.awaitAttempt(Duration.ofNanos(end - System.nanoTime()))) {
                 return;
@@ -155,7 +158,7 @@ public final class Informers {
                 .toList();
     }
 
-    /** Counts a change that the SDK's informer has reported. */
+    /** Notes a change that the SDK's informer has reported. */
     public void maintenanceChanged(String namespace) {
         changed(Kind.MAINTENANCES, namespace);
     }
@@ -193,7 +196,9 @@ public final class Informers {
     /** Returns a number that stays the same while nothing that matters changes, or empty while changes would not be noticed. */
     Optional<Long> version(Kind kind, String namespace) {
         Scope scope = new Scope(kind, kind == Kind.NODES ? "" : namespace);
-        return watching(kind, namespace) ? Optional.of(versions.use(scope, lastVersion::incrementAndGet)) : Optional.empty();
+        return watching(kind, namespace)
+                ? Optional.of(versions.use(scope, lastVersion::incrementAndGet))
+                : Optional.empty();
     }
 
     public boolean watching(Kind kind, String namespace) {

@@ -15,8 +15,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The pods that can matter, as the informers report them: those that {@link ServerPods} recognises, and those that are followed because a
- * maintenance has asked for them by name or by controller. Nothing is kept of any other pod, and its changes are not counted.
+ * The pods that can affect a maintenance, as the informers report them. These are the pods that {@link ServerPods} recognises, and those
+ * that are followed because a maintenance has asked for them by name or by controller. Other pods are not kept, and their changes do not
+ * count.
  */
 public final class PodCache {
     private final ReducedCache<Pod, Entry> cache = new ReducedCache<>(Pod::new, this::keep, this::changed);
@@ -35,7 +36,7 @@ public final class PodCache {
 
     private record Owner(String namespace, Reach.Controller controller) {}
 
-    /** @param listener is told the namespace of a pod that has changed, and the pod unless it is gone */
+    /** @param listener receives the namespace of a pod that has changed, and the pod unless it is gone */
     PodCache(BiConsumer<String, Optional<PodFacts>> listener) {
         this.listener = listener;
     }
@@ -76,9 +77,12 @@ public final class PodCache {
      * change, so a maintenance that still waits for such a pod reads again, and thereby follows it again.
      */
     void expire() {
-        followedNames.expire(pod -> cache.get(pod.namespace(), pod.name()).isPresent())
+        followedNames
+                .expire(pod -> cache.get(pod.namespace(), pod.name()).isPresent())
                 .forEach(pod -> listener.accept(pod.namespace(), Optional.empty()));
-        followedControllers.expire(this::hasPods).forEach(owner -> listener.accept(owner.namespace(), Optional.empty()));
+        followedControllers
+                .expire(this::hasPods)
+                .forEach(owner -> listener.accept(owner.namespace(), Optional.empty()));
     }
 
     private boolean hasPods(Owner owner) {
@@ -99,9 +103,13 @@ public final class PodCache {
 
     private boolean followed(Pod pod) {
         String namespace = pod.getMetadata().getNamespace();
-        return followedNames.keys().contains(new PodName(namespace, pod.getMetadata().getName()))
-                || PodReader.controller(pod).stream().anyMatch(own -> followedControllers.keys().stream()
-                        .anyMatch(owner -> owner.namespace().equals(namespace) && own.like(owner.controller())));
+        return followedNames
+                        .keys()
+                        .contains(new PodName(namespace, pod.getMetadata().getName()))
+                || PodReader.controller(pod).stream()
+                        .anyMatch(own -> followedControllers.keys().stream()
+                                .anyMatch(
+                                        owner -> owner.namespace().equals(namespace) && own.like(owner.controller())));
     }
 
     private Optional<Entry> keep(Pod pod) {
@@ -111,8 +119,7 @@ public final class PodCache {
         boolean server = matters(pod);
         boolean avoidsOthers = ServerPods.avoidsOthers(pod);
         return server || avoidsOthers
-                ? Optional.of(
-                        new Entry(PodReader.read(pod), ServerPods.recognised(pod), avoidsOthers, server))
+                ? Optional.of(new Entry(PodReader.read(pod), ServerPods.recognised(pod), avoidsOthers, server))
                 : Optional.empty();
     }
 

@@ -40,11 +40,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class PodSource {
     private static final Logger LOG = LoggerFactory.getLogger(PodSource.class);
-    /** Names and addresses also come from what servers announce, and become part of a URL. */
+    /** Names and addresses are checked, because servers can announce them and they become part of a URL. */
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
 
     private static final Pattern IP = Pattern.compile("[0-9.]{7,15}|[0-9a-fA-F]*:[0-9a-fA-F:.]+");
-    /** A list can contain pods that are not followed, of whose changes no informer tells. */
+    /** A list is kept only this long, because the informers report no changes of its pods that are not followed. */
     private static final Duration LIST_KEPT = Duration.ofMinutes(1);
 
     private static final int PARALLEL_GETS = 8;
@@ -65,7 +65,7 @@ public final class PodSource {
         this.reads = reads;
     }
 
-    /** Idle threads end, so nothing has to be closed. */
+    /** Returns a pool whose idle threads end, so that it need not be closed. */
     private static Executor getters() {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 PARALLEL_GETS,
@@ -86,7 +86,11 @@ public final class PodSource {
         PodCache cache = informers.get().pods();
         if (query.all()) {
             return reads.of(
-                    Informers.Kind.PODS, "all pods", namespace, LIST_KEPT, () -> list(namespace, PodReader::readIfComplete));
+                    Informers.Kind.PODS,
+                    "all pods",
+                    namespace,
+                    LIST_KEPT,
+                    () -> list(namespace, PodReader::readIfComplete));
         }
         try {
             if (informers.get().watching(Informers.Kind.PODS, namespace)) {
@@ -96,7 +100,9 @@ public final class PodSource {
             e.unlessForbidden();
             LOG.debug("the namespace is listed instead: {}", e.getMessage());
         }
-        return list(namespace, pod -> PodReader.readIfComplete(pod).filter(facts -> query.matches(facts) || cache.matters(pod)));
+        return list(
+                namespace,
+                pod -> PodReader.readIfComplete(pod).filter(facts -> query.matches(facts) || cache.matters(pod)));
     }
 
     private List<PodFacts> readWatched(String namespace, PodQuery query, PodCache cache) throws KubernetesException {
@@ -138,7 +144,9 @@ public final class PodSource {
                 .collect(Collectors.toSet());
         if (!recognised.containsAll(added.keySet())) {
             List<PodFacts> unknown = list(
-                    namespace, pod -> PodReader.readIfComplete(pod).filter(facts -> cache.matters(pod) && !ServerPods.recognised(pod)));
+                    namespace,
+                    pod -> PodReader.readIfComplete(pod)
+                            .filter(facts -> cache.matters(pod) && !ServerPods.recognised(pod)));
             unknown.forEach(pod -> cache.follow(namespace, pod.name()));
             // a get, unlike a long list, cannot bring back a pod whose deletion the informer has reported meanwhile
             getAll(namespace, unknown.stream().map(PodFacts::name).toList(), cache);
@@ -157,7 +165,7 @@ public final class PodSource {
         var pods = client.pods().inNamespace(namespace).withField(field, value);
         RecentReads.Reader<List<PodFacts>> reader = () -> PagedList.list("pods", pods, PodReader::readIfComplete);
         List<PodFacts> listed = reads.of(Informers.Kind.PODS, field + "=" + value, namespace, LIST_KEPT, reader);
-        // a server that does not know the selector answers with all
+        // an API server that does not know the selector returns all pods
         return listed.stream().filter(query::matches).toList();
     }
 

@@ -17,12 +17,12 @@ public final class RecentReads {
     private static final Duration ANY_AGE = Duration.ofDays(365);
 
     private final Optional<Informers> informers;
-    private final Map<Key, Known> known = new ConcurrentHashMap<>();
+    private final Map<Key, CachedRead> reads = new ConcurrentHashMap<>();
 
-    /** @param what tells reads of the same kind apart */
+    /** @param what distinguishes reads of the same kind */
     private record Key(String what, String namespace) {}
 
-    private record Known(long version, Object items, long read, AtomicLong used) {}
+    private record CachedRead(long version, Object items, long read, AtomicLong used) {}
 
     public interface Reader<T> {
         T read() throws KubernetesException;
@@ -37,7 +37,7 @@ public final class RecentReads {
         return of(kind, what, namespace, ANY_AGE, reader);
     }
 
-    @SuppressWarnings("unchecked") // what is kept under a key is what its one reader gave
+    @SuppressWarnings("unchecked") // each key has one reader, and so one type
     public <T> T of(Informers.Kind kind, String what, String namespace, Duration maxAge, Reader<T> reader)
             throws KubernetesException {
         // the version is taken first, so that a change during the read is noticed
@@ -47,15 +47,15 @@ public final class RecentReads {
         }
         Key key = new Key(what, namespace);
         long now = System.nanoTime();
-        Optional<Known> valid = Optional.ofNullable(known.get(key))
+        Optional<CachedRead> valid = Optional.ofNullable(reads.get(key))
                 .filter(last -> last.version() == version.get() && now - last.read() < maxAge.toNanos());
         if (valid.isPresent()) {
             valid.get().used().set(now);
             return (T) valid.get().items();
         }
         T items = reader.read();
-        known.values().removeIf(old -> now - old.used().get() > UNUSED.toNanos());
-        known.put(key, new Known(version.get(), items, now, new AtomicLong(now)));
+        reads.values().removeIf(old -> now - old.used().get() > UNUSED.toNanos());
+        reads.put(key, new CachedRead(version.get(), items, now, new AtomicLong(now)));
         return items;
     }
 
@@ -70,9 +70,9 @@ public final class RecentReads {
                 : Optional.empty();
     }
 
-    /** @return whether there was anything to forget */
+    /** Drops the reads of the namespace and of the Kubernetes Nodes, and returns whether there were any. */
     public boolean forget(String namespace) {
-        return known.keySet()
+        return reads.keySet()
                 .removeIf(key ->
                         key.namespace().equals(namespace) || key.namespace().isEmpty());
     }

@@ -43,9 +43,9 @@ final class RetryingInformer<T extends HasMetadata> {
     private Optional<Long> disconnectedAt = Optional.empty();
     private Duration pause = FIRST_PAUSE;
     private boolean stopped;
-    /** The number of discarded informers, by which the present one is told from them. */
+    /** Counts the discarded informers, to distinguish the current one from them. */
     private final AtomicInteger generation = new AtomicInteger();
-    /** When the present informer last delivered an object. It does so without a watch while it lists again after a gap. */
+    /** The time at which the current informer last delivered an object. A list after a gap delivers objects without a watch. */
     private volatile long deliveredAt = System.nanoTime();
 
     /** @param executor runs the lists, so its size bounds how many pages are in memory */
@@ -61,12 +61,12 @@ final class RetryingInformer<T extends HasMetadata> {
     }
 
     void start() {
-        later(this::connect, Duration.ZERO);
+        schedule(this::connect, Duration.ZERO);
     }
 
     /** Waits until the first attempt has succeeded or failed, and returns false if the time runs out before. */
-    boolean awaitAttempt(Duration patience) throws InterruptedException {
-        return attempted.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+    boolean awaitAttempt(Duration timeout) throws InterruptedException {
+        return attempted.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     synchronized void stop() {
@@ -85,13 +85,12 @@ final class RetryingInformer<T extends HasMetadata> {
 
     private void connect() {
         try {
-            // the client logs an informer's failure as an error with a stack trace, which an optional permission does
-            // not deserve
+            // a small list tests the permission, because the client logs a failed informer as an error with a stack
+            // trace
             source.list(new ListOptionsBuilder().withLimit(1L).build());
             int own = generation.get();
             ItemStore<T> store = cache.store(initial.namespace(), () -> accepts(own));
-            // with a limit the informer does not send resourceVersion=0, for which the API server would ignore the
-            // limit
+            // with a limit, the informer does not send resourceVersion=0, which would turn paging off
             SharedIndexInformer<T> created = source.withLimit(PagedList.SIZE)
                     .runnableInformer(0)
                     .itemStore(store)
@@ -112,11 +111,11 @@ final class RetryingInformer<T extends HasMetadata> {
     }
 
     private boolean accepts(int from) {
-        boolean present = from == generation.get();
-        if (present) {
+        boolean current = from == generation.get();
+        if (current) {
             deliveredAt = System.nanoTime();
         }
-        return present;
+        return current;
     }
 
     private synchronized boolean adopt(SharedIndexInformer<T> created) {
@@ -132,7 +131,7 @@ final class RetryingInformer<T extends HasMetadata> {
         phase = InformerState.Phase.WATCHING;
         pause = FIRST_PAUSE;
         disconnectedAt = Optional.empty();
-        later(this::check, CHECK_EVERY);
+        schedule(this::check, CHECK_EVERY);
     }
 
     private synchronized void check() {
@@ -140,7 +139,7 @@ final class RetryingInformer<T extends HasMetadata> {
         if (stuck || informer.filter(SharedIndexInformer::isRunning).isEmpty()) {
             failed(false, "the watch has ended");
         } else {
-            later(this::check, CHECK_EVERY);
+            schedule(this::check, CHECK_EVERY);
         }
     }
 
@@ -162,7 +161,7 @@ final class RetryingInformer<T extends HasMetadata> {
                     .log("the operator may not list or watch {}; it keeps trying: {}", initial.name(), why);
         }
         discard(forbidden ? InformerState.Phase.FORBIDDEN : InformerState.Phase.CONNECTING);
-        later(this::connect, pause);
+        schedule(this::connect, pause);
         pause = Collections.min(List.of(pause.multipliedBy(2), forbidden ? LONGEST_FORBIDDEN_PAUSE : LONGEST_PAUSE));
     }
 
@@ -173,7 +172,7 @@ final class RetryingInformer<T extends HasMetadata> {
         phase = next;
     }
 
-    private synchronized void later(Runnable task, Duration delay) {
+    private synchronized void schedule(Runnable task, Duration delay) {
         if (!stopped) {
             executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
         }

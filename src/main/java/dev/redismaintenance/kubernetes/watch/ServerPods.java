@@ -32,7 +32,7 @@ final class ServerPods {
                 .anyMatch(term -> !Selectors.matches(term.getLabelSelector(), Selectors.labels(pod)));
     }
 
-    /** Other words of the command do not count: every client has the address of its server there. */
+    /** Of the command, only a server program counts, because the arguments of clients name their server too. */
     private static boolean looksLikeServer(Container container) {
         String image = Objects.requireNonNullElse(container.getImage(), "");
         return namesProduct(image.substring(image.lastIndexOf('/') + 1), "")

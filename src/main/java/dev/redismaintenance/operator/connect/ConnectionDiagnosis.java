@@ -9,16 +9,13 @@ import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import java.util.Optional;
 
-/**
- * Why can a pod's server not be looked at, and what is to be done? What the pod tells of itself comes before guesses about ports and
- * passwords.
- */
+/** Explains why a pod's server cannot be read, and what to do. The pod's status takes priority over guesses about ports and passwords. */
 public final class ConnectionDiagnosis {
-    private static final String USUAL_KEY = new AuthSpec().getPasswordKey();
+    private static final String DEFAULT_KEY = new AuthSpec().getPasswordKey();
 
     private ConnectionDiagnosis() {}
 
-    /** Of a pod in which nothing runs. */
+    /** Explains a pod whose server does not run. */
     public static Trouble notRunning(String pod, PodHints hints) {
         String waiting = hints.pending().map(why -> ": " + why).orElse("");
         return hints.failing()
@@ -26,19 +23,19 @@ public final class ConnectionDiagnosis {
                 .orElseGet(() -> new Trouble(Reason.PodNotRunning, "pod " + pod + " is not running" + waiting));
     }
 
-    /** @param tried how its server was asked */
+    /** @param tried the connection settings that failed */
     public static Trouble of(ServerException e, ConnectionChoice tried, PodHints hints) {
         if (e.kind() == Kind.Unreachable && hints.failing().isPresent()) {
             return new Trouble(Reason.PodFailing, hints.failing().get());
         }
         Trouble trouble = tried.trouble(e);
         if (e.turnedAway() || (e.kind() == Kind.TlsMismatch && hints.mesh().isPresent())) {
-            // how to connect is not the question then
+            // other connection settings would not help
             return new Trouble(trouble.reason(), e.getMessage() + mesh(tried.port(), hints.mesh()));
         }
         Optional<String> secret = hints.password()
-                .filter(its -> e.kind() == Kind.AuthenticationFailed)
-                .map(its -> password(its, Optional.ofNullable(tried.spec().getAuth())));
+                .filter(login -> e.kind() == Kind.AuthenticationFailed)
+                .map(login -> password(login, Optional.ofNullable(tried.spec().getAuth())));
         return new Trouble(trouble.reason(), trouble.message() + secret.orElse(""));
     }
 
@@ -52,17 +49,18 @@ public final class ConnectionDiagnosis {
                 + " from it (Istio: traffic.sidecar.istio.io/excludeInboundPorts; Linkerd: config.linkerd.io/skip-inbound-ports)";
     }
 
-    private static String password(Login its, Optional<AuthSpec> named) {
-        String key = its.key().orElse(USUAL_KEY);
-        if (named.filter(auth -> auth.getSecretName().equals(its.secret())
+    private static String password(Login login, Optional<AuthSpec> configured) {
+        String key = login.key().orElse(DEFAULT_KEY);
+        if (configured
+                .filter(auth -> auth.getSecretName().equals(login.secret())
                         && auth.getPasswordKey().equals(key))
                 .isPresent()) {
-            return ". The pod reads " + its.variable()
+            return ". The pod reads " + login.variable()
                     + " from the same Secret, but only when its container starts. If the Secret has "
                     + "changed since, restart the pod, or set the new password on its server";
         }
-        return ". The pod reads " + its.variable() + " from the Secret " + its.secret()
-                + its.key().map(k -> ", key '" + k + "'").orElse("") + ". To use it, set auth: {secretName: "
-                + its.secret() + (key.equals(USUAL_KEY) ? "" : ", passwordKey: " + key) + "}";
+        return ". The pod reads " + login.variable() + " from the Secret " + login.secret()
+                + login.key().map(k -> ", key '" + k + "'").orElse("") + ". To use it, set auth: {secretName: "
+                + login.secret() + (key.equals(DEFAULT_KEY) ? "" : ", passwordKey: " + key) + "}";
     }
 }

@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.connect;
 
-/** The connection settings cannot be used; the message says what to mend. */
+/** The connection settings cannot be used. The message says what to fix. */
 public final class InvalidConnection extends Exception {
     private static final long serialVersionUID = 1L;
 

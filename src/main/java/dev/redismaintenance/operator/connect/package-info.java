@@ -1,2 +1,2 @@
-/** How the servers are reached, and who says so. */
+/** Chooses the connection settings for the servers, and reads their Secrets. */
 package dev.redismaintenance.operator.connect;

@@ -1,2 +1,2 @@
-/** Slots move as jobs of the servers' own. */
+/** Atomic slot migration, which the servers run as jobs. */
 package dev.redismaintenance.server.atomic;

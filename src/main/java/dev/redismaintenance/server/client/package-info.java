@@ -1,2 +1,2 @@
-/** The same, over the network. */
+/** The implementations of Servers and SlotWork with Jedis. */
 package dev.redismaintenance.server.client;

@@ -108,7 +108,7 @@ public final class KeyByKeyMove {
                 SlotRanges left = SlotRanges.of(keys.keySet());
                 states.close(start.open().minus(left));
                 ended(new SlotGroup(start.open().minus(left), 0, 0));
-                throw unreadable.get().settled(start.open().common(left));
+                throw unreadable.get().closeSlots(start.open().common(left));
             }
             SlotBytes bytes = new SlotBytes(inventory, source.first());
             long atOnce = source.successorForgetsOpenSlots() || target.successorForgetsOpenSlots() ? SlotGroup.BYTES_AT_RISK : SlotGroup.BYTES;

@@ -9,14 +9,12 @@ import java.util.List;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Deletes the keys of open slots at the source, where the target has no room for them and they may be lost. Clients find each key until it
- * goes, and write it anew at the target, to which the source then sends them: they miss keys and get no errors.
+ * Deletes the keys of open slots at the source, if the target has no room for them and their loss is allowed. Clients find a key until it
+ * is deleted, and are then redirected to the target. So they get cache misses, but no errors.
  */
 final class KeyDropper {
-    /**
-     * A list of so many holds the source for less than a millisecond, and so do their deletions: their memory is freed by another thread.
-     */
-    private static final int AT_ONCE = 200;
+    /** Listing or unlinking this many keys blocks the source for less than a millisecond, because another thread frees their memory. */
+    private static final int BATCH = 200;
 
     private final Line source;
 
@@ -24,11 +22,11 @@ final class KeyDropper {
         this.source = source;
     }
 
-    /** @return how many keys of the selected database were deleted; it has none left in these slots */
+    /** Deletes all keys of these slots in the selected database, and returns their number. */
     long drop(SlotRanges open) throws ServerException {
         long dropped = 0;
         for (int slot : SlotCommands.count(source, open).keySet()) {
-            for (List<byte[]> keys = some(slot); !keys.isEmpty(); keys = some(slot)) {
+            for (List<byte[]> keys = nextKeys(slot); !keys.isEmpty(); keys = nextKeys(slot)) {
                 for (Object answer : source.askAll(keys.stream()
                         .map(key -> new byte[][] {SlotCommands.UNLINK, key})
                         .toList())) {
@@ -39,11 +37,11 @@ final class KeyDropper {
         return dropped;
     }
 
-    private List<byte[]> some(int slot) throws ServerException {
-        return Answers.keys(source, SlotCommands.KEYS, source.ask(SlotCommands.keys(slot, AT_ONCE)));
+    private List<byte[]> nextKeys(int slot) throws ServerException {
+        return Answers.keys(source, SlotCommands.KEYS, source.ask(SlotCommands.keys(slot, BATCH)));
     }
 
-    /** Of an open slot the source sends everybody to the target for what it has no more. */
+    /** For a missing key of an open slot, the source answers with an ASK redirection. */
     private static boolean hasExpired(Object answer) {
         return answer instanceof JedisDataException error
                 && String.valueOf(error.getMessage()).startsWith("ASK ");

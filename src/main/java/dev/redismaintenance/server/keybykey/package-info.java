@@ -1,2 +1,2 @@
-/** Slots move by SETSLOT and MIGRATE. */
+/** Slot migration key by key, with SETSLOT and MIGRATE. */
 package dev.redismaintenance.server.keybykey;

@@ -4,76 +4,75 @@ import dev.redismaintenance.cluster.node.NodeRow;
 import java.util.function.Function;
 
 /**
- * Lines of {@code CLUSTER NODES} that were read before, and what they say. The servers of a cluster say nearly the same of each other: of
- * 300 that tell 300 lines each, a few hundred lines are new, and all others are only compared. What differs each time, when the two have
- * last heard of each other, is passed over, since nobody asks for it.
+ * Caches parsed lines of {@code CLUSTER NODES}. The servers of a cluster report nearly the same lines: of 300 answers with 300 lines each,
+ * only a few hundred lines differ. The times of ping and pong change constantly and are not used, so the comparison skips them.
  *
- * <p>Each node has room for a few lines, of which the oldest makes way for a new one. For any number of threads: who reads a place sees a
- * whole entry or an older one.
+ * <p>A node id selects a bucket of a few lines, in which a new line replaces the oldest. Threads need no lock: entries are immutable, so a
+ * reader sees a complete entry or an older one.
  */
 final class ParsedLineCache {
-    private static final int ROWS = 1 << 12;
-    /** Those who share a row, and lines about one node that differ: its own, and those of servers that have lost it. */
-    private static final int IN_A_ROW = 4;
-    /** Id, address, flags, primary. */
-    private static final int BEFORE_HEARD = 4;
-    /** Ping sent, pong received. */
-    private static final int HEARD = 2;
+    private static final int BUCKETS = 1 << 12;
+    /** A bucket has room for colliding ids, and for different lines about one node: its own, and those of servers that have lost it. */
+    private static final int BUCKET_SIZE = 4;
+    /** The fields before the times: id, address, flags and primary. */
+    private static final int HEAD_FIELDS = 4;
+    /** The fields of the times: ping sent and pong received. */
+    private static final int TIME_FIELDS = 2;
 
     private static final int DIGITS = 8;
 
-    private final Known[] places = new Known[ROWS * IN_A_ROW];
-    private final Function<String, NodeRow> reader;
+    private final Entry[] entries = new Entry[BUCKETS * BUCKET_SIZE];
+    private final Function<String, NodeRow> parser;
 
     /**
-     * @param head up to when it was heard of
-     * @param tail what comes after that
+     * @param head the text before the times
+     * @param tail the text after the times
      */
-    private record Known(String head, String tail, NodeRow row) {
-        boolean is(String text, int begin, int heard, int rest, int end) {
-            return heard - begin == head.length()
+    private record Entry(String head, String tail, NodeRow row) {
+        boolean matches(String text, int begin, int times, int rest, int end) {
+            return times - begin == head.length()
                     && end - rest == tail.length()
                     && text.startsWith(head, begin)
                     && text.startsWith(tail, rest);
         }
     }
 
-    /** @param reader of a line that is not known */
-    ParsedLineCache(Function<String, NodeRow> reader) {
-        this.reader = reader;
+    /** @param parser parses a line that is not cached */
+    ParsedLineCache(Function<String, NodeRow> parser) {
+        this.parser = parser;
     }
 
-    /** @param end of the line, which begins and ends with no blank */
+    /** Returns the parsed line between {@code begin} and {@code end}, which has no white space at either end. */
     NodeRow row(String text, int begin, int end) {
-        int heard = skip(text, begin, end, BEFORE_HEARD);
-        int rest = skip(text, heard, end, HEARD);
+        int times = skip(text, begin, end, HEAD_FIELDS);
+        int rest = skip(text, times, end, TIME_FIELDS);
         if (rest >= end) {
-            return reader.apply(text.substring(begin, end));
+            return parser.apply(text.substring(begin, end));
         }
-        int first = row(text, begin) * IN_A_ROW;
-        for (int place = first; place < first + IN_A_ROW; place++) {
-            Known known = places[place];
-            if (known != null && known.is(text, begin, heard, rest, end)) {
-                return known.row();
+        int first = bucket(text, begin) * BUCKET_SIZE;
+        for (int index = first; index < first + BUCKET_SIZE; index++) {
+            Entry entry = entries[index];
+            if (entry != null && entry.matches(text, begin, times, rest, end)) {
+                return entry.row();
             }
         }
-        Known fresh = new Known(
-                text.substring(begin, heard), text.substring(rest, end), reader.apply(text.substring(begin, end)));
-        System.arraycopy(places, first, places, first + 1, IN_A_ROW - 1);
-        places[first] = fresh;
+        Entry fresh = new Entry(
+                text.substring(begin, times), text.substring(rest, end), parser.apply(text.substring(begin, end)));
+        System.arraycopy(entries, first, entries, first + 1, BUCKET_SIZE - 1);
+        entries[first] = fresh;
         return fresh.row();
     }
 
-    /** Ids are random, so their first digits spread well. */
-    private static int row(String text, int begin) {
+    /** Node ids are random, so their first digits give a good hash. */
+    private static int bucket(String text, int begin) {
         int hash = 0;
         for (int i = begin; i < begin + DIGITS; i++) {
             hash = 31 * hash + text.charAt(i);
         }
-        return (hash ^ hash >>> 15) & ROWS - 1;
+        return (hash ^ hash >>> 15) & BUCKETS - 1;
     }
 
-    /** Where the field after so many others begins; the end where there is none, or where they are not written as servers write them. */
+    /** Returns the index after this many fields, or {@code end} if they are missing or not separated by single spaces. */
     private static int skip(String text, int begin, int end, int fields) {
         int at = begin;
         for (int i = 0; i < fields && at < end; i++) {

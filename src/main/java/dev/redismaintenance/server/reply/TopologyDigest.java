@@ -7,15 +7,13 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/**
- * What of a server's view of its cluster, and of what keeps it closed, does not change while nothing happens: as a short text to compare.
- */
+/** A hash of a server's view of the cluster, its replication links and its maintenance settings. It stays the same in an idle cluster. */
 public final class TopologyDigest {
     public static final List<Command> COMMANDS = List.of(
             Command.of("CLUSTER", "NODES"),
             Command.of("INFO", "replication"),
             Command.of("CONFIG", "GET", Setting.REPLICA_NO_FAILOVER, Setting.ALLOW_REPLICA_MIGRATION));
-    /** Of each line of CLUSTER NODES: when the node was pinged last, and when it answered. */
+    /** Matches the times of ping and pong in each line of CLUSTER NODES. */
     private static final String PING_AND_PONG = "(?m)^((?:\\S+ ){4})\\S+ \\S+ ";
 
     private TopologyDigest() {}

@@ -1,2 +1,2 @@
-/** What is asked of servers, and what their answers mean. */
+/** The commands that read a server, and the parsers of their replies. */
 package dev.redismaintenance.server.reply;

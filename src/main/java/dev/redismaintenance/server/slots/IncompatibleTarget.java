@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A target of an older version, which refuses the source's keys ("DUMP payload version or checksum are wrong"). A slot that is open all the
- * same, told so by somebody else or by an earlier version of this operator, would stay half-way for ever, and clients that write to it
- * would get TRYAGAIN. Where no key of it has moved it goes back:
+ * A target of an older version, which refuses the source's keys ("DUMP payload version or checksum are wrong"). Another tool or an earlier
+ * version of this operator may have opened a slot anyway. That slot would stay open for ever, and clients that write to it would get
+ * TRYAGAIN. It is closed again if none of its keys has moved:
  * <ol>
- * <li>the source is told first ({@code STABLE}): from then on it sends nobody on;</li>
- * <li>the target counts its keys and is told in one write, so that no client comes in between. Who was sent on before may have written a
- * key there meanwhile: then the slot is opened again, for a person to decide.</li>
+ * <li>The source gets {@code STABLE} first, and stops redirecting clients.</li>
+ * <li>The target counts its keys and gets {@code STABLE} in one write, so that no client comes in between. If a client that was redirected
+ * earlier has written a key there, the slot is opened again, and a person has to decide.</li>
  * </ol>
  */
 public final class IncompatibleTarget {
@@ -48,19 +48,20 @@ public final class IncompatibleTarget {
         return Optional.of(new IncompatibleTarget(transfer, source, target, why));
     }
 
-    /** Closes what can be closed, and says what is left. */
-    public ServerException settled(SlotRanges open) throws ServerException {
+    /** Closes the slots of which no key has moved, and returns the error to report. */
+    public ServerException closeSlots(SlotRanges open) throws ServerException {
         List<Integer> left = new ArrayList<>();
         for (int slot : open.stream().toArray()) {
-            if (!closed(slot)) {
+            if (!tryToClose(slot)) {
                 left.add(slot);
             }
         }
-        String stillOpen = ". Until then slots " + SlotRanges.of(left) + " stay open, because some of their keys are there already";
+        String stillOpen = ". Until then slots " + SlotRanges.of(left)
+                + " stay open, because some of their keys are there already";
         return new ServerException(Kind.Refused, why + ": update it" + (left.isEmpty() ? "" : stillOpen));
     }
 
-    private boolean closed(int slot) throws ServerException {
+    private boolean tryToClose(int slot) throws ServerException {
         if (Databases.of(target).sum(SlotRanges.of(slot, slot)) > 0) {
             return false;
         }

@@ -1,2 +1,2 @@
-/** What slots hold, and whose they are. */
+/** Reads the contents and the owners of slots. */
 package dev.redismaintenance.server.slots;

@@ -18,15 +18,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Private keys in the forms in which programs write them. Java itself reads PKCS#8 alone; cert-manager, Helm and {@code openssl} write the
- * older ones by default: PKCS#1 for RSA (RFC 8017, A.1.2) and SEC 1 for EC (RFC 5915). Errors are as in {@link PemFiles}.
+ * Parses private keys. Java reads only PKCS#8, but cert-manager, Helm and {@code openssl} write older formats by default: PKCS#1 for RSA
+ * (RFC 8017, A.1.2) and SEC 1 for EC (RFC 5915). Errors are thrown as in {@link PemFiles}.
  */
 final class PrivateKeys {
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
     private static final String GARBLED = "is garbled: its PEM block holds no private key";
 
-    /** What PKCS#1 has before the numbers, and how many these are. */
-    private static final int VERSION = 1;
+    /** A PKCS#1 key has one version field, followed by eight numbers. */
+    private static final int VERSION_FIELDS = 1;
 
     private static final int RSA_NUMBERS = 8;
 
@@ -40,8 +40,8 @@ final class PrivateKeys {
         for (String algorithm : ALGORITHMS) {
             try {
                 return key(algorithm, new PKCS8EncodedKeySpec(der));
-            } catch (GeneralSecurityException notThis) {
-                // the next one may fit: the encoding names its algorithm, and the factories check it
+            } catch (GeneralSecurityException otherAlgorithm) {
+                // each factory accepts only keys of its own algorithm, so try the next one
             }
         }
         throw new IllegalArgumentException(
@@ -51,7 +51,7 @@ final class PrivateKeys {
     static PrivateKey ofPkcs1(byte[] der) {
         try {
             List<BigInteger> n = parts(der).stream()
-                    .skip(VERSION)
+                    .skip(VERSION_FIELDS)
                     .limit(RSA_NUMBERS)
                     .map(part -> new BigInteger(part.content()))
                     .toList();
@@ -64,7 +64,7 @@ final class PrivateKeys {
         }
     }
 
-    /** @param curves where else the curve may be said, the likeliest first: the key itself need not name it */
+    /** @param curves the curves to use if the key names none, the likeliest first */
     static PrivateKey ofSec1(byte[] der, List<ECParameterSpec> curves) {
         List<Part> parts = parts(der);
         byte[] number = content(parts, OCTETS).orElseThrow(() -> new IllegalArgumentException(GARBLED));
@@ -81,7 +81,7 @@ final class PrivateKeys {
         }
     }
 
-    /** By its name, as {@code EC PARAMETERS} has it; empty where it is written out in numbers, or unknown to Java. */
+    /** Returns the curve that {@code EC PARAMETERS} names, or empty if it has explicit parameters or Java does not know it. */
     static Optional<ECParameterSpec> curve(byte[] der) {
         try {
             AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
@@ -117,7 +117,7 @@ final class PrivateKeys {
         }
     }
 
-    /** Of the sequence that the key is. */
+    /** Returns the elements of the outer DER sequence. */
     private static List<Part> parts(byte[] der) {
         try {
             ByteBuffer inside = ByteBuffer.wrap(Part.next(ByteBuffer.wrap(der)).content());

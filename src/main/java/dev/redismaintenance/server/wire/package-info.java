@@ -1,2 +1,2 @@
-/** Connections, TLS, and why one has failed. */
+/** Connections, logins and TLS, and the diagnosis of their failures. */
 package dev.redismaintenance.server.wire;

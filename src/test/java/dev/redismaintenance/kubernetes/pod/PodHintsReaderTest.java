@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What does a pod tell whoever cannot get at its server? */
+/** Tests the hints for a server that cannot be reached. */
 class PodHintsReaderTest {
     private static final Instant NOW = Instant.parse("2026-01-31T08:00:00Z");
 
@@ -45,7 +45,7 @@ class PodHintsReaderTest {
                         + "|waits: ImagePullBackOff, Back-off pulling image b; fix what it "
                         + "names; kubectl describe pod -n cache cache-1 has the details"
             })
-    void a_server_that_does_not_run_is_told_with_where_to_look(String state, String words) {
+    void the_hint_for_a_server_that_does_not_run_says_where_to_look(String state, String words) {
         assertEquals(
                 Optional.of("pod cache-1: container server " + words),
                 failing("containerStatuses: [{name: server, ready: false, state: " + state + "}]"));
@@ -53,7 +53,7 @@ class PodHintsReaderTest {
 
     @ParameterizedTest
     @CsvSource({"2026-01-31T07:55:00Z, 1, true", "2026-01-31T07:55:00Z, 0, false", "2026-01-30T08:00:00Z, 1, false"})
-    void one_that_has_just_been_started_again_is_still_in_its_loop(String finished, int exitCode, boolean told) {
+    void a_server_that_has_just_restarted_counts_as_crash_looping(String finished, int exitCode, boolean told) {
         Optional<String> said = failing("containerStatuses: [{name: server, ready: false, state: {running: {}}, "
                 + "lastState: {terminated: {exitCode: " + exitCode + ", finishedAt: '" + finished + "'}}}]");
         assertEquals(
@@ -64,7 +64,7 @@ class PodHintsReaderTest {
     }
 
     @Test
-    void a_container_that_has_to_end_first_counts_until_it_has_done_so_and_one_beside_the_server_does_not() {
+    void an_init_container_counts_until_it_has_ended_and_a_sidecar_does_not() {
         String server =
                 "containerStatuses: [{name: server, ready: false, state: {waiting: {reason: PodInitializing}}}]";
         assertEquals(

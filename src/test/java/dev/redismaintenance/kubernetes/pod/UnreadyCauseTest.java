@@ -17,7 +17,7 @@ class UnreadyCauseTest {
     }
 
     @Test
-    void what_the_scheduler_says_is_told() {
+    void the_message_of_the_scheduler_is_reported() {
         assertEquals(
                 Optional.of("not scheduled: Unschedulable, 0/3 nodes are available"),
                 of(
@@ -35,7 +35,7 @@ class UnreadyCauseTest {
                 "terminated: {exitCode: 137, reason: OOMKilled, message: 'password=x'} "
                         + "| container server ended with exit code 137, OOMKilled"
             })
-    void what_the_kubelet_says_of_a_container_is_told_and_not_what_the_program_wrote(String state, String told) {
+    void the_reason_of_the_kubelet_is_reported_without_the_termination_message(String state, String told) {
         assertEquals(Optional.of(told), of("containerStatuses: [{name: server, state: {" + state + "}}]"));
         assertEquals(
                 Optional.of(told.replace("server", "init")),
@@ -43,7 +43,7 @@ class UnreadyCauseTest {
     }
 
     @Test
-    void of_a_container_that_ends_again_and_again_the_exit_code_is_told() {
+    void the_exit_code_of_a_crash_looping_container_is_reported() {
         assertEquals(
                 Optional.of("container server waits: CrashLoopBackOff, back-off 10s; it last ended with exit code 1"),
                 of("containerStatuses: [{name: server, "
@@ -53,7 +53,7 @@ class UnreadyCauseTest {
     }
 
     @Test
-    void a_pod_that_is_on_its_way_has_nothing_to_tell() {
+    void a_pod_that_starts_normally_has_no_cause() {
         assertEquals(Optional.empty(), of(""));
         assertEquals(
                 Optional.empty(),

@@ -109,7 +109,7 @@ class ReschedulingCheckTest {
     }
 
     @Test
-    void each_machine_is_told_with_what_is_in_the_way() {
+    void each_machine_is_listed_with_its_obstacle() {
         nodes.set(1, node("worker-2", "unschedulable: true"));
         nodes.set(2, node("worker-3", "unschedulable: true", "Unknown", "zone-3"));
         assertNowhere(
@@ -122,7 +122,7 @@ class ReschedulingCheckTest {
     }
 
     @Test
-    void of_many_machines_some_are_named() {
+    void a_long_list_of_machines_is_abbreviated() {
         for (int i = 4; i <= 9; i++) {
             nodes.add(node("worker-" + i, ""));
         }

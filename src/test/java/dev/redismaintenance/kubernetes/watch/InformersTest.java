@@ -24,7 +24,8 @@ class InformersTest {
 
     @BeforeEach
     void start() throws InterruptedException {
-        InformerState watching = new InformerState("nodemaintenances", Optional.empty(), false, InformerState.Phase.WATCHING);
+        InformerState watching =
+                new InformerState("nodemaintenances", Optional.empty(), false, InformerState.Phase.WATCHING);
         informers.start(() -> List.of(watching), (namespace, pod) -> {}, Duration.ofSeconds(60));
     }
 
@@ -53,7 +54,8 @@ class InformersTest {
 
     @Test
     void the_versions_of_a_thousand_unused_namespaces_are_forgotten_and_never_come_back() {
-        List<String> namespaces = IntStream.range(0, 1000).mapToObj(i -> "deleted-" + i).toList();
+        List<String> namespaces =
+                IntStream.range(0, 1000).mapToObj(i -> "deleted-" + i).toList();
         Set<Long> before = namespaces.stream().map(this::version).collect(Collectors.toSet());
         informers.expire();
         informers.expire();

@@ -38,7 +38,14 @@ class PodCacheTest {
     }
 
     private static PodBuilder ownedBy(String kind, String name, PodBuilder pod) {
-        return pod.editMetadata().addNewOwnerReference().withApiVersion("apps/v1").withKind(kind).withName(name).withController(true).endOwnerReference().endMetadata();
+        return pod.editMetadata()
+                .addNewOwnerReference()
+                .withApiVersion("apps/v1")
+                .withKind(kind)
+                .withName(name)
+                .withController(true)
+                .endOwnerReference()
+                .endMetadata();
     }
 
     private void put(PodBuilder builder) {

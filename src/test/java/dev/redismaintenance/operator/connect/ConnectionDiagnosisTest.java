@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Is the trouble called by its name, and does its message say what to do? */
+/** Tests that each connection failure has its reason, and a message that says what to do. */
 class ConnectionDiagnosisTest {
     private static final Login TAKEN = new Login("REDIS_PASSWORD", "cache-auth", Optional.of("redis-password"));
 
@@ -78,7 +78,7 @@ class ConnectionDiagnosisTest {
     }
 
     @Test
-    void who_is_turned_away_is_told_of_service_meshes_and_not_of_passwords() throws InvalidConnection {
+    void a_closed_connection_gets_a_hint_about_service_meshes_and_not_about_passwords() throws InvalidConnection {
         ServerException reset = new ServerException(
                 Kind.Unreachable,
                 "10.0.0.1:6379 cannot be reached: Connection reset by peer",

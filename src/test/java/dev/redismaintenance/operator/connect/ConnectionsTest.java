@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is made of Secrets as people fill them? */
+/** Tests how Secrets with common mistakes are read. */
 class ConnectionsTest {
     private static final String AUTH = "{auth: {secretName: cache-auth, usernameKey: user}}";
 
@@ -50,7 +50,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void a_key_that_is_missing_is_told_with_those_that_are_there() {
+    void the_error_for_a_missing_key_lists_the_existing_keys() {
         assertEquals(
                 "the Secret cache-auth has no key 'password' but 'redis-password', 'user'; set usernameKey and "
                         + "passwordKey to the names of its keys"
@@ -65,7 +65,7 @@ class ConnectionsTest {
 
     @ParameterizedTest
     @CsvSource({"'',is empty", "' \n',is empty", "p\u0000w\u0000,UTF-16"})
-    void a_value_that_cannot_be_meant_is_told(String saved, String words) {
+    void an_unusable_value_is_reported(String saved, String words) {
         String message = refused(AUTH, Map.of("user", "op", "password", saved));
         assertTrue(
                 message.startsWith("the key 'password' of the Secret cache-auth ") && message.contains(words), message);

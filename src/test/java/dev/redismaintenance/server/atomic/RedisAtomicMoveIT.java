@@ -63,7 +63,7 @@ class RedisAtomicMoveIT {
         return Long.parseLong(cluster.tell(server, "DBSIZE"));
     }
 
-    /** A task is copied for as long as the source sleeps after each key. */
+    /** Slows a task down: the source sleeps after each key. */
     private void slow(String microseconds) {
         cluster.tell(cluster.source, "CONFIG", "SET", "rdb-key-save-delay", microseconds);
     }
@@ -106,7 +106,7 @@ class RedisAtomicMoveIT {
         assertEquals(before, data.digests(List.of(cluster.source)));
     }
 
-    /** Each task begins with them. */
+    /** Each task first copies the function libraries. */
     @Test
     void the_function_libraries_of_the_source_come_along() throws Exception {
         cluster.tell(cluster.source, "FUNCTION", "LOAD", LIBRARY);
@@ -115,13 +115,13 @@ class RedisAtomicMoveIT {
         assertTrue(cluster.tell(cluster.target, "FUNCTION", "LIST").contains("mine"));
     }
 
-    /** What a task brings may exceed maxmemory, and the server says that all is well. */
+    /** A task can exceed maxmemory without an error from the server. */
     @Test
     void a_target_that_has_no_room_any_more_gets_no_further_task() throws Exception {
         LocalServer empty = cluster.addEmpty(Flavour.REDIS_88);
         cluster.fill(SLOTS, 10, 1000);
         Transfer transfer = new Transfer(cluster.id(cluster.source), cluster.id(empty), ThreePrimaries.OF_SOURCE);
-        // who has no slots and is to get all gets a single one first
+        // an empty target that is to get all slots gets a single one first
         Steps steps = new Steps(one -> cluster.tell(empty, "CONFIG", "SET", "maxmemory", "1mb"));
         Order order = new Order(transfer, cluster.source.endpoint(), empty.endpoint(), List.of(), Optional.empty());
         Refused.as(Kind.OutOfMemory, () -> work.move(order, steps), empty.address(), "raise its maxmemory");
@@ -148,7 +148,7 @@ class RedisAtomicMoveIT {
         ThreePrimaries.eventually("the source has ended it", () -> !active(cluster.source));
     }
 
-    /** A target begins a task anew within a second when its source has cancelled it. */
+    /** A target restarts a task within a second if its source has cancelled it. */
     @Test
     void a_task_that_an_operator_has_left_is_ended_for_good_where_it_was_begun() throws Exception {
         cluster.fill(SLOTS, 10, 10);
@@ -166,7 +166,7 @@ class RedisAtomicMoveIT {
         assertEquals(ThreePrimaries.OF_SOURCE, cluster.own(cluster.source).slots());
     }
 
-    /** One slot, which no smaller task can carry; and writes bigger than all that the source may hold back for its target. */
+    /** Uses one slot, so that the task cannot shrink, and writes that exceed the source's output buffer. */
     @Test
     void where_the_stream_outgrows_the_sources_buffer_each_time_a_person_is_told_what_to_change() throws Exception {
         populate(0, 20_000, 10);
@@ -201,7 +201,7 @@ class RedisAtomicMoveIT {
         assertFalse(active(cluster.target));
     }
 
-    /** Such a server counts them only while the slot is open. */
+    /** Redis 8.8 counts these keys only while the slot is open. */
     @Test
     void keys_of_a_slot_that_nobody_owns_are_counted_and_the_slot_is_closed_again() throws Exception {
         cluster.fill(SlotRanges.of(7, 7), 3, 10);

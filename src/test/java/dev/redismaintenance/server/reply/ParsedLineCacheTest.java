@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Is a line of CLUSTER NODES read once, however many servers tell it, and never taken for another one? */
+/** Tests that a line of CLUSTER NODES is parsed once, and never confused with another line. */
 class ParsedLineCacheTest {
     private final AtomicInteger read = new AtomicInteger();
     private final ParsedLineCache lines = new ParsedLineCache(line -> {
@@ -28,7 +28,7 @@ class ParsedLineCacheTest {
     }
 
     @Test
-    void who_has_heard_of_it_later_says_the_same_of_it() {
+    void lines_that_differ_only_in_ping_and_pong_are_parsed_once() {
         NodeRow first = row(line(1, "master", "0 1700000000000", "3 connected 0-99"));
         assertSame(first, row(line(1, "master", "17 1800000000001", "3 connected 0-99")));
         assertEquals(1, read.get());
@@ -50,7 +50,7 @@ class ParsedLineCacheTest {
     }
 
     @Test
-    void of_a_thousand_nodes_nearly_all_are_still_known_when_the_next_server_tells_of_them() {
+    void nearly_all_lines_of_a_thousand_nodes_stay_cached() {
         List<String> all = IntStream.range(0, 1000)
                 .mapToObj(i -> line(i, "master", "0 1", "3 connected 0-99"))
                 .toList();

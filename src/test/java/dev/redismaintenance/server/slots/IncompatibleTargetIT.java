@@ -22,13 +22,13 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Keys for a server of an older version, which cannot read them. */
+/** Tests a migration to an older server, which cannot read the keys. */
 class IncompatibleTargetIT {
     private static final SlotRanges SLOTS = SlotRanges.of(0, 3);
 
     private final JedisSlotWork work = new JedisSlotWork();
 
-    /** An earlier operator, or the servers' own tool, opens a slot first and learns it from the first key. */
+    /** An earlier operator version, or redis-cli, opens a slot first and fails only at the first key. */
     @ParameterizedTest
     @CsvSource({"REDIS_80, REDIS_70", "VALKEY_91, VALKEY_81"})
     void no_slot_is_opened_and_one_that_is_open_goes_back_unless_some_of_it_has_arrived(Flavour newer, Flavour older)
@@ -52,7 +52,7 @@ class IncompatibleTargetIT {
                         "MIGRATING",
                         cluster.id(target).value());
             }
-            // written by a client that was sent on
+            // written by a client that was redirected
             try (Line client = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(target.endpoint())) {
                 client.requireOk(
                         "SET",

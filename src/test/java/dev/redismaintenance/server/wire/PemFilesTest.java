@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Is a private key read in each form in which programs write it? The files are openssl's and ssh-keygen's, and are used nowhere else. */
+/** Tests each format of private keys. The files were made with openssl and ssh-keygen, and are used nowhere else. */
 class PemFilesTest {
     private static final Path KEYS = Path.of("src", "test", "resources", "server", "keys");
 
@@ -78,7 +78,7 @@ class PemFilesTest {
                         .getMessage());
     }
 
-    /** No other exception gets out, which could repeat what is in the key. */
+    /** No other exception may escape, because it could contain parts of the key. */
     @ParameterizedTest
     @ValueSource(strings = {"rsa-pkcs8", "rsa-pkcs1", "ec-pkcs8", "ec-sec1"})
     void a_key_that_was_cut_or_of_which_a_byte_was_changed_is_garbled(String name) throws IOException {
@@ -117,7 +117,7 @@ class PemFilesTest {
     }
 
     @Test
-    void what_is_encoded_twice_is_told_so() throws IOException {
+    void double_encoding_is_reported() throws IOException {
         X509Certificate owner = certificate("ec.crt");
         for (String name : new String[] {"ec-sec1.key", "rsa-pkcs8.key", "ec.crt"}) {
             String twice = Base64.getEncoder().encodeToString(file(name).getBytes(StandardCharsets.US_ASCII));
