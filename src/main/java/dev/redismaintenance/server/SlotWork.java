@@ -40,15 +40,9 @@ public interface SlotWork {
             witnesses = List.copyOf(witnesses);
         }
 
-        /** The source has room for a fork. */
-        public Order(Transfer transfer, Endpoint source, Endpoint target, List<Endpoint> witnesses, Optional<Inventory> inventory,
-                KeyLoss allowed) {
-            this(transfer, source, target, witnesses, inventory, allowed, true);
-        }
-
-        /** No key may be lost. */
+        /** No key may be lost, and the source has room for a fork. */
         public Order(Transfer transfer, Endpoint source, Endpoint target, List<Endpoint> witnesses, Optional<Inventory> inventory) {
-            this(transfer, source, target, witnesses, inventory, KeyLoss.NONE);
+            this(transfer, source, target, witnesses, inventory, KeyLoss.NONE, true);
         }
     }
 

@@ -189,8 +189,8 @@ class AccountIT {
             }
             String wrong = "errorstat_WRONGPASS:count=";
             assertFalse(errors(same, asInTheSecret).contains(wrong));
-            assertTrue(errors(byHand, withPassword(PASSWORD)).contains(wrong + "1"), "who counts the logins that fail is not alarmed again and "
-                    + "again");
+            assertTrue(errors(byHand, withPassword(PASSWORD)).contains(wrong + "1"),
+                    "who counts the logins that fail is not alarmed again and again");
             Refused.as(Kind.AuthenticationFailed, () -> servers.report(same.endpoint(withPassword(PASSWORD))), "refuses the login");
         }
     }

@@ -57,8 +57,10 @@ class Ipv6IT {
             }
             NodeId source = own(a).id();
             NodeId target = own(b).id();
-            new KeyByKeyMove(new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(3))).move(new Order(new Transfer(source, target, SlotRanges.of(5, 7)), a.endpoint(), b.endpoint(), List.of(),
-                    Optional.of(new KeyCount(new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(3))).count(a.endpoint(), source, SlotRanges.of(5, 7), new Steps()))), new Steps());
+            Exchange exchange = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(3));
+            new KeyByKeyMove(exchange).move(new Order(new Transfer(source, target, SlotRanges.of(5, 7)), a.endpoint(), b.endpoint(),
+                    List.of(), Optional.of(new KeyCount(exchange).count(a.endpoint(), source, SlotRanges.of(5, 7), new Steps()))),
+                    new Steps());
             assertEquals(50, servers.keysInSlot(b.endpoint(), 5));
             assertTrue(own(b).slots().contains(5));
             servers.replicate(c.endpoint(), target);

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Valkey 9 with a module that does not declare support for atomic migrations, like the modules of valkey-bundle. */
 class ModulesIT {
+    private final Exchange exchange = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10));
+
     /** The smallest module: it only registers its name. */
     private static final String SOURCE = """
             typedef int (*Find)(const char *name, void *function);
@@ -71,10 +73,8 @@ class ModulesIT {
                     MoveWay.KEY_BY_KEY,
                     new JedisServers().report(cluster.source.endpoint()).way());
             // without that check, the server's refusal decides
-            try (Line source = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10))
-                            .open(cluster.source.endpoint());
-                    Line target = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10))
-                            .open(cluster.target.endpoint())) {
+            try (Line source = exchange.open(cluster.source.endpoint());
+                    Line target = exchange.open(cluster.target.endpoint())) {
                 ServerException refusal = Refused.as(
                         Kind.Refused,
                         () -> new ValkeyJobs(source, target).issue(slots, cluster.id(cluster.target)),
@@ -100,10 +100,11 @@ class ModulesIT {
             SlotWork.Order order = cluster.order(slots);
             UnderWay underWay = new UnderWay();
             underWay.begins(order);
-            try (Line source = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(order.source());
-                    Line target = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(10)).open(order.target())) {
+            try (Line source = exchange.open(order.source());
+                    Line target = exchange.open(order.target())) {
                 ServerException refusal = Refused.as(
-                        Kind.Refused, () -> new AtomicMove(source, target, order, new Steps(), underWay).run());
+                        Kind.Refused,
+                        () -> new AtomicMove(source, target, order, new Steps(), underWay, exchange).run());
                 assertTrue(ValkeyJobs.refusedForModule(refusal.getMessage()), refusal::getMessage);
             }
             new JedisSlotWork().move(cluster.order(slots), new Steps());

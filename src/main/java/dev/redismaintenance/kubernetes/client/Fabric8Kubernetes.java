@@ -133,7 +133,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public PodHints hints(String namespace, String pod) throws KubernetesException {
-        return wholePod(namespace, pod).filter(p -> p.getSpec() != null).map(p -> PodHintsReader.read(p, Instant.now())).orElse(PodHints.NONE);
+        return wholePod(namespace, pod).filter(p -> p.getSpec() != null).map(p -> PodHintsReader.read(p, Instant.now()))
+                .orElse(PodHints.NONE);
     }
 
     /** Not everybody lets this operator read them. */

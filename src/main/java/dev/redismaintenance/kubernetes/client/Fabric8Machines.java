@@ -181,7 +181,8 @@ class Fabric8Machines implements Machines {
     }
 
     private Optional<PersistentVolume> volume(String namespace, String claim) throws KubernetesException {
-        Optional<String> name = ApiCalls.get("persistentvolumeclaims", client.persistentVolumeClaims().inNamespace(namespace).withName(claim))
+        Optional<String> name = ApiCalls.get("persistentvolumeclaims",
+                        client.persistentVolumeClaims().inNamespace(namespace).withName(claim))
                 .map(found -> found.getSpec().getVolumeName()).filter(volume -> !volume.isEmpty());
         return name.isEmpty() ? Optional.empty() : ApiCalls.get("persistentvolumes", client.persistentVolumes().withName(name.get()));
     }

@@ -86,7 +86,8 @@ public final class PodReader {
     }
 
     private static Optional<Revision> revision(Pod pod) {
-        return label(pod, REVISION).flatMap(h -> ManagingOperator.controller(pod).map(o -> new Revision(o.getKind() + " " + o.getName(), h)));
+        return label(pod, REVISION)
+                .flatMap(h -> ManagingOperator.controller(pod).map(o -> new Revision(o.getKind() + " " + o.getName(), h)));
     }
 
     public static boolean declaresGate(Pod pod) {

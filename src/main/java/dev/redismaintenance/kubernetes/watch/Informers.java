@@ -88,12 +88,8 @@ public final class Informers {
                 change -> changed(Kind.SNAPSHOTS, change.namespace()));
         for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {
             add(Kind.PODS, namespace, false, in(client.pods(), namespace), pods.cache());
-            add(
-                    Kind.SNAPSHOTS,
-                    namespace,
-                    true,
-                    in(client.configMaps(), namespace).withLabel(SnapshotMap.LABEL),
-                    snapshots);
+            var maps = in(client.configMaps(), namespace).withLabel(SnapshotMap.LABEL);
+            add(Kind.SNAPSHOTS, namespace, true, maps, snapshots);
             if (automatic) {
                 add(Kind.STATEFUL_SETS, namespace, false, in(client.apps().statefulSets(), namespace), askingSets);
             }

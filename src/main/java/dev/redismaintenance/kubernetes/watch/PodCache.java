@@ -25,14 +25,15 @@ public final class PodCache {
     private final ExpiringMap<PodName, Boolean> followedNames = new ExpiringMap<>();
     private final ExpiringMap<Owner, AtomicBoolean> followedControllers = new ExpiringMap<>();
 
-    /**
-     * @param recognised   see {@link ServerPods#recognised}
-     * @param avoidsOthers see {@link ServerPods#avoidsOthers}
-     * @param server       the pod is recognised or followed; otherwise it is kept only because it avoids others
-     */
+    /** @param server the pod is recognised or followed; otherwise it is kept only because it avoids others */
     record Entry(PodFacts facts, boolean recognised, boolean avoidsOthers, boolean server) {}
 
-    private record PodName(String namespace, String name) {}
+    private record PodName(String namespace, String name) {
+        static PodName of(Pod pod) {
+            return new PodName(
+                    pod.getMetadata().getNamespace(), pod.getMetadata().getName());
+        }
+    }
 
     private record Owner(String namespace, Reach.Controller controller) {}
 
@@ -91,9 +92,7 @@ public final class PodCache {
 
     /** Adds a followed pod that was read directly. A deletion ends the following, so a pod that is gone does not come back. */
     void offer(Pod pod) {
-        PodName name =
-                new PodName(pod.getMetadata().getNamespace(), pod.getMetadata().getName());
-        cache.offer(pod, () -> followedNames.keys().contains(name));
+        cache.offer(pod, () -> followedNames.keys().contains(PodName.of(pod)));
     }
 
     /** Returns whether the pod would be kept as a server. */
@@ -102,14 +101,12 @@ public final class PodCache {
     }
 
     private boolean followed(Pod pod) {
-        String namespace = pod.getMetadata().getNamespace();
-        return followedNames
-                        .keys()
-                        .contains(new PodName(namespace, pod.getMetadata().getName()))
-                || PodReader.controller(pod).stream()
-                        .anyMatch(own -> followedControllers.keys().stream()
-                                .anyMatch(
-                                        owner -> owner.namespace().equals(namespace) && own.like(owner.controller())));
+        PodName name = PodName.of(pod);
+        Optional<Reach.Controller> own = PodReader.controller(pod);
+        Predicate<Owner> owns =
+                owner -> owner.namespace().equals(name.namespace()) && own.get().like(owner.controller());
+        return followedNames.keys().contains(name)
+                || (own.isPresent() && followedControllers.keys().stream().anyMatch(owns));
     }
 
     private Optional<Entry> keep(Pod pod) {

@@ -27,7 +27,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -53,11 +53,6 @@ public final class PodSource {
     private final Optional<Informers> informers;
     private final RecentReads reads;
     private final Executor getters = getters();
-    /** One namespace is listed at a time, since each list holds a page in memory. */
-    private final Object listing = new Object();
-
-    /** Pods as they were read by name; empty for a name that no pod has. */
-    private record PodsByName(Map<String, Optional<PodFacts>> pods) {}
 
     public PodSource(KubernetesClient client, Optional<Informers> informers, RecentReads reads) {
         this.client = client;
@@ -81,16 +76,11 @@ public final class PodSource {
     /** Returns the pods in the order of their names. */
     public List<PodFacts> read(String namespace, PodQuery query) throws KubernetesException {
         if (informers.isEmpty()) {
-            return list(namespace, PodReader::readIfComplete);
+            return list(namespace, pod -> true);
         }
         PodCache cache = informers.get().pods();
         if (query.all()) {
-            return reads.of(
-                    Informers.Kind.PODS,
-                    "all pods",
-                    namespace,
-                    LIST_KEPT,
-                    () -> list(namespace, PodReader::readIfComplete));
+            return reads.of(Informers.Kind.PODS, "all pods", namespace, LIST_KEPT, () -> list(namespace, pod -> true));
         }
         try {
             if (informers.get().watching(Informers.Kind.PODS, namespace)) {
@@ -100,9 +90,7 @@ public final class PodSource {
             e.unlessForbidden();
             LOG.debug("the namespace is listed instead: {}", e.getMessage());
         }
-        return list(
-                namespace,
-                pod -> PodReader.readIfComplete(pod).filter(facts -> query.matches(facts) || cache.matters(pod)));
+        return list(namespace, pod -> cache.matters(pod) || query.matches(PodReader.read(pod)));
     }
 
     private List<PodFacts> readWatched(String namespace, PodQuery query, PodCache cache) throws KubernetesException {
@@ -143,10 +131,7 @@ public final class PodSource {
                 .flatMap(entry -> entry.facts().reach().controller().stream())
                 .collect(Collectors.toSet());
         if (!recognised.containsAll(added.keySet())) {
-            List<PodFacts> unknown = list(
-                    namespace,
-                    pod -> PodReader.readIfComplete(pod)
-                            .filter(facts -> cache.matters(pod) && !ServerPods.recognised(pod)));
+            List<PodFacts> unknown = list(namespace, pod -> cache.matters(pod) && !ServerPods.recognised(pod));
             unknown.forEach(pod -> cache.follow(namespace, pod.name()));
             // a get, unlike a long list, cannot bring back a pod whose deletion the informer has reported meanwhile
             getAll(namespace, unknown.stream().map(PodFacts::name).toList(), cache);
@@ -154,10 +139,10 @@ public final class PodSource {
         added.values().forEach(complete -> complete.set(true));
     }
 
-    private List<PodFacts> list(String namespace, Function<Pod, Optional<PodFacts>> keep) throws KubernetesException {
-        synchronized (listing) {
-            return PagedList.list("pods", client.pods().inNamespace(namespace), keep);
-        }
+    /** Lists one namespace at a time, since each list holds a page in memory. */
+    private synchronized List<PodFacts> list(String namespace, Predicate<Pod> which) throws KubernetesException {
+        var pods = client.pods().inNamespace(namespace);
+        return PagedList.list("pods", pods, pod -> PodReader.readIfComplete(pod).filter(facts -> which.test(pod)));
     }
 
     private List<PodFacts> select(String namespace, String field, String value, PodQuery query)
@@ -171,9 +156,9 @@ public final class PodSource {
 
     private Map<String, Optional<PodFacts>> get(String namespace, Set<String> names, PodCache cache)
             throws KubernetesException {
-        Map<String, Optional<PodFacts>> known = reads.of(
-                        Informers.Kind.PODS, "pods by name", namespace, () -> new PodsByName(new ConcurrentHashMap<>()))
-                .pods();
+        // the value is empty for a name that no pod has
+        Map<String, Optional<PodFacts>> known =
+                reads.of(Informers.Kind.PODS, "pods by name", namespace, ConcurrentHashMap::new);
         List<String> valid = names.stream().filter(NAME.asMatchPredicate()).toList();
         List<String> unread =
                 valid.stream().filter(name -> !known.containsKey(name)).toList();

@@ -12,6 +12,7 @@ import dev.redismaintenance.server.reply.SlotJobsText;
 import dev.redismaintenance.server.slots.Libraries;
 import dev.redismaintenance.server.slots.Owners;
 import dev.redismaintenance.server.slots.SlotCount;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import java.util.Collection;
@@ -67,6 +68,7 @@ public final class AtomicMove {
     private final Listener listener;
     private final Order order;
     private final UnderWay underWay;
+    private final Exchange exchange;
     private final JobSize size = JobSize.ofValkey();
     private final Map<String, Job> running = new LinkedHashMap<>();
     private Inventory inventory;
@@ -82,7 +84,8 @@ public final class AtomicMove {
     private record Job(SlotRanges slots, long keys) {
     }
 
-    public AtomicMove(Line source, Line target, Order order, Listener listener, UnderWay underWay) {
+    public AtomicMove(Line source, Line target, Order order, Listener listener, UnderWay underWay, Exchange exchange) {
+        this.exchange = exchange;
         this.order = order;
         this.underWay = underWay;
         this.source = source;
@@ -129,7 +132,7 @@ public final class AtomicMove {
         if (inventory == null) {
             inventory = SlotCount.inventory(source, transfer.from(), left);
         }
-        Optional<ServerException> lacking = Libraries.lacking(source, target, order.witnesses());
+        Optional<ServerException> lacking = Libraries.lacking(source, target, order.witnesses(), exchange);
         if (lacking.isPresent()) {
             throw lacking.get();
         }

@@ -147,7 +147,7 @@ public final class JedisSlotWork implements SlotWork {
         underWay.begins(order);
         try (Line source = exchange.open(order.source()); Line target = exchange.open(order.target())) {
             if (way == MoveWay.ATOMIC_FROM_SOURCE) {
-                new AtomicMove(source, target, order, listener, underWay).run();
+                new AtomicMove(source, target, order, listener, underWay, exchange).run();
             } else {
                 new RedisAtomicMove(source, target, order, listener).run();
             }

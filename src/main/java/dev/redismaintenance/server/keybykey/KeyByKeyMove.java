@@ -76,7 +76,7 @@ public final class KeyByKeyMove {
                 .map(BlockingEstimate::atMost).orElse(Duration.ZERO).multipliedBy(3)).orElse(UNCOUNTED));
     }
 
-    private static final class Going {
+    private final class Going {
         private final Order order;
         private final Listener listener;
         private final Fan source;
@@ -116,7 +116,8 @@ public final class KeyByKeyMove {
             groups.addAll(SlotGroup.of(start.fresh(), atOnce, keys, slot -> bytes.of(slot, keys.get(slot))));
             Leftovers leftovers = new Leftovers(target.first(), order.transfer().from(), start.fresh());
             TargetMemory memory = new TargetMemory(target.first(), order.allowed());
-            Optional<ServerException> lacking = start.fresh().isEmpty() ? Optional.empty() : Libraries.lacking(source.first(), target.first(), order.witnesses());
+            Optional<ServerException> lacking = start.fresh().isEmpty() ? Optional.empty()
+                    : Libraries.lacking(source.first(), target.first(), order.witnesses(), exchange);
             // it tells of all databases together, and each of them has to be asked for its big keys
             KeyCarrier carrier = new KeyCarrier(source.first(), Migrate.between(source.first(), target.first(), order.transfer().to()),
                     inventory.filter(i -> !databases.several()));

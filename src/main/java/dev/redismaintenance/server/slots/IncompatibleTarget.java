@@ -23,18 +23,7 @@ import java.util.Optional;
  * earlier has written a key there, the slot is opened again, and a person has to decide.</li>
  * </ol>
  */
-public final class IncompatibleTarget {
-    private final Transfer transfer;
-    private final Line source;
-    private final Line target;
-    private final String why;
-
-    private IncompatibleTarget(Transfer transfer, Line source, Line target, String why) {
-        this.transfer = transfer;
-        this.source = source;
-        this.target = target;
-        this.why = why;
-    }
+public record IncompatibleTarget(Transfer transfer, Line source, Line target, String why) {
 
     public static Optional<IncompatibleTarget> between(Transfer transfer, Line source, Line target)
             throws ServerException {

@@ -3,6 +3,7 @@ package dev.redismaintenance.server.slots;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
+import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.util.List;
 import java.util.Optional;
@@ -25,11 +26,12 @@ public final class Libraries {
      *
      * @param others asked only where something lacks; one that does not answer has no say
      */
-    public static Optional<ServerException> lacking(Line source, Line target, List<Endpoint> others) throws ServerException {
+    public static Optional<ServerException> lacking(Line source, Line target, List<Endpoint> others, Exchange exchange)
+            throws ServerException {
         Set<String> lacking = new TreeSet<>(SlotCount.libraries(source));
         lacking.removeAll(SlotCount.libraries(target));
         for (int i = 0; i < others.size() && !lacking.isEmpty(); i++) {
-            try (Line other = source.exchange().open(others.get(i))) {
+            try (Line other = exchange.open(others.get(i))) {
                 lacking.retainAll(SlotCount.libraries(other));
             } catch (ServerException silent) {
                 // what the rest have is reason enough

@@ -26,7 +26,7 @@ public final class Answers {
 
     public static List<NodeRow> nodes(Line line) throws ServerException {
         try {
-            return line.exchange().nodesParser().parse(text(line, "CLUSTER NODES", line.ask("CLUSTER", "NODES")));
+            return line.nodesParser().parse(text(line, "CLUSTER NODES", line.ask("CLUSTER", "NODES")));
         } catch (IllegalArgumentException e) {
             throw ServerException.unreadable(line.server(), e);
         }

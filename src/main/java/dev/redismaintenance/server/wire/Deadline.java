@@ -1,5 +1,6 @@
 package dev.redismaintenance.server.wire;
 
+import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,7 @@ final class Deadline implements AutoCloseable {
         // closed from another thread: a read in progress ends at once
         done.orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).whenComplete((ok, late) -> {
             if (late != null) {
-                Transport.closeQuietly(socket);
+                closeQuietly(socket);
             }
         });
     }
@@ -28,5 +29,13 @@ final class Deadline implements AutoCloseable {
     @Override
     public void close() {
         done.complete(null);
+    }
+
+    static void closeQuietly(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException ignored) {
+            // it is given up either way
+        }
     }
 }

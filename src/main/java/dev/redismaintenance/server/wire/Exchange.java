@@ -14,10 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import redis.clients.jedis.ClientSetInfoConfig;
 import redis.clients.jedis.Connection;
-import redis.clients.jedis.DefaultJedisClientConfig;
-import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 
@@ -29,10 +26,6 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * <p>Keep an instance: it remembers {@link AcceptedPasswords} and parsed lines, also for the {@link Line}s that it opens.
  */
 public final class Exchange {
-    // the servers' default is RESP2; naming it would make Jedis send HELLO
-    static final JedisClientConfig NOTHING_OF_ITS_OWN = DefaultJedisClientConfig.builder().serverDefaultProtocol()
-            .clientSetInfoConfig(ClientSetInfoConfig.DISABLED).build();
-
     private final Duration connectTimeout;
     private final Duration readTimeout;
     private final AcceptedPasswords accepted = new AcceptedPasswords();
@@ -51,7 +44,7 @@ public final class Exchange {
 
     /** @param timeout bounds each wait for an answer */
     public Line open(Endpoint server, Duration timeout) throws ServerException {
-        return Line.logIn(this, server, Transport.open(server, connectTimeout, timeout));
+        return Line.open(Transport.open(server, connectTimeout, timeout), connection -> logIn(server, connection), nodesParser);
     }
 
     public Duration connectTimeout() {
@@ -73,7 +66,7 @@ public final class Exchange {
                 Deadline deadline = transport.deadline(readTimeout.multipliedBy(2))) {
             try {
                 // not closed: it holds nothing but the socket, and its closing may fail after all answers are there
-                Connection connection = new Connection(transport::socket, NOTHING_OF_ITS_OWN);
+                Connection connection = new Connection(transport::socket, Line.NOTHING_OF_ITS_OWN);
                 logIn(server, connection);
                 ask(connection, commands.stream().map(Command::words).toList(), replies);
                 return replies;
@@ -102,7 +95,7 @@ public final class Exchange {
      *
      * @return the server with the password that it took
      */
-    Endpoint logIn(Endpoint server, Connection connection) throws ServerException {
+    private Endpoint logIn(Endpoint server, Connection connection) throws ServerException {
         ConnectionSettings settings = server.settings();
         if (settings.user().isEmpty() && settings.password().isEmpty()) {
             return server;

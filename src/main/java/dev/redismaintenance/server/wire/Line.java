@@ -3,6 +3,7 @@ package dev.redismaintenance.server.wire;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
+import dev.redismaintenance.server.reply.ClusterNodesText;
 import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.Refusals;
 import dev.redismaintenance.server.reply.Reply;
@@ -12,7 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import redis.clients.jedis.ClientSetInfoConfig;
 import redis.clients.jedis.Connection;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 
@@ -22,22 +26,31 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * Not for several threads.
  */
 public final class Line implements AutoCloseable {
-    private final Exchange exchange;
+    // the servers' default is RESP2; naming it would make Jedis send HELLO
+    static final JedisClientConfig NOTHING_OF_ITS_OWN = DefaultJedisClientConfig.builder().serverDefaultProtocol()
+            .clientSetInfoConfig(ClientSetInfoConfig.DISABLED).build();
+
+    private final ClusterNodesText nodesParser;
     private final Endpoint server;
     private final Transport transport;
     private final Pushed connection;
 
-    private Line(Exchange exchange, Endpoint server, Transport transport, Pushed connection) {
-        this.exchange = exchange;
+    private Line(ClusterNodesText nodesParser, Endpoint server, Transport transport, Pushed connection) {
+        this.nodesParser = nodesParser;
         this.server = server;
         this.transport = transport;
         this.connection = connection;
     }
 
-    static Line logIn(Exchange exchange, Endpoint server, Transport transport) throws ServerException {
+    interface Login {
+        /** Returns the server with the password that it has accepted. */
+        Endpoint on(Connection connection) throws ServerException;
+    }
+
+    static Line open(Transport transport, Login login, ClusterNodesText nodesParser) throws ServerException {
         try {
             Pushed connection = new Pushed(transport);
-            return new Line(exchange, exchange.logIn(server, connection), transport, connection);
+            return new Line(nodesParser, login.on(connection), transport, connection);
         } catch (JedisConnectionException e) {
             ServerException told = told(transport, e);
             transport.close();
@@ -48,9 +61,8 @@ public final class Line implements AutoCloseable {
         }
     }
 
-    /** Returns the exchange that opened this connection. */
-    public Exchange exchange() {
-        return exchange;
+    ClusterNodesText nodesParser() {
+        return nodesParser;
     }
 
     public Endpoint server() {
@@ -134,7 +146,7 @@ public final class Line implements AutoCloseable {
     /** Jedis sends what was written when it reads; this one also when it is told to. */
     private static final class Pushed extends Connection {
         Pushed(Transport transport) {
-            super(transport::socket, Exchange.NOTHING_OF_ITS_OWN);
+            super(transport::socket, NOTHING_OF_ITS_OWN);
         }
 
         void push() {

@@ -54,7 +54,7 @@ final class Transport implements AutoCloseable {
             socket.setSoTimeout((int) readTimeout.toMillis());
             return new Transport(server, connectTimeout, raw, socket);
         } catch (IOException e) {
-            closeQuietly(raw);
+            Deadline.closeQuietly(raw);
             throw handshakeFailed(server, connectTimeout, e);
         }
     }
@@ -70,8 +70,8 @@ final class Transport implements AutoCloseable {
 
     @Override
     public void close() {
-        closeQuietly(socket);
-        closeQuietly(raw);
+        Deadline.closeQuietly(socket);
+        Deadline.closeQuietly(raw);
     }
 
     /**
@@ -100,10 +100,10 @@ final class Transport implements AutoCloseable {
             socket.connect(new InetSocketAddress(InetAddress.getByName(server.host()), server.port()), (int) timeout.toMillis());
             return socket;
         } catch (SocketTimeoutException e) {
-            closeQuietly(socket);
+            Deadline.closeQuietly(socket);
             throw unreachable(server, "did not accept a connection within " + timeout.toMillis() + " ms", e);
         } catch (IOException e) {
-            closeQuietly(socket);
+            Deadline.closeQuietly(socket);
             throw unreachable(server, "cannot be reached: " + e.getMessage(), e);
         }
     }
@@ -160,13 +160,5 @@ final class Transport implements AutoCloseable {
 
     private static ServerException unreachable(Endpoint server, String what, Throwable why) {
         return new ServerException(Kind.Unreachable, server + " " + what, why);
-    }
-
-    static void closeQuietly(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException ignored) {
-            // it is given up either way
-        }
     }
 }

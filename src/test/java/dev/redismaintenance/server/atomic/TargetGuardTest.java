@@ -18,7 +18,8 @@ class TargetGuardTest {
     private static final long MB = 1 << 20;
 
     private static void requireRoom(String policy, long megabytes) throws Exception {
-        try (FakeServer server = FakeServer.answering(words -> "+OK\r\n"); Line line = new Exchange(PATIENCE, PATIENCE).open(server.endpoint(ConnectionSettings.PLAIN))) {
+        try (FakeServer server = FakeServer.answering(words -> "+OK\r\n");
+                Line line = new Exchange(PATIENCE, PATIENCE).open(server.endpoint(ConnectionSettings.PLAIN))) {
             TargetGuard.requireRoom(line, InfoText.parse("used_memory_dataset:0\nused_memory:" + 5 * MB + "\nmaxmemory:" + 1000 * MB + "\nmaxmemory_policy:" + policy),
                     megabytes * MB, KeyLoss.NONE);
         }

@@ -69,7 +69,8 @@ class KeyByKeyMoveIT {
     @Core
     @Test
     void all_kinds_of_keys_arrive_as_they_were() throws Exception {
-        try (ThreePrimaries cluster = new ThreePrimaries(flavour); Line at = new Exchange(CONNECT, Duration.ofSeconds(20)).open(cluster.source.endpoint())) {
+        try (ThreePrimaries cluster = new ThreePrimaries(flavour);
+                Line at = new Exchange(CONNECT, Duration.ofSeconds(20)).open(cluster.source.endpoint())) {
             List<byte[]> keys = AllKinds.write(at, List.of(Tags.of(5), Tags.of(6), Tags.of(99)), flavour);
             cluster.fill(SlotRanges.of(100, 130), 50, 100);
             cluster.fill(SlotRanges.of(131, 131), 3000, 10);
@@ -375,7 +376,8 @@ class KeyByKeyMoveIT {
             assertEquals(new Reply.Text("OK"), asking(cluster, "SET", ThreePrimaries.key(3, 77), "left over").get(0));
             cluster.tell(cluster.target, "CLUSTER", "SETSLOT", "3", "STABLE");
             SlotRanges slots = SlotRanges.of(0, 9);
-            Inventory inventory = new KeyCount(new Exchange(CONNECT, READ)).count(cluster.source.endpoint(mover), cluster.id(cluster.source), slots, new Steps());
+            Inventory inventory = new KeyCount(new Exchange(CONNECT, READ))
+                    .count(cluster.source.endpoint(mover), cluster.id(cluster.source), slots, new Steps());
             assertEquals(9 * 5 + 6000, inventory.keys(slots));
 
             for (String right : List.of("restore-asking", "select", "migrate")) {

@@ -119,7 +119,8 @@ class DatabasesIT {
     @Test
     void key_by_key_the_keys_of_all_databases_move() throws Exception {
         fill();
-        assertAllMove(new KeyCount(new Exchange(CONNECT, READ)).count(cluster.source.endpoint(), cluster.id(cluster.source), SLOTS, new Steps()), keyByKey::move);
+        assertAllMove(new KeyCount(new Exchange(CONNECT, READ))
+                .count(cluster.source.endpoint(), cluster.id(cluster.source), SLOTS, new Steps()), keyByKey::move);
     }
 
     @Test
