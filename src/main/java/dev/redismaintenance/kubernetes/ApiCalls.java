@@ -55,7 +55,14 @@ public final class ApiCalls {
     public static void patch(KubernetesClient client, HasMetadata fields, ObjectMetaBuilder metadata)
             throws KubernetesException {
         fields.setMetadata(metadata.build());
-        call("patch", fields.getPlural(), () -> client.resource(fields).patch(MERGE));
+        var kind = client.resources(fields.getClass());
+        String namespace = fields.getMetadata().getNamespace();
+        var target = (namespace == null ? kind : kind.inNamespace(namespace))
+                .withName(fields.getMetadata().getName());
+        // with a text, fabric8 7.5.2 reads the object first; the overload for objects does not, which would change the
+        // permissions in use
+        String json = client.getKubernetesSerialization().asJson(fields);
+        call("patch", fields.getPlural(), () -> target.patch(MERGE, json));
     }
 
     public static ObjectMetaBuilder named(String namespace, String name) {

@@ -165,7 +165,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
                         : "the pod's node is in maintenance or not yet restored")
                 .endCondition().endStatus().build();
         try {
-            client.resource(patch).subresource("status").patch(STRATEGIC);
+            client.pods().inNamespace(namespace).withName(pod.name()).subresource("status")
+                    .patch(STRATEGIC, client.getKubernetesSerialization().asJson(patch));
         } catch (KubernetesClientException e) {
             if (!ApiCalls.podIsGone(e)) {
                 throw ApiCalls.failure("patch", "pods/status", e);
