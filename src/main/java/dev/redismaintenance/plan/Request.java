@@ -29,19 +29,6 @@ public record Request(String name, String uid, String podName, String reason, St
         NEVER
     }
 
-    /** Of a pod that goes with its machine. */
-    public Request(String name, String uid, String podName, String reason, String now, String since, boolean overwriteSnapshot,
-                   Optional<Boolean> demoteNode, boolean evictHaReplica, boolean skipShardsRestore) {
-        this(name, uid, podName, reason, now, since, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore, Scope.MACHINE,
-                Relief.ALWAYS, Optional.empty());
-    }
-
-    /** Of a pod that was not closed yet. */
-    public Request(String name, String uid, String podName, String reason, String now, boolean overwriteSnapshot,
-                   Optional<Boolean> demoteNode, boolean evictHaReplica, boolean skipShardsRestore) {
-        this(name, uid, podName, reason, now, now, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore);
-    }
-
     /** The same with another scope. */
     public Request in(Scope other) {
         return new Request(name, uid, podName, reason, now, since, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore, other,

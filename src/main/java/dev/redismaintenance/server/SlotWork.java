@@ -39,11 +39,6 @@ public interface SlotWork {
         public Order {
             witnesses = List.copyOf(witnesses);
         }
-
-        /** No key may be lost, and the source has room for a fork. */
-        public Order(Transfer transfer, Endpoint source, Endpoint target, List<Endpoint> witnesses, Optional<Inventory> inventory) {
-            this(transfer, source, target, witnesses, inventory, KeyLoss.NONE, true);
-        }
     }
 
     /** How the work is followed and stopped. Called from the worker's threads. */

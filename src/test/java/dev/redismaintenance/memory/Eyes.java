@@ -75,7 +75,7 @@ final class Eyes {
         rows.add(row(node, node.claim(), Optional.of(node), node.told()));
         node.known.values().forEach(claim -> rows.add(row(node, claim, bus.node(claim.id()), claim.ip())));
         bus.nodes().stream().filter(other -> other != node && !node.known.containsKey(other.id) && bus.meets(node, other))
-                .forEach(other -> rows.add(new NodeRow(handshakeId(other), new Address(other.ip, MemoryNode.PORT),
+                .forEach(other -> rows.add(Values.nodeRow(handshakeId(other), new Address(other.ip, MemoryNode.PORT),
                         Set.of("master", "handshake"), Optional.empty(), 0, true, SlotRanges.NONE, Set.of())));
         return rows;
     }
@@ -97,7 +97,7 @@ final class Eyes {
         if (claim.noFailover()) {
             flags.add("nofailover");
         }
-        return new NodeRow(claim.id(), new Address(ip, MemoryNode.PORT), Set.copyOf(flags), claim.primary(), claim.epoch(),
+        return Values.nodeRow(claim.id(), new Address(ip, MemoryNode.PORT), Set.copyOf(flags), claim.primary(), claim.epoch(),
                 myself || node.filter(n -> n.up && bus.linked(eyes, n)).isPresent(), eyes.owners().getOrDefault(claim.id(), SlotRanges.NONE),
                 myself ? Set.copyOf(eyes.openSlots) : Set.of());
     }

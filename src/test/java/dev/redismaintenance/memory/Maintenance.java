@@ -26,28 +26,28 @@ public final class Maintenance {
     }
 
     public Maintenance demoteNode(boolean demote) {
-        return with(new Request(request.name(), request.uid(), request.podName(), request.reason(), request.now(),
+        return with(Values.request(request.name(), request.uid(), request.podName(), request.reason(), request.now(),
                 request.overwriteSnapshot(), Optional.of(demote), request.evictHaReplica(), request.skipShardsRestore()));
     }
 
     public Maintenance evictHaReplica(boolean evict) {
-        return with(new Request(request.name(), request.uid(), request.podName(), request.reason(), request.now(),
+        return with(Values.request(request.name(), request.uid(), request.podName(), request.reason(), request.now(),
                 request.overwriteSnapshot(), request.demoteNode(), evict, request.skipShardsRestore()));
     }
 
     public Maintenance overwriteSnapshot() {
-        return with(new Request(request.name(), request.uid(), request.podName(), request.reason(), request.now(),
+        return with(Values.request(request.name(), request.uid(), request.podName(), request.reason(), request.now(),
                 true, request.demoteNode(), request.evictHaReplica(), request.skipShardsRestore()));
     }
 
     public Maintenance skipShardsRestore() {
-        return with(new Request(request.name(), request.uid(), request.podName(), request.reason(), request.now(),
+        return with(Values.request(request.name(), request.uid(), request.podName(), request.reason(), request.now(),
                 request.overwriteSnapshot(), request.demoteNode(), request.evictHaReplica(), true));
     }
 
     /** As its status has noted. */
     public Maintenance closedSince(String since) {
-        return with(new Request(request.name(), request.uid(), request.podName(), request.reason(), request.now(), since,
+        return with(Values.request(request.name(), request.uid(), request.podName(), request.reason(), request.now(), since,
                 request.overwriteSnapshot(), request.demoteNode(), request.evictHaReplica(), request.skipShardsRestore()));
     }
 

@@ -125,7 +125,7 @@ public final class Simulation {
 
     /** A new NodeMaintenance, {@code mode: On}, everything else as it is by default. */
     public Maintenance ask(String name, String pod) {
-        Maintenance maintenance = new Maintenance(maintenances.size(), new Request(name, name + "-uid", pod, "kernel patch", "2025-11-22T20:00:00Z",
+        Maintenance maintenance = new Maintenance(maintenances.size(), Values.request(name, name + "-uid", pod, "kernel patch", "2025-11-22T20:00:00Z",
                 false, Optional.empty(), true, false));
         maintenances.add(maintenance);
         return maintenance;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.SlotWork.Order;
 import dev.redismaintenance.server.client.JedisSlotWork;
@@ -84,7 +85,7 @@ class AtomicTlsIT {
             ThreePrimaries.eventually("the replica knows", () -> SLOTS.minus(cluster.slots(replica, cluster.target)).isEmpty());
             assertEquals(0, keys(cluster, cluster.source));
 
-            work.move(new Order(new Transfer(cluster.id(cluster.target), cluster.id(cluster.source), SLOTS), cluster.target.endpoint(operator),
+            work.move(Values.order(new Transfer(cluster.id(cluster.target), cluster.id(cluster.source), SLOTS), cluster.target.endpoint(operator),
                     cluster.source.endpoint(operator), List.of(cluster.witness.endpoint(operator)), Optional.empty()), new Steps());
             assertEquals(ThreePrimaries.OF_SOURCE, cluster.own(cluster.source).slots());
             assertEquals(KEYS, keys(cluster, cluster.source));

@@ -10,7 +10,7 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.ReplicaLink;
 import dev.redismaintenance.cluster.slots.Transfer;
-import dev.redismaintenance.server.SlotWork.Order;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.keybykey.KeyByKeyMove;
 import dev.redismaintenance.server.slots.KeyCount;
@@ -58,7 +58,7 @@ class Ipv6IT {
             NodeId source = own(a).id();
             NodeId target = own(b).id();
             Exchange exchange = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(3));
-            new KeyByKeyMove(exchange).move(new Order(new Transfer(source, target, SlotRanges.of(5, 7)), a.endpoint(), b.endpoint(),
+            new KeyByKeyMove(exchange).move(Values.order(new Transfer(source, target, SlotRanges.of(5, 7)), a.endpoint(), b.endpoint(),
                     List.of(), Optional.of(new KeyCount(exchange).count(a.endpoint(), source, SlotRanges.of(5, 7), new Steps()))),
                     new Steps());
             assertEquals(50, servers.keysInSlot(b.endpoint(), 5));

@@ -14,6 +14,7 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.ground.Traffic;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.keybykey.KeyByKeyMove;
 import dev.redismaintenance.server.reply.InfoText;
@@ -250,7 +251,7 @@ class KeyByKeyTroubleIT {
             failOver(cluster, heir);
             ThreePrimaries.eventually("the source has heard", () -> cluster.slots(cluster.source, heir).count() > 4000);
 
-            mover.move(new SlotWork.Order(new Transfer(cluster.id(cluster.source), cluster.id(heir), slots), cluster.source.endpoint(), heir.endpoint(),
+            mover.move(Values.order(new Transfer(cluster.id(cluster.source), cluster.id(heir), slots), cluster.source.endpoint(), heir.endpoint(),
                     List.of(cluster.witness.endpoint()), Optional.empty()), new Steps());
 
             assertFinished(cluster, slots, heir);

@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.SlotWork.Order;
 import dev.redismaintenance.server.keybykey.ForeignKeys;
 import dev.redismaintenance.server.reply.ClusterNodesText;
@@ -136,7 +137,7 @@ public final class ThreePrimaries implements AutoCloseable {
     }
 
     public Order order(LocalServer from, SlotRanges slots, ConnectionSettings as, Optional<Inventory> inventory) {
-        return new Order(new Transfer(id(from), id(target), slots), from.endpoint(as), target.endpoint(as), List.of(witness.endpoint(as)), inventory);
+        return Values.order(new Transfer(id(from), id(target), slots), from.endpoint(as), target.endpoint(as), List.of(witness.endpoint(as)), inventory);
     }
 
     /** Fills some keys into each of the slots. */

@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.memory.Values;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Is a snapshot that people write by hand read, or is it said what is wrong with it? */
 class SnapshotTextTest {
     private static final NodeId NODE = new NodeId("a".repeat(40));
-    private static final Placement PLACEMENT = new Placement(NODE, "cache-1", "uid", "patch", "2026-01-31T08:00:00Z", "kernel patch", "valkey 9.1.2", 6, 100, List.of(),
+    private static final Placement PLACEMENT = Values.placement(NODE, "cache-1", "uid", "patch", "2026-01-31T08:00:00Z", "kernel patch", "valkey 9.1.2", 6, 100, List.of(),
             Map.of(NODE, new Position(NODE, "cache-1", Optional.of("worker-1"), new Address("10.0.0.1", 6379), Role.PRIMARY, Optional.empty(), SlotRanges.of(0, 5460), 1)),
             Map.of(NODE, Map.of("cluster-replica-no-failover", "no")));
 
@@ -121,7 +122,7 @@ class SnapshotTextTest {
                 at("cache-0", "b", Role.PRIMARY, SlotRanges.of(0, 5460)),
                 at("cache-2", "c", Role.PRIMARY, SlotRanges.of(10923, 16383)), at("cache-4", "d", Role.REPLICA, SlotRanges.NONE))
                 .collect(Collectors.toMap(Position::id, p -> p));
-        return SnapshotText.write(new Placement(NODE, "cache-1", "uid", "patch", "2026-01-31T08:00:00Z", "", "valkey 9.1.2", 6, 100,
+        return SnapshotText.write(Values.placement(NODE, "cache-1", "uid", "patch", "2026-01-31T08:00:00Z", "", "valkey 9.1.2", 6, 100,
                 List.of(), all, PLACEMENT.settings()));
     }
 

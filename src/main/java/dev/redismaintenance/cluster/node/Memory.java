@@ -16,11 +16,6 @@ public record Memory(long dataset, long used, long limit, double evictable) {
     /** The same where it evicts: it would drop keys in silence (measured: 71,070 of 99,981 keys lost on a full one). */
     public static final double BELOW_EVICTION = 1.25;
 
-    /** Of a server that evicts nothing. */
-    public Memory(long dataset, long used, long limit) {
-        this(dataset, used, limit, 0);
-    }
-
     /**
      * What slots may fill where keys may be lost. A server that evicts nothing refuses every write when it is full, so a tenth is left to
      * clients, which write what they miss.

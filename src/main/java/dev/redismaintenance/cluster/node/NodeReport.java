@@ -41,11 +41,6 @@ public record NodeReport(String flavour, String version, String runId, boolean s
                 Persistence.SOUND);
     }
 
-    public NodeReport(String flavour, String version, String runId, boolean stateOk, long currentEpoch, long keys, boolean loading,
-                      Replication replication, Memory memory, Map<String, String> settings, List<NodeRow> rows) {
-        this(flavour, version, runId, stateOk, currentEpoch, keys, loading, replication, memory, settings, rows, MoveWay.KEY_BY_KEY, List.of());
-    }
-
     /** The same server with another value of a setting. */
     public NodeReport with(String setting, String value) {
         Map<String, String> changed = new TreeMap<>(settings);

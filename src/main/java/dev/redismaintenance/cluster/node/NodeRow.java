@@ -23,11 +23,6 @@ public record NodeRow(NodeId id, Address address, Set<String> flags, Optional<No
     /** What servers add to the client port where nobody says otherwise. */
     public static final int BUS = 10_000;
 
-    public NodeRow(NodeId id, Address address, Set<String> flags, Optional<NodeId> primary, long configEpoch,
-                   boolean linkUp, SlotRanges slots, Set<String> openSlots) {
-        this(id, address, flags, primary, configEpoch, linkUp, slots, openSlots, address.port() + BUS, "");
-    }
-
     NodeRow at(String host) {
         return new NodeRow(id, new Address(host, address.port()), flags, primary, configEpoch, linkUp, slots, openSlots, busPort, hostname);
     }

@@ -38,12 +38,6 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
                 inService, reach, revision, List.of());
     }
 
-    public PodFacts(String name, String uid, Optional<String> ip, Optional<String> kubernetesNode, Optional<String> zone,
-                    boolean nodeClosed, boolean running, boolean ready, boolean terminating, List<String> volumes, Optional<Mark> mark) {
-        this(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, 0, Optional.empty(),
-                InServiceGate.NOT_DECLARED, Reach.UNKNOWN, Optional.empty());
-    }
-
     /** The same pod with this mark, or without one; its readiness gate follows the mark. */
     public PodFacts marked(Optional<Mark> newMark) {
         InServiceGate asMarked = newMark.isPresent() ? InServiceGate.OUT_OF_SERVICE : InServiceGate.IN_SERVICE;

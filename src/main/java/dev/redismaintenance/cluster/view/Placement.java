@@ -52,12 +52,6 @@ public record Placement(NodeId node, String podName, String activation, String t
                 afterwards, Optional.empty());
     }
 
-    public Placement(NodeId node, String podName, String activation, String takenBy, String takenAt, String reason,
-                     String server, long currentEpoch, long dataBytes, List<String> volumes,
-                     Map<NodeId, Position> positions, Map<NodeId, Map<String, String>> settings) {
-        this(node, podName, activation, takenBy, takenAt, reason, server, currentEpoch, dataBytes, volumes, positions, settings, false, Map.of());
-    }
-
     /**
      * How the cluster stands now; with the settings of every node, since any may come to be lent or to be the shard's primary.
      *

@@ -12,13 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads the input of automatic maintenance from the informers alone: the opt-in annotations and the Kubernetes Nodes. */
-public final class DrainSource {
-    private final Informers informers;
-
-    public DrainSource(Informers informers) {
-        this.informers = informers;
-    }
-
+public record DrainSource(Informers informers) {
     /** Returns the pods that have the annotation, by namespace. */
     public Map<String, Set<String>> askingPods() {
         return informers.pods().names(pod -> pod.reach().automatic());

@@ -291,6 +291,9 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
             Lease written = create ? resource.create() : resource.update();
             return written != null;
         } catch (KubernetesClientException e) {
+            if (create && e.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+                throw KubernetesException.inEndingNamespace("namespace " + namespace + " no longer exists", e);
+            }
             if (e.getCode() != HttpURLConnection.HTTP_CONFLICT && e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw ApiCalls.failure(create ? "create" : "update", "leases.coordination.k8s.io", e);
             }

@@ -32,17 +32,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Carries out one step: a few calls, none of which waits for an outcome. Whether it worked shows the next look. */
-public final class StepRunner {
-    private final Kubernetes kubernetes;
-    private final Servers servers;
-    private final OperatorMemory memory;
-
-    public StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory memory) {
-        this.kubernetes = kubernetes;
-        this.servers = servers;
-        this.memory = memory;
-    }
-
+public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory memory) {
     public void run(Step step, NodeMaintenance resource, Request request, Observation seen, Instant now) throws KubernetesException,
             ServerException {
         String namespace = resource.getMetadata().getNamespace();

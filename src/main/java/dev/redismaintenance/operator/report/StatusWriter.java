@@ -16,14 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes a status, with the events that its change makes, when it differs from the one that stands. */
-public final class StatusWriter {
+public record StatusWriter(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(StatusWriter.class);
-
-    private final Kubernetes kubernetes;
-
-    public StatusWriter(Kubernetes kubernetes) {
-        this.kubernetes = kubernetes;
-    }
 
     /** @return whether it stands; one that is against the schema is told by an event, and who leaves goes on without it */
     public boolean write(NodeMaintenance resource, NodeMaintenanceStatus status, ReportedErrors errors) throws KubernetesException {

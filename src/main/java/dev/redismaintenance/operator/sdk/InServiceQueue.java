@@ -7,11 +7,9 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,15 +53,6 @@ final class InServiceQueue {
         } else if (!executor.isShutdown() && states.putIfAbsent(pod, State.QUEUED) == null) {
             executor.execute(() -> run(pod));
         }
-    }
-
-    /** Adds all given pods again at every interval, in case a change was lost. */
-    void repeat(Supplier<Map<String, Set<String>>> byNamespace, Duration interval) {
-        executor.scheduleWithFixedDelay(
-                () -> byNamespace.get().forEach((namespace, pods) -> pods.forEach(pod -> add(namespace, pod))),
-                interval.toMillis(),
-                interval.toMillis(),
-                TimeUnit.MILLISECONDS);
     }
 
     synchronized void stop() {

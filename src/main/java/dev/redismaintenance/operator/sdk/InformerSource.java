@@ -24,8 +24,6 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
     /** The start waits this long for the first lists. Until they are complete, reconciliations list for themselves. */
     private static final Duration FIRST_LISTS = Duration.ofSeconds(5);
 
-    private static final Duration ALL_GATES_AGAIN = Duration.ofMinutes(10);
-
     private final Informers informers;
     private final InServiceQueue gates;
     private volatile Optional<InformerWrappingEventSourceHealthIndicator<?>> maintenances = Optional.empty();
@@ -42,6 +40,11 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
         return this;
     }
 
+    /** Checks all readiness gates again, in case a change was lost. */
+    void checkAllGates() {
+        informers.gatedPods().forEach((namespace, pods) -> pods.forEach(pod -> gates.add(namespace, pod)));
+    }
+
     @Override
     public void start() {
         super.start();
@@ -50,7 +53,6 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        gates.repeat(informers::gatedPods, ALL_GATES_AGAIN);
     }
 
     @Override

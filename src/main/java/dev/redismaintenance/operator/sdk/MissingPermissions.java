@@ -18,16 +18,8 @@ import org.slf4j.LoggerFactory;
  * Who is told of a missing permission that no status tells of? What the loop needs for its own work it tells in the status; what it needs
  * to write that, and what the SDK needs to begin and to end, is told by an event of the resource, and in the log.
  */
-public final class MissingPermissions {
+public record MissingPermissions(Kubernetes kubernetes, OperatorMemory memory) {
     private static final Logger LOG = LoggerFactory.getLogger(MissingPermissions.class);
-
-    private final Kubernetes kubernetes;
-    private final OperatorMemory memory;
-
-    public MissingPermissions(Kubernetes kubernetes, OperatorMemory memory) {
-        this.kubernetes = kubernetes;
-        this.memory = memory;
-    }
 
     /** A reconciliation of the resource has failed, and will be tried again. */
     public void failed(HasMetadata resource, Exception failure) {

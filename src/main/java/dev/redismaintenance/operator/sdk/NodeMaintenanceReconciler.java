@@ -39,6 +39,7 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     public static final String NAME = "nodemaintenance";
     /** Deletion waits until the node has left maintenance. */
     public static final String FINALIZER = "redis-maintenance.dev/restore";
+    private static final Duration SWEEP = Duration.ofMinutes(10);
 
     private final MaintenanceLoop loop;
     private final InformerSource informers;
@@ -59,8 +60,9 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
      */
     @Override
     public List<EventSource<?, NodeMaintenance>> prepareEventSources(EventSourceContext<NodeMaintenance> context) {
+        timer.every(SWEEP, "the check of all readiness gates", informers::checkAllGates);
         return List.of(new RecheckTrigger(timer, Duration.ofSeconds(1), "ready-check", () -> loop.disturbed().stream()),
-                new RecheckTrigger(timer, Duration.ofMinutes(10), "sweep", context.getPrimaryCache()::keys), informers.of(context));
+                new RecheckTrigger(timer, SWEEP, "sweep", context.getPrimaryCache()::keys), informers.of(context));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.memory.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** When is a replica good enough? */
 class InSyncTest {
     private static NodeReport report(boolean loading, long keys, Replication replication) {
-        return new NodeReport("valkey", "9.1.2", "run", true, 1, keys, loading, replication, new Memory(0, 0, 0), Map.of(), List.of());
+        return Values.nodeReport("valkey", "9.1.2", "run", true, 1, keys, loading, replication, Values.memory(0, 0, 0), Map.of(), List.of());
     }
 
     private static NodeReport primary(long offset, long bytesPerSecond) {

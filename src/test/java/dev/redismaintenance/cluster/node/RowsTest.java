@@ -9,6 +9,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.memory.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +26,7 @@ class RowsTest {
     }
 
     private static NodeRow row(NodeId id, String... flags) {
-        return new NodeRow(id, new Address("10.0.0.1", 6379), Set.of(flags), Optional.empty(), 1, true, SlotRanges.NONE, Set.of());
+        return Values.nodeRow(id, new Address("10.0.0.1", 6379), Set.of(flags), Optional.empty(), 1, true, SlotRanges.NONE, Set.of());
     }
 
     @Test

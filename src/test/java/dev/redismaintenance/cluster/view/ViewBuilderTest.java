@@ -14,6 +14,7 @@ import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.memory.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,7 +71,7 @@ class ViewBuilderTest {
         simulation.cluster().kill("cache-3");
         assertEquals(Optional.of("cache-3"), simulation.view().member(simulation.cluster().id("cache-3")).flatMap(Member::pod).map(PodFacts::name));
         NodeId id = simulation.cluster().id("cache-3");
-        PodFacts away = new PodFacts("cache-3", "uid", Optional.empty(), Optional.of("worker-3"), Optional.empty(), false, false, false, false, List.of(), Optional.empty());
+        PodFacts away = Values.podFacts("cache-3", "uid", Optional.empty(), Optional.of("worker-3"), Optional.empty(), false, false, false, false, List.of(), Optional.empty());
         List<Probe> probes = new java.util.ArrayList<>(List.of(Probe.silent(away, "no address yet")));
         simulation.pods().all().stream().filter(p -> !p.name().equals("cache-3"))
                 .forEach(p -> probes.add(Probe.answered(p, simulation.view().ofPod(p.name()).orElseThrow().report().orElseThrow())));

@@ -10,7 +10,6 @@ import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Replication;
@@ -19,6 +18,7 @@ import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
@@ -109,7 +109,7 @@ class CensusTest {
         pods.addAll(List.of(pod("a-0", "10.0.0.1", "worker-1", "a", port(6379)), pod("a-1", "10.0.0.2", NODE, "a", port(6379)),
                 pod("web", "10.0.0.9", NODE, "web", Listening.UNSAID), pod("store", "10.0.0.4", "worker-1", "store", RUNS)));
         NodeRow dead = row(7, "10.0.0.77", "master", "fail");
-        NodeRow stale = new NodeRow(dead.id(), dead.address(), dead.flags(), Optional.empty(), 7, false, SlotRanges.NONE, Set.of());
+        NodeRow stale = Values.nodeRow(dead.id(), dead.address(), dead.flags(), Optional.empty(), 7, false, SlotRanges.NONE, Set.of());
         listen("10.0.0.1:6379", row(1, "10.0.0.1", "master"), row(2, "10.0.0.2", "master"), stale);
         listen("10.0.0.2:6379", row(2, "10.0.0.2", "master"), row(1, "10.0.0.1", "master"), stale);
         silent.add("10.0.0.9:6379");
@@ -159,13 +159,13 @@ class CensusTest {
     private void listen(String where, NodeRow... rows) {
         NodeRow own = rows[0];
         List<NodeRow> all = new ArrayList<>(List.of(rows));
-        all.set(0, new NodeRow(own.id(), own.address(), Set.of("myself", "master"), own.primary(), own.configEpoch(), true, own.slots(), own.openSlots()));
-        listening.put(where, new NodeReport("valkey", "9.1.2", "run", true, 1, 0, false, new Replication(Role.PRIMARY, true, false, 0, 0, 0, 0, List.of()),
-                new Memory(0, 0, 0), Map.of(), all));
+        all.set(0, Values.nodeRow(own.id(), own.address(), Set.of("myself", "master"), own.primary(), own.configEpoch(), true, own.slots(), own.openSlots()));
+        listening.put(where, Values.nodeReport("valkey", "9.1.2", "run", true, 1, 0, false, new Replication(Role.PRIMARY, true, false, 0, 0, 0, 0, List.of()),
+                Values.memory(0, 0, 0), Map.of(), all));
     }
 
     private static NodeRow row(int node, String host, String... flags) {
-        return new NodeRow(new NodeId("%040d".formatted(node)), new Address(host, 6379), Set.of(flags), Optional.empty(), node, true, SlotRanges.of(node, node), Set.of());
+        return Values.nodeRow(new NodeId("%040d".formatted(node)), new Address(host, 6379), Set.of(flags), Optional.empty(), node, true, SlotRanges.of(node, node), Set.of());
     }
 
     private static Listening port(int port) {

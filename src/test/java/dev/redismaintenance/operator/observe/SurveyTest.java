@@ -8,7 +8,6 @@ import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Replication;
@@ -17,6 +16,7 @@ import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.ViewBuilder;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -264,8 +264,8 @@ class SurveyTest {
     }
 
     private void listen(String where, int node, NodeRow... rows) {
-        listening.put(where, new NodeReport("valkey", "9.1.2", "run", true, 1, 0, false, new Replication(Role.PRIMARY, true, false, 0, 0, 0, 0, List.of()),
-                new Memory(0, 0, 0), Map.of(), List.of(rows).stream().map(r -> r.id().equals(id(node)) ? myself(r) : r).toList()));
+        listening.put(where, Values.nodeReport("valkey", "9.1.2", "run", true, 1, 0, false, new Replication(Role.PRIMARY, true, false, 0, 0, 0, 0, List.of()),
+                Values.memory(0, 0, 0), Map.of(), List.of(rows).stream().map(r -> r.id().equals(id(node)) ? myself(r) : r).toList()));
     }
 
     private static NodeRow myself(NodeRow r) {

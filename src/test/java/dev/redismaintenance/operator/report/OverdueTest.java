@@ -10,6 +10,7 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.operator.observe.MachineObservation;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.plan.Decision;
@@ -40,7 +41,7 @@ class OverdueTest {
     }
 
     private static NodeMaintenanceStatus status(Optional<String> since, String now) {
-        Optional<PodFacts> pod = since.map(at -> new PodFacts("cache-2", "u", Optional.empty(), Optional.empty(), Optional.empty(), false, true, true, false,
+        Optional<PodFacts> pod = since.map(at -> Values.podFacts("cache-2", "u", Optional.empty(), Optional.empty(), Optional.empty(), false, true, true, false,
                 List.of(), Optional.of(new Mark("patch", "kernel patch", at, "snapshot", false))));
         Situation situation = Situation.NOTHING_SEEN.with(TargetNode.NOBODY.in(pod));
         return StatusReport.of(resource(), situation, PodDecision.of(new Decision.Wait(Reason.WaitingForPod, "waits", List.of())),

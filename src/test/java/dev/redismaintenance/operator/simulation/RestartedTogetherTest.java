@@ -10,6 +10,7 @@ import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.StepRunner;
 import dev.redismaintenance.operator.observe.Observation;
@@ -120,7 +121,7 @@ class RestartedTogetherTest {
         NodeMaintenance resource = new NodeMaintenance();
         resource.setMetadata(new ObjectMetaBuilder().withName("patch").withNamespace(InMemoryKubernetes.NAMESPACE).withUid("u").build());
         resource.setSpec(new NodeMaintenanceSpec());
-        Request request = new Request("patch", "u", "cache-1", "", "2026-01-01T00:00:00Z", false, Optional.empty(), true, false);
+        Request request = Values.request("patch", "u", "cache-1", "", "2026-01-01T00:00:00Z", false, Optional.empty(), true, false);
         ServerException refused = assertThrows(ServerException.class, () -> runner.run(new Step.Meet(world.cluster.id("cache-0"), meant, ip, 6379, 16379), resource, request,
                 seen, Instant.parse("2026-01-01T00:00:00Z")));
         assertTrue(refused.getMessage().contains("is no longer node " + meant.brief()), refused.getMessage());

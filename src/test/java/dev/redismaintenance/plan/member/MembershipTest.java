@@ -19,6 +19,7 @@ import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -121,7 +122,7 @@ class MembershipTest {
     private static NodeReport ownRow(NodeReport r, Address address, int busPort) {
         List<NodeRow> rows = r.rows().stream().map(row -> !row.myself() ? row : new NodeRow(row.id(), address, row.flags(), row.primary(), row.configEpoch(), true, row.slots(),
                 row.openSlots(), busPort, "")).toList();
-        return new NodeReport(r.flavour(), r.version(), r.runId(), r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), r.replication(), r.memory(), r.settings(), rows);
+        return Values.nodeReport(r.flavour(), r.version(), r.runId(), r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), r.replication(), r.memory(), r.settings(), rows);
     }
 
     private static PodFacts withIps(PodFacts p, String... ips) {

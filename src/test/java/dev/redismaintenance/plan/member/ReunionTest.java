@@ -17,6 +17,7 @@ import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Ready;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.PlannersPropertyTest;
 import dev.redismaintenance.plan.Reason;
@@ -144,7 +145,7 @@ class ReunionTest {
     }
 
     private static NodeReport at(String host, NodeReport r) {
-        List<NodeRow> rows = r.rows().stream().map(row -> new NodeRow(row.id(), new Address(host, row.address().port()), row.flags(), row.primary(), row.configEpoch(),
+        List<NodeRow> rows = r.rows().stream().map(row -> Values.nodeRow(row.id(), new Address(host, row.address().port()), row.flags(), row.primary(), row.configEpoch(),
                 row.linkUp(), row.slots(), row.openSlots())).toList();
         return new NodeReport(r.flavour(), r.version(), r.runId(), r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), r.replication(), r.memory(), r.settings(), rows, r.way(), r.jobs());
     }

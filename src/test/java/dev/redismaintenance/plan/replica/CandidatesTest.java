@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.memory.Values;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ class CandidatesTest {
         Replication said = r.replication();
         List<ReplicaLink> links = said.replicas().stream().map(l -> new ReplicaLink(new Address("name-" + said.replicas().indexOf(l) + ".example", 6379),
                 said.replicas().indexOf(l) < online, l.offset(), l.lagSeconds())).toList();
-        return new NodeReport(r.flavour(), r.version(), r.runId(), r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), new Replication(said.role(), said.linkUp(), said.syncing(),
+        return Values.nodeReport(r.flavour(), r.version(), r.runId(), r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), new Replication(said.role(), said.linkUp(), said.syncing(),
                 said.offset(), said.syncReadBytes(), said.syncTotalBytes(), said.outputBytesPerSecond(), links), r.memory(), r.settings(), r.rows());
     }
 }

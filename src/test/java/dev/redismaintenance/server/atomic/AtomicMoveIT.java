@@ -13,6 +13,7 @@ import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.AnyData;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Flavour;
@@ -131,7 +132,7 @@ class AtomicMoveIT {
     }
 
     private Order order(LocalServer from, LocalServer to, SlotRanges slots) throws ServerException {
-        return new Order(new Transfer(id(from), id(to), slots), from.endpoint(OPERATOR), to.endpoint(OPERATOR), List.of(), Optional.empty());
+        return Values.order(new Transfer(id(from), id(to), slots), from.endpoint(OPERATOR), to.endpoint(OPERATOR), List.of(), Optional.empty());
     }
 
     private SlotRanges owned(LocalServer server) throws ServerException {

@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.AnyData;
 import dev.redismaintenance.server.Flavour;
 import dev.redismaintenance.server.KeyByKey;
@@ -96,7 +97,7 @@ class RedisAtomicMoveIT {
             Transfer home =
                     new Transfer(cluster.id(cluster.target), cluster.id(cluster.source), ThreePrimaries.OF_SOURCE);
             work.move(
-                    new Order(home, cluster.target.endpoint(), cluster.source.endpoint(), List.of(), Optional.empty()),
+                    Values.order(home, cluster.target.endpoint(), cluster.source.endpoint(), List.of(), Optional.empty()),
                     back);
             writer.stopAndCheck();
         }
@@ -123,7 +124,7 @@ class RedisAtomicMoveIT {
         Transfer transfer = new Transfer(cluster.id(cluster.source), cluster.id(empty), ThreePrimaries.OF_SOURCE);
         // an empty target that is to get all slots gets a single one first
         Steps steps = new Steps(one -> cluster.tell(empty, "CONFIG", "SET", "maxmemory", "1mb"));
-        Order order = new Order(transfer, cluster.source.endpoint(), empty.endpoint(), List.of(), Optional.empty());
+        Order order = Values.order(transfer, cluster.source.endpoint(), empty.endpoint(), List.of(), Optional.empty());
         Refused.as(Kind.OutOfMemory, () -> work.move(order, steps), empty.address(), "raise its maxmemory");
         assertEquals(SlotRanges.of(0, 0), steps.moved);
         assertEquals(10_000, all(cluster.source) + all(empty));

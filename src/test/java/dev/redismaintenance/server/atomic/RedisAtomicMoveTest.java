@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.Refused;
 import dev.redismaintenance.server.ScriptedRedis;
 import dev.redismaintenance.server.ServerException;
@@ -45,7 +46,7 @@ class RedisAtomicMoveTest {
     }
 
     private Order order(SlotRanges slots) {
-        return new Order(new Transfer(ScriptedRedis.SOURCE, ScriptedRedis.TARGET, slots), redis.source(), redis.target(), List.of(), Optional.empty());
+        return Values.order(new Transfer(ScriptedRedis.SOURCE, ScriptedRedis.TARGET, slots), redis.source(), redis.target(), List.of(), Optional.empty());
     }
 
     private void move(SlotRanges slots, BooleanSupplier stopped) throws ServerException {

@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.SlotWork.Order;
@@ -24,7 +25,7 @@ class UnderWayTest {
     private final UnderWay underWay = new UnderWay();
 
     private static Order order(NodeId from, NodeId to, int first) {
-        return new Order(new Transfer(from, to, SlotRanges.of(first, first + 9)), SOMEWHERE, SOMEWHERE, List.of(), Optional.empty());
+        return Values.order(new Transfer(from, to, SlotRanges.of(first, first + 9)), SOMEWHERE, SOMEWHERE, List.of(), Optional.empty());
     }
 
     @Test

@@ -16,6 +16,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.ground.Traffic;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.AllKinds;
 import dev.redismaintenance.server.Certificates;
 import dev.redismaintenance.server.ConnectionSettings;
@@ -274,7 +275,7 @@ class KeyByKeyMoveIT {
             SlotRanges slots = SlotRanges.of(0, 10);
             cluster.fill(slots, 3, 10);
             Order order = cluster.order(slots);
-            mover.move(new Order(order.transfer(), order.source(), order.target(), List.of(order.target(), cluster.witness.endpoint()), Optional.empty()), new Steps());
+            mover.move(Values.order(order.transfer(), order.source(), order.target(), List.of(order.target(), cluster.witness.endpoint()), Optional.empty()), new Steps());
             assertMoved(cluster, slots);
             assertEquals(33, slots.stream().mapToLong(slot -> cluster.keys(cluster.target, slot)).sum());
         }
@@ -347,7 +348,7 @@ class KeyByKeyMoveIT {
             mover.move(cluster.order(SlotRanges.of(0, 8181)), new Steps());
             cluster.fill(SlotRanges.of(8182, 8191), 2, 10);
             Transfer rest = new Transfer(cluster.id(cluster.source), cluster.id(empty), SlotRanges.of(8182, 8191));
-            mover.move(new Order(rest, cluster.source.endpoint(), empty.endpoint(), List.of(cluster.target.endpoint(), cluster.witness.endpoint()), Optional.empty()), new Steps());
+            mover.move(Values.order(rest, cluster.source.endpoint(), empty.endpoint(), List.of(cluster.target.endpoint(), cluster.witness.endpoint()), Optional.empty()), new Steps());
             assertEquals(rest.slots(), cluster.own(empty).slots());
             ThreePrimaries.eventually("the source knows it", () -> cluster.own(cluster.source).slots().isEmpty());
             assertEquals(Role.PRIMARY, cluster.own(cluster.source).role());

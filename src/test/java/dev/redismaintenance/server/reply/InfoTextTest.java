@@ -10,6 +10,7 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.ReplicaLink;
 import dev.redismaintenance.cluster.node.Replication;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.Fixtures;
 import dev.redismaintenance.server.Flavour;
 import java.util.List;
@@ -84,7 +85,7 @@ class InfoTextTest {
 
     @Test
     void less_than_no_data_is_none() {
-        assertEquals(new Memory(0, 1000, 0), InfoText.parse("used_memory:1000\nused_memory_dataset:18446744073709432612\n").memory());
+        assertEquals(Values.memory(0, 1000, 0), InfoText.parse("used_memory:1000\nused_memory_dataset:18446744073709432612\n").memory());
     }
 
     @Test

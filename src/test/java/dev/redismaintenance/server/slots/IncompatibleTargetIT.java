@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.Flavour;
 import dev.redismaintenance.server.LocalServer;
 import dev.redismaintenance.server.Refused;
@@ -59,7 +60,7 @@ class IncompatibleTargetIT {
                         client.askAll(List.of(Line.words("ASKING"), Line.words("SET", key(2, 100), "new")))
                                 .get(1));
             }
-            Order order = new Order(
+            Order order = Values.order(
                     new Transfer(cluster.id(cluster.source), cluster.id(target), SLOTS),
                     cluster.source.endpoint(),
                     target.endpoint(),

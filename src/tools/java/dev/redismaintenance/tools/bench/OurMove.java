@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
@@ -123,7 +124,7 @@ final class OurMove implements Contender {
         List<Endpoint> witnesses = stage.primaries().stream().filter(seat -> !seat.equals(part.from()) && !seat.equals(part.to()))
                 .map(Seat::endpoint).toList();
         Transfer transfer = new Transfer(part.from().id(), part.to().id(), part.slots());
-        work.move(new SlotWork.Order(transfer, part.from().endpoint(), part.to().endpoint(), witnesses,
+        work.move(Values.order(transfer, part.from().endpoint(), part.to().endpoint(), witnesses,
                 Optional.of(inventory)), new Untold());
     }
 

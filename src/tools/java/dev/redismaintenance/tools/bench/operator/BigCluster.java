@@ -16,6 +16,7 @@ import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.cluster.view.ViewBuilder;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
@@ -71,7 +72,7 @@ final class BigCluster {
         Situation s = c.situation();
         Request r = c.request();
         return new Candidate(s.with(new SlotsSeen(Optional.empty(), inventories(found), Optional.empty(), SlotRanges.NONE)),
-                new Request(r.name(), r.uid(), r.podName(), r.reason(), r.now(), false, Optional.of(false), true, false));
+                Values.request(r.name(), r.uid(), r.podName(), r.reason(), r.now(), false, Optional.of(false), true, false));
     }
 
     /** The others hold nothing. */
@@ -91,7 +92,7 @@ final class BigCluster {
     private Candidate asked(int i) {
         return new Candidate(Situation.NOTHING_SEEN.with(view)
                 .with(new TargetNode(Optional.of(pod(i)), Optional.of(id(i)), Optional.empty(), Optional.empty())),
-                new Request("patch", "uid-" + i, "cache-" + i, "kernel patch", "2026-11-22T20:00:00Z", false, Optional.empty(), true, false));
+                Values.request("patch", "uid-" + i, "cache-" + i, "kernel patch", "2026-11-22T20:00:00Z", false, Optional.empty(), true, false));
     }
 
     private boolean replica(int i) {
@@ -121,12 +122,12 @@ final class BigCluster {
     }
 
     private PodFacts pod(int i) {
-        return new PodFacts("cache-" + i, "uid-of-" + i, Optional.of(address(i).host()), Optional.of(machine(i)), Optional.of("zone-" + i % 3), false, true, true,
+        return Values.podFacts("cache-" + i, "uid-of-" + i, Optional.of(address(i).host()), Optional.of(machine(i)), Optional.of("zone-" + i % 3), false, true, true,
                 false, List.of("data-cache-" + i), Optional.empty());
     }
 
     private NodeRow row(int i) {
-        return new NodeRow(id(i), address(i), Set.of(replica(i) ? "slave" : "master"), replica(i) ? Optional.of(id(primary(i))) : Optional.empty(),
+        return Values.nodeRow(id(i), address(i), Set.of(replica(i) ? "slave" : "master"), replica(i) ? Optional.of(id(primary(i))) : Optional.empty(),
                 primary(i) + 1, true, slots(i), Set.of());
     }
 
@@ -136,7 +137,7 @@ final class BigCluster {
         NodeRow own = rows.get(i);
         Set<String> flags = new HashSet<>(own.flags());
         flags.add("myself");
-        seen.set(i, new NodeRow(own.id(), own.address(), flags, own.primary(), own.configEpoch(), true, own.slots(), Set.of()));
+        seen.set(i, Values.nodeRow(own.id(), own.address(), flags, own.primary(), own.configEpoch(), true, own.slots(), Set.of()));
         Replication said = like.replication();
         List<ReplicaLink> replicas = replica(i) ? List.of() : IntStream.range(1, nodes / shards)
                 .mapToObj(copy -> new ReplicaLink(address(i + copy * shards), true, said.offset(), 0)).toList();
