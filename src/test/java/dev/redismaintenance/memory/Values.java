@@ -30,44 +30,159 @@ import java.util.Set;
 public final class Values {
     private Values() {}
 
-    public static SlotWork.Order order(Transfer transfer, Endpoint source, Endpoint target, List<Endpoint> witnesses, Optional<Inventory> inventory) {
+    public static SlotWork.Order order(
+            Transfer transfer,
+            Endpoint source,
+            Endpoint target,
+            List<Endpoint> witnesses,
+            Optional<Inventory> inventory) {
         return new SlotWork.Order(transfer, source, target, witnesses, inventory, KeyLoss.NONE, true);
     }
 
-    public static Request request(String name, String uid, String podName, String reason, String now, String since, boolean overwriteSnapshot,
-                   Optional<Boolean> demoteNode, boolean evictHaReplica, boolean skipShardsRestore) {
-        return new Request(name, uid, podName, reason, now, since, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore, Scope.MACHINE,
-                Request.Relief.ALWAYS, Optional.empty());
+    public static Request request(
+            String name,
+            String uid,
+            String podName,
+            String reason,
+            String now,
+            String since,
+            boolean overwriteSnapshot,
+            Optional<Boolean> demoteNode,
+            boolean evictHaReplica,
+            boolean skipShardsRestore) {
+        return new Request(
+                name,
+                uid,
+                podName,
+                reason,
+                now,
+                since,
+                overwriteSnapshot,
+                demoteNode,
+                evictHaReplica,
+                skipShardsRestore,
+                Scope.MACHINE,
+                Request.Relief.ALWAYS,
+                Optional.empty());
     }
 
-    public static Request request(String name, String uid, String podName, String reason, String now, boolean overwriteSnapshot,
-                   Optional<Boolean> demoteNode, boolean evictHaReplica, boolean skipShardsRestore) {
-        return request(name, uid, podName, reason, now, now, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore);
+    public static Request request(
+            String name,
+            String uid,
+            String podName,
+            String reason,
+            String now,
+            boolean overwriteSnapshot,
+            Optional<Boolean> demoteNode,
+            boolean evictHaReplica,
+            boolean skipShardsRestore) {
+        return request(
+                name, uid, podName, reason, now, now, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore);
     }
 
-    public static NodeReport nodeReport(String flavour, String version, String runId, boolean stateOk, long currentEpoch, long keys, boolean loading,
-                      Replication replication, Memory memory, Map<String, String> settings, List<NodeRow> rows) {
-        return new NodeReport(flavour, version, runId, stateOk, currentEpoch, keys, loading, replication, memory, settings, rows, MoveWay.KEY_BY_KEY, List.of());
+    public static NodeReport nodeReport(
+            String flavour,
+            String version,
+            String runId,
+            boolean stateOk,
+            long currentEpoch,
+            long keys,
+            boolean loading,
+            Replication replication,
+            Memory memory,
+            Map<String, String> settings,
+            List<NodeRow> rows) {
+        return new NodeReport(
+                flavour,
+                version,
+                runId,
+                stateOk,
+                currentEpoch,
+                keys,
+                loading,
+                replication,
+                memory,
+                settings,
+                rows,
+                MoveWay.KEY_BY_KEY,
+                List.of());
     }
 
-    public static NodeRow nodeRow(NodeId id, Address address, Set<String> flags, Optional<NodeId> primary, long configEpoch,
-                   boolean linkUp, SlotRanges slots, Set<String> openSlots) {
-        return new NodeRow(id, address, flags, primary, configEpoch, linkUp, slots, openSlots, address.port() + 10000, "");
+    public static NodeRow nodeRow(
+            NodeId id,
+            Address address,
+            Set<String> flags,
+            Optional<NodeId> primary,
+            long configEpoch,
+            boolean linkUp,
+            SlotRanges slots,
+            Set<String> openSlots) {
+        return new NodeRow(
+                id, address, flags, primary, configEpoch, linkUp, slots, openSlots, address.port() + 10000, "");
     }
 
     public static Memory memory(long dataset, long used, long limit) {
         return new Memory(dataset, used, limit, 0);
     }
 
-    public static PodFacts podFacts(String name, String uid, Optional<String> ip, Optional<String> kubernetesNode, Optional<String> zone,
-                    boolean nodeClosed, boolean running, boolean ready, boolean terminating, List<String> volumes, Optional<Mark> mark) {
-        return new PodFacts(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, 0, Optional.empty(),
-                InServiceGate.NOT_DECLARED, Reach.UNKNOWN, Optional.empty());
+    public static PodFacts podFacts(
+            String name,
+            String uid,
+            Optional<String> ip,
+            Optional<String> kubernetesNode,
+            Optional<String> zone,
+            boolean nodeClosed,
+            boolean running,
+            boolean ready,
+            boolean terminating,
+            List<String> volumes,
+            Optional<Mark> mark) {
+        return new PodFacts(
+                name,
+                uid,
+                ip,
+                kubernetesNode,
+                zone,
+                nodeClosed,
+                running,
+                ready,
+                terminating,
+                volumes,
+                mark,
+                0,
+                Optional.empty(),
+                InServiceGate.NOT_DECLARED,
+                Reach.UNKNOWN,
+                Optional.empty());
     }
 
-    public static Placement placement(NodeId node, String podName, String activation, String takenBy, String takenAt, String reason,
-                     String server, long currentEpoch, long dataBytes, List<String> volumes,
-                     Map<NodeId, Position> positions, Map<NodeId, Map<String, String>> settings) {
-        return new Placement(node, podName, activation, takenBy, takenAt, reason, server, currentEpoch, dataBytes, volumes, positions, settings, false, Map.of());
+    public static Placement placement(
+            NodeId node,
+            String podName,
+            String activation,
+            String takenBy,
+            String takenAt,
+            String reason,
+            String server,
+            long currentEpoch,
+            long dataBytes,
+            List<String> volumes,
+            Map<NodeId, Position> positions,
+            Map<NodeId, Map<String, String>> settings) {
+        return new Placement(
+                node,
+                podName,
+                activation,
+                takenBy,
+                takenAt,
+                reason,
+                server,
+                currentEpoch,
+                dataBytes,
+                volumes,
+                positions,
+                settings,
+                false,
+                Map.of());
     }
 }

@@ -43,7 +43,7 @@ public record AutomaticDrains(
             DrainLoop.Asking asking = new DrainLoop.Asking(
                     pods.getOrDefault(namespace, Set.of()), sets.getOrDefault(namespace, Set.of()));
             try {
-                loop.turn(namespace, asking, machines.get());
+                loop.reconcile(namespace, asking, machines.get());
             } catch (KubernetesException e) {
                 LOG.warn("automatic maintenance in namespace {} is tried again: {}", namespace, e.getMessage());
             }

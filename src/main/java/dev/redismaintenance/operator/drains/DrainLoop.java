@@ -85,7 +85,7 @@ public final class DrainLoop {
         this.signals = new DrainSignals(kubernetes, settings.triggers(), clock);
     }
 
-    /** Starts a check with all Kubernetes Nodes, before the namespaces have their turns. */
+    /** Starts a check with all Kubernetes Nodes, before the namespaces are reconciled. */
     public void see(List<Machine> machines) {
         Set<String> leaving = signals.see(machines);
         waiting.clear();
@@ -107,7 +107,7 @@ public final class DrainLoop {
         return Map.copyOf(waiting);
     }
 
-    public void turn(String name, Asking asking, List<Machine> machines) throws KubernetesException {
+    public void reconcile(String name, Asking asking, List<Machine> machines) throws KubernetesException {
         NamespaceMemory namespace = memory.of(name);
         Set<String> followed = namespace.drains().followedSets();
         if (!followed.containsAll(asking.statefulSets())) {

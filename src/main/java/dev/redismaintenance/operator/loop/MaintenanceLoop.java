@@ -81,7 +81,7 @@ public final class MaintenanceLoop {
     }
 
     /** @throws KubernetesException when the API server could not be asked; to be tried again */
-    public ReconcileResult turn(String namespace, String name) throws KubernetesException {
+    public ReconcileResult reconcile(String namespace, String name) throws KubernetesException {
         NamespaceMemory known = memory.of(namespace);
         known.lock().lock();
         try {
@@ -142,7 +142,7 @@ public final class MaintenanceLoop {
     }
 
     /** Returns the idle resources whose {@code Ready} may be outdated. */
-    public List<ResourceID> disturbed() {
+    public List<ResourceID> outdated() {
         return readyMonitor.changed(memory.all());
     }
 

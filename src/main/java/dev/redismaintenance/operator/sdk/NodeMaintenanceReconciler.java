@@ -61,7 +61,7 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     @Override
     public List<EventSource<?, NodeMaintenance>> prepareEventSources(EventSourceContext<NodeMaintenance> context) {
         timer.every(SWEEP, "the check of all readiness gates", informers::checkAllGates);
-        return List.of(new RecheckTrigger(timer, Duration.ofSeconds(1), "ready-check", () -> loop.disturbed().stream()),
+        return List.of(new RecheckTrigger(timer, Duration.ofSeconds(1), "ready-check", () -> loop.outdated().stream()),
                 new RecheckTrigger(timer, SWEEP, "sweep", context.getPrimaryCache()::keys), informers.of(context));
     }
 
@@ -103,6 +103,6 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     private ReconcileResult turn(NodeMaintenance resource) throws KubernetesException {
         loop.memory().of(resource.getMetadata().getNamespace()).find(resource.getMetadata().getName())
                 .ifPresent(known -> known.idle().wakeIfChanged(resource));
-        return loop.turn(resource.getMetadata().getNamespace(), resource.getMetadata().getName());
+        return loop.reconcile(resource.getMetadata().getNamespace(), resource.getMetadata().getName());
     }
 }

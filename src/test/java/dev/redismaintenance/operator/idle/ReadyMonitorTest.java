@@ -58,7 +58,7 @@ class ReadyMonitorTest {
             world.turn(operator);
         }
         assertTrue(lists.get() <= 11, () -> lists + " full looks in ten minutes");
-        assertEquals(List.of(), operator.disturbed());
+        assertEquals(List.of(), operator.outdated());
     }
 
     @Test
@@ -69,8 +69,8 @@ class ReadyMonitorTest {
         world.cluster.personMovesSlots("cache-0", "cache-1", SlotRanges.of(0, 9));
         assertEquals(
                 List.of("patch"),
-                operator.disturbed().stream().map(ResourceID::getName).toList());
-        operator.turn(InMemoryKubernetes.NAMESPACE, "patch");
+                operator.outdated().stream().map(ResourceID::getName).toList());
+        operator.reconcile(InMemoryKubernetes.NAMESPACE, "patch");
         assertTrue(world.ready("patch").startsWith("False"), world.ready("patch"));
     }
 
@@ -94,7 +94,7 @@ class ReadyMonitorTest {
                     return method.invoke(world.kubernetes, args);
                 }));
         try {
-            broken.turn(InMemoryKubernetes.NAMESPACE, "patch");
+            broken.reconcile(InMemoryKubernetes.NAMESPACE, "patch");
         } catch (Exception expected) {
             assertEquals("what nobody thought of", expected.getMessage());
         }

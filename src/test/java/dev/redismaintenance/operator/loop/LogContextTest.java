@@ -67,7 +67,7 @@ class LogContextTest {
                 (namespace, name) -> { });
         try (LogTape log = new LogTape()) {
             sdk.reconciliationStarted(resource, Map.of());
-            loop.turn(InMemoryKubernetes.NAMESPACE, "patch");
+            loop.reconcile(InMemoryKubernetes.NAMESPACE, "patch");
             sdk.reconciliationFinished(resource, null, Map.of());
             labour.shutdown();
             assertTrue(labour.awaitTermination(30, TimeUnit.SECONDS));

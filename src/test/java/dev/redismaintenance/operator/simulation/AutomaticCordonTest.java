@@ -57,7 +57,7 @@ class AutomaticCordonTest {
         List<Machine> machines =
                 List.of(new Machine(NODE, cordon().unschedulable(), cordon().holders(), Optional.empty(), Set.of()));
         drains.see(machines);
-        drains.turn(
+        drains.reconcile(
                 InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-4"), Set.of()), machines);
         world.until(operator, "over", () -> world.kubernetes.names().isEmpty());
         assertEquals(OPEN, cordon());

@@ -75,7 +75,7 @@ class AutomaticTest {
             List<Machine> machines = MACHINES.stream().map(this::machine).toList();
             loop.see(machines);
             try {
-                loop.turn(InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(asking, Set.of()), machines);
+                loop.reconcile(InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(asking, Set.of()), machines);
             } catch (KubernetesException e) {
                 throw new IllegalStateException(e);
             }

@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
@@ -151,6 +152,19 @@ class DrainOperatorsTest {
         assertEquals(List.of(), maintenances());
     }
 
+    @Test
+    void a_namespace_is_checked_until_the_note_on_a_declined_node_is_removed() throws KubernetesException {
+        Kubernetes kubernetes = new Fabric8Kubernetes(client);
+        seeCordon(kubernetes, NODE);
+        MaintenanceLoop process = process(kubernetes);
+        DrainLoop loop = drainLoop(kubernetes, process);
+        loop.reconcile(NAMESPACE, new DrainLoop.Asking(Set.of(), Set.of()), List.of());
+        loop.see(List.of(new Machine(NODE, false, Set.of(), Optional.empty(), Set.of(NAMESPACE))));
+        assertFalse(process.memory().of(NAMESPACE).drains().isEmpty());
+        loop.see(List.of(new Machine(NODE, false, Set.of(), Optional.empty(), Set.of())));
+        assertTrue(process.memory().of(NAMESPACE).drains().isEmpty());
+    }
+
     private static void holdLease(Kubernetes kubernetes) throws KubernetesException {
         String version = kubernetes
                 .lease(NAMESPACE, NamespaceLease.NAME)
@@ -183,7 +197,7 @@ class DrainOperatorsTest {
     private static void see(Kubernetes kubernetes, List<Machine> machines) throws KubernetesException {
         DrainLoop loop = drainLoop(kubernetes, process(kubernetes));
         loop.see(machines);
-        loop.turn(NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-1"), Set.of()), machines);
+        loop.reconcile(NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-1"), Set.of()), machines);
     }
 
     private static DrainLoop drainLoop(Kubernetes kubernetes, MaintenanceLoop process) {

@@ -213,7 +213,7 @@ class FailingAnywhereTest {
         world.turn(operator);
         int told = world.kubernetes.events().size();
         for (int i = 0; i < 10; i++) {
-            assertThrows(KubernetesException.class, () -> operator.turn(InMemoryKubernetes.NAMESPACE, "patch"));
+            assertThrows(KubernetesException.class, () -> operator.reconcile(InMemoryKubernetes.NAMESPACE, "patch"));
             world.turn(operator);
         }
         assertEquals(told, world.kubernetes.events().size(), () -> "" + world.kubernetes.events());

@@ -139,7 +139,7 @@ class LoopTest {
         world.until(operator, "held", () -> world.ready("second").equals("False HeldByOthers"));
         world.kubernetes.apply("first", "cache-1", spec -> spec.setMode(Mode.Off));
         for (int i = 0; i < 30; i++) {
-            operator.turn(InMemoryKubernetes.NAMESPACE, "first");
+            operator.reconcile(InMemoryKubernetes.NAMESPACE, "first");
             world.pass();
         }
         assertEquals("False CleaningUp", world.ready("first"));
@@ -173,7 +173,7 @@ class LoopTest {
             spec.setOverrideGates(admitted ? List.of() : List.of("QuorumSafe"));
         });
         for (int i = 0; i < turns; i++) {
-            operator.turn(InMemoryKubernetes.NAMESPACE, "second");
+            operator.reconcile(InMemoryKubernetes.NAMESPACE, "second");
             world.pass();
         }
         world.until(operator, "settled", () -> world.kubernetes.get("first").isEmpty() && world.ready("second").equals(admitted ? "True InMaintenance" : "False OverridesOff"));

@@ -67,7 +67,7 @@ class MovedPodTest {
     private void reconcileOnly(String... names) throws KubernetesException {
         for (int second = 0; second < 60; second++) {
             for (String name : names) {
-                operator.turn(NAMESPACE, name);
+                operator.reconcile(NAMESPACE, name);
             }
             world.pass();
         }

@@ -55,7 +55,7 @@ class RemovedByForceTest {
     /** How many events a turn makes. */
     private int told(MaintenanceLoop loop) {
         int before = world.kubernetes.writes();
-        assertThrows(KubernetesException.class, () -> loop.turn(InMemoryKubernetes.NAMESPACE, "patch"));
+        assertThrows(KubernetesException.class, () -> loop.reconcile(InMemoryKubernetes.NAMESPACE, "patch"));
         return world.kubernetes.writes() - before;
     }
 

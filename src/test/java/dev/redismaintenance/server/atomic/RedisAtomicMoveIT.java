@@ -97,7 +97,8 @@ class RedisAtomicMoveIT {
             Transfer home =
                     new Transfer(cluster.id(cluster.target), cluster.id(cluster.source), ThreePrimaries.OF_SOURCE);
             work.move(
-                    Values.order(home, cluster.target.endpoint(), cluster.source.endpoint(), List.of(), Optional.empty()),
+                    Values.order(
+                            home, cluster.target.endpoint(), cluster.source.endpoint(), List.of(), Optional.empty()),
                     back);
             writer.stopAndCheck();
         }

@@ -8,6 +8,8 @@ import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Traffic;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.operator.support.MortalProcess;
@@ -19,7 +21,9 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +86,17 @@ class LeaseIT {
                 maintenances.delete("patch");
                 maintenances.awaitGone("patch");
             }
+        }
+    }
+
+    @Test
+    void a_change_for_a_namespace_that_no_longer_exists_needs_no_lease() throws KubernetesException {
+        try (Ground ground = new Ground()) {
+            NamespaceLease lease = new NamespaceLease(new Fabric8Kubernetes(ground.client), "deleted-" + ground.namespace,
+                    NamespaceLease.Candidate.named("test", Duration.ofSeconds(15), System::nanoTime));
+            AtomicBoolean changed = new AtomicBoolean();
+            assertEquals(Optional.empty(), lease.whileHeld(() -> changed.set(true)));
+            assertTrue(changed.get());
         }
     }
 

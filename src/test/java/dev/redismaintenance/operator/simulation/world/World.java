@@ -170,7 +170,7 @@ public final class World {
         for (String name : kubernetes.names()) {
             try {
                 boolean deleting = kubernetes.get(name).filter(m -> m.getMetadata().getDeletionTimestamp() != null).isPresent();
-                if (operator.turn(InMemoryKubernetes.NAMESPACE, name).released() && deleting) {
+                if (operator.reconcile(InMemoryKubernetes.NAMESPACE, name).released() && deleting) {
                     kubernetes.released(name);
                 }
             } catch (KubernetesException e) {
