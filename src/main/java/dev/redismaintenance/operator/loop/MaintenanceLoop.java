@@ -111,9 +111,9 @@ public final class MaintenanceLoop {
         }
         Set<String> names = all.stream().map(m -> m.getMetadata().getName()).collect(Collectors.toSet());
         namespace.forget(name -> !names.contains(name));
-        own.namespaceDeletion().letGo(resource);
+        own.namespaceDeletion().skipRestoreIfEnding(resource);
         ReconcileResult result = dispatch(new Reconciliation(resource, all, namespace, own, reading, clock.instant()));
-        boolean namespaceEnds = !result.released() && own.namespaceDeletion().learn(kubernetes, resource, clock.instant());
+        boolean namespaceEnds = !result.released() && own.namespaceDeletion().detect(kubernetes, resource, clock.instant());
         return namespaceEnds ? ReconcileResult.after(pace.afterStep()) : result;
     }
 

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Has an opening without restoring come to a standstill for long enough? Then it ends without the servers, or a finalizer would hang for as
- * long as one of them does not answer. A step that was not tried before is progress, and so are bytes of slots that arrive; a look at servers
- * that do not answer may take longer than the patience, so a few looks have to be without any. A new process begins to count anew.
+ * The deadline of an end with {@code skipShardsRestore}. Without progress, it goes on without the servers; otherwise the finalizer would
+ * hang as long as a server does not answer. A new step is progress, and so are bytes that arrive.
  */
 public final class ForcedOpening {
+    /** One observation of silent servers can outlast the deadline, so this many have to show no progress. */
     private static final int LOOKS = 3;
 
     /** The steps and the amounts of moved slots that have counted as progress. */

@@ -9,13 +9,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Is a maintenance let go because its whole namespace is being deleted?
- *
- * <p>Whoever deletes a namespace wants all in it gone, the pods and the snapshots first of all; what is left of the maintenance is the finalizer
- * that keeps the namespace. Restoring is tried as usual for as long as it takes to come back with {@link #EVERY}; what is not restored by
- * then is opened as if {@code skipShardsRestore} had been asked for: that waits for no gate and no snapshot, puts back what the servers
- * that are still there can be told, and always ends ({@link ForcedOpening}). Asked only of what is being deleted and has not ended
- * by then, so that an ordinary deletion costs nothing.
+ * Ends a maintenance whose namespace is being deleted, because its finalizer keeps the namespace. Restoring is tried for {@link #EVERY}.
+ * Then the resource is treated as if it had {@code skipShardsRestore}, which needs no safety check and no snapshot, and always ends
+ * ({@link ForcedOpening}). The API server is asked only after that time, so an ordinary deletion costs no request.
  */
 public final class NamespaceDeletion {
     public static final Duration EVERY = Duration.ofSeconds(5);
@@ -23,15 +19,15 @@ public final class NamespaceDeletion {
     private Optional<Instant> asked = Optional.empty();
     private boolean ending;
 
-    /** Asks for the resource, on the copy of this turn, what a person would ask for. */
-    public void letGo(NodeMaintenance resource) {
+    /** Sets {@code skipShardsRestore} on this copy of the resource, if the namespace is being deleted. */
+    public void skipRestoreIfEnding(NodeMaintenance resource) {
         if (ending && !resource.getSpec().isSkipShardsRestore()) {
             Intent.letGoWithNamespace(resource);
         }
     }
 
-    /** To be called after a turn that did not release the resource; whether something new was learnt, so that it is looked at again. */
-    public boolean learn(Kubernetes kubernetes, NodeMaintenance resource, Instant now) throws KubernetesException {
+    /** Returns true once, when it finds that the namespace of a deleted resource is being deleted too. */
+    public boolean detect(Kubernetes kubernetes, NodeMaintenance resource, Instant now) throws KubernetesException {
         if (resource.getMetadata().getDeletionTimestamp() == null || ending) {
             return false;
         }

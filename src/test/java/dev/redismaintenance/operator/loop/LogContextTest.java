@@ -63,8 +63,8 @@ class LogContextTest {
         ExecutorService labour = Executors.newSingleThreadExecutor();
         MaintenanceLoop loop = new MaintenanceLoop(world.kubernetes, world.cluster, BROKEN, Runnable::run, labour, (r, d) -> { }, Clock.systemUTC(), Pace.DEFAULT,
                 new OperatorSettings(false, false, 0), NamespaceLease.Candidate.named("process", Duration.ofSeconds(15), System::nanoTime));
-        SdkMetrics sdk = new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()), new MissingPermissions(world.kubernetes, loop.memory()),
-                (namespace, name) -> { });
+        SdkMetrics sdk = new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()),
+                new MissingPermissions(world.kubernetes, loop.memory()), (namespace, name) -> { });
         try (LogTape log = new LogTape()) {
             sdk.reconciliationStarted(resource, Map.of());
             loop.reconcile(InMemoryKubernetes.NAMESPACE, "patch");

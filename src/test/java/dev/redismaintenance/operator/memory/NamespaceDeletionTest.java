@@ -95,13 +95,13 @@ class NamespaceDeletionTest {
         Instant now = Instant.parse("2026-01-01T00:00:00Z");
         world.kubernetes.endNamespace();
         var resource = world.kubernetes.get("patch").orElseThrow();
-        assertFalse(endings.learn(world.kubernetes, resource, now), "an ordinary deletion has ended by the next time");
-        assertTrue(endings.learn(world.kubernetes, resource, now.plus(NamespaceDeletion.EVERY)));
-        endings.letGo(resource);
+        assertFalse(endings.detect(world.kubernetes, resource, now), "an ordinary deletion has ended by the next time");
+        assertTrue(endings.detect(world.kubernetes, resource, now.plus(NamespaceDeletion.EVERY)));
+        endings.skipRestoreIfEnding(resource);
         assertTrue(resource.getSpec().isSkipShardsRestore() && Intent.endsWithNamespace(resource));
         resource.getMetadata().setDeletionTimestamp(null);
         NamespaceDeletion others = new NamespaceDeletion();
-        assertFalse(others.learn(world.kubernetes, resource, now) || others.learn(world.kubernetes, resource, now.plusSeconds(60)));
+        assertFalse(others.detect(world.kubernetes, resource, now) || others.detect(world.kubernetes, resource, now.plusSeconds(60)));
     }
 
     private void enter() {

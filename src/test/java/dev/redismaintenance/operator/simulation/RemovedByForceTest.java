@@ -47,7 +47,8 @@ class RemovedByForceTest {
                 name -> name.equals("writeStatus") ? FaultyKubernetes.Fault.FORBIDDEN : FaultyKubernetes.Fault.NONE));
         assertNotEquals(0, told(loop));
         assertEquals(0, told(loop), "what was told stays told");
-        sdk(new MissingPermissions(world.kubernetes, loop.memory()), loop).cleanupDone(new ResourceID("patch", InMemoryKubernetes.NAMESPACE),
+        sdk(new MissingPermissions(world.kubernetes, loop.memory()), loop)
+                .cleanupDone(new ResourceID("patch", InMemoryKubernetes.NAMESPACE),
                 Map.of(Constants.CONTROLLER_NAME, NodeMaintenanceReconciler.NAME));
         assertNotEquals(0, told(loop), "nothing is remembered");
     }
@@ -91,13 +92,13 @@ class RemovedByForceTest {
         NamespaceDeletion endings = loop.memory().of(InMemoryKubernetes.NAMESPACE).of(resource).namespaceDeletion();
         world.kubernetes.endNamespace();
         NodeMaintenance deleted = world.kubernetes.get("patch").orElseThrow();
-        endings.learn(world.kubernetes, deleted, NOW);
-        assertTrue(endings.learn(world.kubernetes, deleted, NOW.plus(NamespaceDeletion.EVERY)));
+        endings.detect(world.kubernetes, deleted, NOW);
+        assertTrue(endings.detect(world.kubernetes, deleted, NOW.plus(NamespaceDeletion.EVERY)));
         loop.gone(InMemoryKubernetes.NAMESPACE, "patch");
         endings = loop.memory().of(InMemoryKubernetes.NAMESPACE).of(resource).namespaceDeletion();
-        endings.letGo(deleted);
+        endings.skipRestoreIfEnding(deleted);
         assertFalse(deleted.getSpec().isSkipShardsRestore());
-        assertFalse(endings.learn(world.kubernetes, deleted, NOW.plus(NamespaceDeletion.EVERY.multipliedBy(3))),
+        assertFalse(endings.detect(world.kubernetes, deleted, NOW.plus(NamespaceDeletion.EVERY.multipliedBy(3))),
                 "it is asked for the first time");
     }
 
