@@ -165,7 +165,7 @@ record PodLoop(
     /** Takes the step. The next observation shows whether it worked; an error stays in the status until the decision changes. */
     private ReconcileResult act(Reconciliation r, PodPlan plan, Phase phase) throws KubernetesException {
         Decision.Act act = (Decision.Act) plan.decision();
-        if (act.changes() && !r.lease().holds()) {
+        if (act.changes() && !r.lease().holdsFor(r.name())) {
             // writing the status took so long that another process may have the Lease
             return ReconcileResult.after(pace.waiting());
         }

@@ -102,6 +102,10 @@ public final class NamespaceLease {
 
     /** Makes a change under the Lease, and releases it unless a maintenance needs it. Returns the holder that prevents the change. */
     public synchronized Optional<Holder> whileHeld(Change change) throws KubernetesException {
+        if (!holds()) {
+            // another process may have acted since the Lease lapsed, so earlier claims must not become valid again
+            forget();
+        }
         Optional<Holder> other = acquire();
         if (other.isEmpty()) {
             try {
@@ -147,6 +151,11 @@ public final class NamespaceLease {
     /** From any thread: whether what was begun may go on. */
     public boolean holds() {
         return age().filter(age -> age.compareTo(duration.multipliedBy(2).dividedBy(3)) < 0).isPresent();
+    }
+
+    /** Returns whether the claim that this maintenance made with {@link #take} still stands. */
+    public boolean holdsFor(String maintenance) {
+        return holds() && users.contains(maintenance);
     }
 
     /** Another process of this operator is at work. Who may not even ask cannot act either, and at least says so. */

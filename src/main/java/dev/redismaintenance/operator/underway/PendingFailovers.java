@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Follows the failover that this process has requested in a namespace, and the recent elections there, whoever caused them. */
+/** Follows the failover that this process has requested in a namespace, and all recent elections there. */
 public final class PendingFailovers {
     private final ForeignFailovers foreign;
     private final Consumer<Boolean> results;

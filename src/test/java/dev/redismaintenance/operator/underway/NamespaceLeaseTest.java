@@ -43,6 +43,23 @@ class NamespaceLeaseTest {
     }
 
     @Test
+    void a_change_of_automatic_drains_keeps_the_lease_of_a_maintenance() throws Exception {
+        assertTrue(takes(one));
+        assertTrue(one.whileHeld(() -> assertTrue(one.holds())).isEmpty());
+        assertTrue(one.holdsFor("patch"));
+        assertFalse(takes(other));
+    }
+
+    @Test
+    void a_change_of_automatic_drains_does_not_revive_a_claim_that_has_lapsed() throws Exception {
+        assertTrue(takes(one));
+        seconds += DURATION.toSeconds();
+        assertTrue(one.whileHeld(() -> assertFalse(one.holdsFor("patch"))).isEmpty());
+        assertFalse(one.holds());
+        assertTrue(takes(other));
+    }
+
+    @Test
     void of_two_one_acts_until_it_is_through() throws Exception {
         assertTrue(takes(one));
         assertFalse(takes(other));
