@@ -1,2 +1,2 @@
-/** How threads are made that must not keep the process from ending. */
+/** Daemon threads, and the shared timer. */
 package dev.redismaintenance.threads;

@@ -1,2 +1,2 @@
-/** What people are told: status and events. */
+/** Computes and writes the status and the events. */
 package dev.redismaintenance.operator.report;

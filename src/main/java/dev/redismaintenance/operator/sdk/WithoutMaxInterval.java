@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a reconciler's annotation says of the maximal interval, none (see {@link Sweep}), where the Quarkus extension makes ten hours of it
+ * What a reconciler's annotation says of the maximal interval, none (see {@link NodeMaintenanceReconciler}), where the Quarkus extension makes ten hours of it
  * (quarkus-operator-sdk issue 1379; goes when this project has 7.8.0).
  */
 public final class WithoutMaxInterval<P extends HasMetadata> extends QuarkusControllerConfiguration<P> {

@@ -1,2 +1,2 @@
-/** The doors through which Kubernetes calls, and what is counted there. Nothing is decided here. */
+/** Connects the loop to the operator SDK: the reconciler, its event sources, health checks and metrics. */
 package dev.redismaintenance.operator.sdk;

@@ -1,2 +1,2 @@
-/** What has been begun and has not ended, by this operator and by others. */
+/** Tracks work in progress in one namespace: the Lease, slot migrations and failovers, including those of others. */
 package dev.redismaintenance.operator.underway;
