@@ -48,6 +48,8 @@ import org.slf4j.LoggerFactory;
 public final class DrainLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DrainLoop.class);
     private static final Duration NEVER = Duration.ofDays(1);
+    /** Each attempt takes the Lease, which makes the other operator pod stand by. */
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
 
     private final Kubernetes kubernetes;
     private final OperatorMemory memory;
@@ -109,32 +111,38 @@ public final class DrainLoop {
 
     public void reconcile(String name, Asking asking, List<Machine> machines) throws KubernetesException {
         NamespaceMemory namespace = memory.of(name);
-        Set<String> followed = namespace.drains().followedSets();
-        if (!followed.containsAll(asking.statefulSets())) {
+        if (!namespace.drains().follows(asking.statefulSets())) {
             // this read makes the cache follow their pods, also those that do not look like servers
             kubernetes.pods(name, asking.query());
+            namespace.drains().follow(asking.statefulSets());
         }
-        followed.clear();
-        followed.addAll(asking.statefulSets());
-        if (next(namespace, asking, machines).isEmpty()) {
+        if (next(namespace, asking, machines).isEmpty() || namespace.drains().pausedAt(clock.instant())) {
             return;
         }
-        Optional<NamespaceLease.Holder> other = namespace.lease().whileHeld(() -> {
-            // another operator pod may have acted since the lists were cached
-            kubernetes.refresh(name);
-            Optional<DrainAction> action = next(namespace, asking, machines);
-            if (action.isPresent() && namespace.lease().holds()) {
-                act(name, action.get());
-            }
-        });
-        if (other.isEmpty()) {
-            namespace.drains().loggedHolders().clear();
-        } else if (!other.get().operator()
-                && namespace.drains().loggedHolders().add(other.get().name())) {
+        NamespaceLease lease = namespace.lease();
+        Optional<NamespaceLease.Holder> other = lease.take(NamespaceLease.DRAINS);
+        if (namespace.drains().waitsForNew(other.map(NamespaceLease.Holder::name))
+                && !other.get().operator()) {
             LOG.warn(
                     "automatic maintenance in namespace {} waits: {}",
                     name,
                     other.get().message());
+        }
+        if (other.isPresent()) {
+            return;
+        }
+        try {
+            // another operator pod may have acted since the lists were cached
+            kubernetes.refresh(name);
+            Optional<DrainAction> action = next(namespace, asking, machines);
+            if (action.isPresent() && lease.holdsFor(NamespaceLease.DRAINS)) {
+                act(name, action.get());
+            }
+        } catch (KubernetesException e) {
+            namespace.drains().pauseUntil(clock.instant().plus(PAUSE_AFTER_FAILURE));
+            throw e;
+        } finally {
+            lease.leave(NamespaceLease.DRAINS);
         }
     }
 

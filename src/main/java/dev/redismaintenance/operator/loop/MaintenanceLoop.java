@@ -38,6 +38,8 @@ import java.util.stream.Collectors;
  * <li>Report the status and its events, if they have changed ({@link StatusReport}, {@link MachineReport}).</li>
  * </ol>
  *
+ * <p>A pod's step is the exception to this order: the status names it before it runs, so that a new process knows of it.
+ *
  * <p>A reconciliation may be cut after any call, and a new process continues from what it observes, without the {@link OperatorMemory}.
  * Nothing blocks for longer than a few short exchanges. A reconciliation that changes nothing writes nothing.
  */

@@ -4,6 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.ForbiddenText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.report.EventReason;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -35,11 +36,14 @@ public record MissingPermissions(Kubernetes kubernetes, OperatorMemory memory) {
     }
 
     private void tell(NodeMaintenance maintenance, String who, String missing) {
-        Set<String> told = memory.of(maintenance.getMetadata().getNamespace()).of(maintenance).errors().missingPermissions();
+        // the failed call may have had an old copy, which must not replace the memory of a new resource of this name
+        NamespaceMemory namespace = memory.of(maintenance.getMetadata().getNamespace());
+        Set<String> told = namespace.find(maintenance.getMetadata().getName()).orElseGet(() -> namespace.of(maintenance))
+                .errors().missingPermissions();
         try {
-            if (!told.contains(missing)) {
+            if (!told.contains(maintenance.getMetadata().getUid() + missing)) {
                 kubernetes.event(maintenance, EventReason.MissingPermission.event(missing, "" + maintenance.getMetadata().getGeneration()));
-                told.add(missing);
+                told.add(maintenance.getMetadata().getUid() + missing);
             }
         } catch (KubernetesException e) {
             LOG.warn("{}: nor can an event say so: {}", who, e.getMessage());

@@ -32,6 +32,8 @@ import java.util.function.LongSupplier;
  */
 public final class NamespaceLease {
     public static final String NAME = "redis-maintenance";
+    /** Automatic drains claim the Lease under this name, which no resource can have. */
+    public static final String DRAINS = "automatic drains";
     private static final String OURS = "redis-maintenance-operator_";
 
     private final Kubernetes kubernetes;
@@ -58,11 +60,6 @@ public final class NamespaceLease {
             }
             return new Candidate(OURS + process + "_" + UUID.randomUUID().toString().substring(0, 8), duration, nanos);
         }
-    }
-
-    /** A short change in the Kubernetes API. */
-    public interface Change {
-        void run() throws KubernetesException;
     }
 
     /** Since when this version of somebody else's Lease has been known here. */
@@ -93,56 +90,35 @@ public final class NamespaceLease {
 
     /** Before a change: takes or keeps the Lease for this maintenance. Gives who else has it; then nothing may be changed. */
     public synchronized Optional<Holder> take(String maintenance) throws KubernetesException {
-        Optional<Holder> other = acquire();
+        if (ended) {
+            return Optional.of(new Holder(identity, true, "", duration, duration));
+        }
+        if (!holds()) {
+            // another process may have acted since the Lease lapsed, so earlier claims must not become valid again
+            forget();
+        }
+        Optional<Holder> other = fresh() ? Optional.empty() : ask(true);
         if (other.isEmpty()) {
             users.add(maintenance);
         }
         return other;
     }
 
-    /** Makes a change under the Lease, and releases it unless a maintenance needs it. Returns the holder that prevents the change. */
-    public synchronized Optional<Holder> whileHeld(Change change) throws KubernetesException {
-        if (!holds()) {
-            // another process may have acted since the Lease lapsed, so earlier claims must not become valid again
-            forget();
-        }
-        Optional<Holder> other = acquire();
-        if (other.isEmpty()) {
-            try {
-                change.run();
-            } finally {
-                releaseIfUnused();
-            }
-        }
-        return other;
-    }
-
-    private Optional<Holder> acquire() throws KubernetesException {
-        if (ended) {
-            return Optional.of(new Holder(identity, true, "", duration, duration));
-        }
-        return fresh() ? Optional.empty() : ask(true);
-    }
-
     /** Keeps it while it is held and needed. */
     public synchronized void renew() throws KubernetesException {
-        if (renewed.isPresent() && !users.isEmpty()) {
-            acquire();
+        if (!ended && renewed.isPresent() && !users.isEmpty() && !fresh()) {
+            ask(true);
         }
     }
 
     /** There are only these maintenances; who is gone without having left needs it no more. */
     public void keep(Set<String> maintenances) {
-        users.retainAll(maintenances);
+        users.removeIf(user -> !maintenances.contains(user) && !user.equals(DRAINS));
     }
 
     /** Nothing is under way for this maintenance; after the last one the Lease is given up. */
     public synchronized void leave(String maintenance) throws KubernetesException {
         users.remove(maintenance);
-        releaseIfUnused();
-    }
-
-    private void releaseIfUnused() throws KubernetesException {
         if (users.isEmpty()) {
             release();
         }

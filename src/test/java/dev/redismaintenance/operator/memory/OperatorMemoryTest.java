@@ -3,14 +3,22 @@ package dev.redismaintenance.operator.memory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.LeaseState;
+import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.MachineScene;
 import dev.redismaintenance.operator.simulation.world.World;
+import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.ElectionPause;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Tier;
@@ -84,6 +92,51 @@ class OperatorMemoryTest {
                 operator, "the end of " + name, () -> world.kubernetes.names().isEmpty());
         // the SDK reports each deletion
         deleted.forEach(gone -> operator.gone(NAMESPACE, gone));
+    }
+
+    @Test
+    void an_automatic_drain_leaves_nothing_in_memory() throws KubernetesException {
+        Map<String, Integer> unused = retained();
+        DrainLoop drains = drains(world.kubernetes);
+        check(drains, true);
+        world.untilReady(operator, NODE, Reason.InMaintenance);
+        Set<String> created = Set.copyOf(world.kubernetes.names());
+        check(drains, false);
+        world.until(operator, "the end", () -> world.kubernetes.names().isEmpty());
+        created.forEach(name -> operator.gone(NAMESPACE, name));
+        check(drains, false);
+        assertTrue(operator.memory().of(NAMESPACE).drains().isEmpty());
+        passHours(2);
+        assertEquals(unused, retained());
+    }
+
+    @Test
+    void a_drain_whose_write_is_refused_leaves_the_lease_alone_for_ten_seconds() throws KubernetesException {
+        DrainLoop drains = drains(FaultyKubernetes.of(
+                world.kubernetes,
+                call -> call.equals("createMaintenance")
+                        ? FaultyKubernetes.Fault.FORBIDDEN
+                        : FaultyKubernetes.Fault.NONE));
+        assertThrows(KubernetesException.class, () -> check(drains, true));
+        LeaseState released =
+                world.kubernetes.lease(NAMESPACE, NamespaceLease.NAME).orElseThrow();
+        assertEquals("", released.holder());
+        world.skip(Duration.ofSeconds(9));
+        check(drains, true);
+        assertEquals(Optional.of(released), world.kubernetes.lease(NAMESPACE, NamespaceLease.NAME));
+        world.skip(Duration.ofSeconds(1));
+        assertThrows(KubernetesException.class, () -> check(drains, true));
+    }
+
+    private DrainLoop drains(Kubernetes kubernetes) {
+        DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.Cordon), Duration.ZERO);
+        return new DrainLoop(kubernetes, operator.memory(), settings, world.clock());
+    }
+
+    private static void check(DrainLoop drains, boolean cordoned) throws KubernetesException {
+        List<Machine> machines = List.of(new Machine(NODE, cordoned, Set.of(), Optional.empty(), Set.of()));
+        drains.see(machines);
+        drains.reconcile(NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-4"), Set.of()), machines);
     }
 
     @Test

@@ -45,7 +45,10 @@ class NamespaceLeaseTest {
     @Test
     void a_change_of_automatic_drains_keeps_the_lease_of_a_maintenance() throws Exception {
         assertTrue(takes(one));
-        assertTrue(one.whileHeld(() -> assertTrue(one.holds())).isEmpty());
+        assertTrue(one.take(NamespaceLease.DRAINS).isEmpty());
+        one.keep(Set.of("patch"));
+        assertTrue(one.holdsFor(NamespaceLease.DRAINS));
+        one.leave(NamespaceLease.DRAINS);
         assertTrue(one.holdsFor("patch"));
         assertFalse(takes(other));
     }
@@ -54,7 +57,9 @@ class NamespaceLeaseTest {
     void a_change_of_automatic_drains_does_not_revive_a_claim_that_has_lapsed() throws Exception {
         assertTrue(takes(one));
         seconds += DURATION.toSeconds();
-        assertTrue(one.whileHeld(() -> assertFalse(one.holdsFor("patch"))).isEmpty());
+        assertTrue(one.take(NamespaceLease.DRAINS).isEmpty());
+        assertFalse(one.holdsFor("patch"));
+        one.leave(NamespaceLease.DRAINS);
         assertFalse(one.holds());
         assertTrue(takes(other));
     }

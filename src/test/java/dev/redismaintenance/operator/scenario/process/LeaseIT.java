@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -94,9 +93,8 @@ class LeaseIT {
         try (Ground ground = new Ground()) {
             NamespaceLease lease = new NamespaceLease(new Fabric8Kubernetes(ground.client), "deleted-" + ground.namespace,
                     NamespaceLease.Candidate.named("test", Duration.ofSeconds(15), System::nanoTime));
-            AtomicBoolean changed = new AtomicBoolean();
-            assertEquals(Optional.empty(), lease.whileHeld(() -> changed.set(true)));
-            assertTrue(changed.get());
+            assertEquals(Optional.empty(), lease.take(NamespaceLease.DRAINS));
+            assertTrue(lease.holdsFor(NamespaceLease.DRAINS));
         }
     }
 

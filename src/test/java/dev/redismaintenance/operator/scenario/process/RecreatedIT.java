@@ -36,7 +36,7 @@ class RecreatedIT {
         }
     }
 
-    /** Its deletion, told by another thread, would cancel that timer while it is set: an exception in the log ({@code RecheckTrigger}). */
+    /** Its deletion, told by another thread, would cancel that timer while it is set: an exception in the log (see the reconciler). */
     @Test
     void the_packaged_operator_sets_no_timer_for_a_resource_that_it_has_just_released() throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
