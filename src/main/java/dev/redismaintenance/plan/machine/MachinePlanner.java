@@ -54,7 +54,7 @@ public final class MachinePlanner {
         EvictionPlanner evictions = new EvictionPlanner(situation);
         Supplier<Optional<Decision>> tell = () -> p.tell(Reason.EnteringNodes, Part::begun);
         Stream<Supplier<Optional<Decision>>> steps = dryRun
-                ? Stream.of(p::exists, tell, () -> p.underWay(true), p::troubled, p::rehearsed, p::planned)
+                ? Stream.of(p::exists, tell, () -> p.underWay(true), p::troubled, p::rehearsed, p::planned, p::awaitRelease)
                 : Stream.of(p::exists, evictions::rollBack, p::closeAgain, tell, evictions::move, () -> p.underWay(false), p::troubled,
                         p::rehearsed, p::cordon, p::next, p::awaitRelease, evictions::evictAll);
         return steps.flatMap(step -> step.get().stream()).findFirst().orElseGet(p::in);

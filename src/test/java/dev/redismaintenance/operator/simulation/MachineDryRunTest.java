@@ -54,6 +54,20 @@ class MachineDryRunTest {
         assertEquals(before, world.state());
     }
 
+    @Test
+    void a_dry_run_of_a_worker_in_maintenance_is_not_ready_while_its_pods_are_not() {
+        apply(world, spec -> { });
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        apply(world, spec -> spec.setDryRun(true));
+        turns(world, operator, 5);
+        world.foreignHands();
+        world.cluster.kill("cache-1");
+        world.until(operator, "the pods wait", () -> world.ready("patch-cache-0").equals("False " + Reason.WaitingForRelease)
+                && world.ready("patch-cache-4").equals("False " + Reason.WaitingForRelease));
+        turns(world, operator, 1);
+        assertTrue(world.ready("patch").startsWith("False"), world.message("patch"));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void what_a_dry_run_has_said_is_what_is_done_when_it_is_asked_in_truth(int replicas) {
