@@ -61,7 +61,7 @@ final class Eyes {
     private Replication replication(MemoryNode node) {
         if (node.role() == Role.PRIMARY) {
             List<ReplicaLink> links = replicas.of(node).stream().filter(r -> r.up && !r.linkCut)
-                    .map(r -> new ReplicaLink(new Address(r.ip, MemoryNode.PORT), replicas.linkUp(r), r.offset, 0)).toList();
+                    .map(r -> new ReplicaLink(new Address(r.ip, MemoryNode.PORT), replicas.linkUp(r))).toList();
             return new Replication(Role.PRIMARY, true, false, node.offset, 0, 0, 0, links);
         }
         long total = Math.max(1, bus.timing.fullSync()) * Replicas.COPY_PER_TICK;

@@ -78,7 +78,7 @@ public final class Redescribed {
             return said;
         }
         List<ReplicaLink> replicas = new ArrayList<>(said.replicas());
-        newcomers.getOrDefault(m.id(), List.of()).forEach(r -> replicas.add(new ReplicaLink(r.address(), true, said.offset(), 0)));
+        newcomers.getOrDefault(m.id(), List.of()).forEach(r -> replicas.add(new ReplicaLink(r.address(), true)));
         // a primary without replicas counts no bytes of its stream yet, but one that has a copy has received something
         long offset = itself ? Math.max(1, m.primary().flatMap(after::member).flatMap(Member::report).map(p -> p.replication().offset()).orElse(said.offset())) : said.offset();
         return itself ? new Replication(m.role(), true, false, offset, 0, 0, said.outputBytesPerSecond(), replicas)

@@ -9,7 +9,6 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
-import java.util.List;
 import java.util.Optional;
 
 /**

@@ -38,9 +38,7 @@ public final class NamespaceLease {
 
     private final Kubernetes kubernetes;
     private final String namespace;
-    private final String identity;
-    private final Duration duration;
-    private final LongSupplier nanos;
+    private final Candidate self;
     private final Set<String> users = ConcurrentHashMap.newKeySet();
     private volatile Optional<Long> renewed = Optional.empty();
     private Optional<Sighting> sighting = Optional.empty();
@@ -80,18 +78,16 @@ public final class NamespaceLease {
         }
     }
 
-    public NamespaceLease(Kubernetes kubernetes, String namespace, Candidate candidate) {
+    public NamespaceLease(Kubernetes kubernetes, String namespace, Candidate self) {
         this.kubernetes = kubernetes;
         this.namespace = namespace;
-        this.identity = candidate.identity();
-        this.duration = candidate.duration();
-        this.nanos = candidate.nanos();
+        this.self = self;
     }
 
     /** Before a change: takes or keeps the Lease for this maintenance. Gives who else has it; then nothing may be changed. */
     public synchronized Optional<Holder> take(String maintenance) throws KubernetesException {
         if (ended) {
-            return Optional.of(new Holder(identity, true, "", duration, duration));
+            return Optional.of(new Holder(self.identity(), true, "", self.duration(), self.duration()));
         }
         if (!holds()) {
             // another process may have acted since the Lease lapsed, so earlier claims must not become valid again
@@ -126,7 +122,7 @@ public final class NamespaceLease {
 
     /** From any thread: whether what was begun may go on. */
     public boolean holds() {
-        return age().filter(age -> age.compareTo(duration.multipliedBy(2).dividedBy(3)) < 0).isPresent();
+        return age().filter(age -> age.compareTo(self.duration().multipliedBy(2).dividedBy(3)) < 0).isPresent();
     }
 
     /** Returns whether the claim that this maintenance made with {@link #take} still stands. */
@@ -159,10 +155,10 @@ public final class NamespaceLease {
             return;
         }
         try {
-            Optional<LeaseState> own = kubernetes.lease(namespace, NAME).filter(l -> l.holder().equals(identity));
+            Optional<LeaseState> own = kubernetes.lease(namespace, NAME).filter(l -> l.holder().equals(self.identity()));
             if (own.isPresent()) {
                 // false when somebody has written it since: then it is not ours any more either
-                kubernetes.writeLease(namespace, NAME, new LeaseState("", duration, "", own.get().version()));
+                kubernetes.writeLease(namespace, NAME, new LeaseState("", self.duration(), "", own.get().version()));
             }
         } catch (KubernetesException e) {
             e.unlessForbidden();
@@ -172,7 +168,7 @@ public final class NamespaceLease {
     }
 
     private Optional<Holder> ask(boolean take) throws KubernetesException {
-        long now = nanos.getAsLong();
+        long now = self.nanos().getAsLong();
         Optional<LeaseState> seen = kubernetes.lease(namespace, NAME);
         Optional<Holder> other = seen.flatMap(l -> other(l, now));
         if (other.isPresent()) {
@@ -181,11 +177,11 @@ public final class NamespaceLease {
         if (other.isPresent() || !take) {
             return other;
         }
-        String since = seen.filter(l -> l.holder().equals(identity)).map(LeaseState::since).orElse("");
-        if (!write(new LeaseState(identity, duration, since, seen.map(LeaseState::version).orElse("")))) {
+        String since = seen.filter(l -> l.holder().equals(self.identity())).map(LeaseState::since).orElse("");
+        if (!write(new LeaseState(self.identity(), self.duration(), since, seen.map(LeaseState::version).orElse("")))) {
             forget();
             // who it was shows at the next look
-            return Optional.of(new Holder("someone who was faster", true, "", duration, Duration.ZERO));
+            return Optional.of(new Holder("someone who was faster", true, "", self.duration(), Duration.ZERO));
         }
         renewed = Optional.of(now);
         return Optional.empty();
@@ -203,7 +199,7 @@ public final class NamespaceLease {
     }
 
     private Optional<Holder> other(LeaseState lease, long now) {
-        if (lease.holder().isEmpty() || lease.holder().equals(identity)) {
+        if (lease.holder().isEmpty() || lease.holder().equals(self.identity())) {
             sighting = Optional.empty();
             return Optional.empty();
         }
@@ -214,11 +210,11 @@ public final class NamespaceLease {
     }
 
     private boolean fresh() {
-        return age().filter(age -> age.compareTo(duration.dividedBy(3)) < 0).isPresent();
+        return age().filter(age -> age.compareTo(self.duration().dividedBy(3)) < 0).isPresent();
     }
 
     private Optional<Duration> age() {
-        return renewed.map(at -> Duration.ofNanos(nanos.getAsLong() - at));
+        return renewed.map(at -> Duration.ofNanos(self.nanos().getAsLong() - at));
     }
 
     private void forget() {

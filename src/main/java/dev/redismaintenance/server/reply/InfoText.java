@@ -137,7 +137,7 @@ public final class InfoText {
 
     private static ReplicaLink replica(Map<String, String> parts) {
         return new ReplicaLink(new Address(parts.getOrDefault("ip", ""), Integer.parseInt(parts.getOrDefault("port", "0"))),
-                "online".equals(parts.get("state")), Long.parseLong(parts.getOrDefault("offset", "0")), Long.parseLong(parts.getOrDefault("lag", "0")));
+                "online".equals(parts.get("state")));
     }
 
     /** Of {@code name=value,name=value}. */

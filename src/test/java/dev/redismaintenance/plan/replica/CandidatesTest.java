@@ -57,7 +57,7 @@ class CandidatesTest {
     private static NodeReport renamed(NodeReport r, int online) {
         Replication said = r.replication();
         List<ReplicaLink> links = said.replicas().stream().map(l -> new ReplicaLink(new Address("name-" + said.replicas().indexOf(l) + ".example", 6379),
-                said.replicas().indexOf(l) < online, l.offset(), l.lagSeconds())).toList();
+                said.replicas().indexOf(l) < online)).toList();
         return Values.nodeReport(r.flavour(), r.version(), r.runId(), r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), new Replication(said.role(), said.linkUp(), said.syncing(),
                 said.offset(), said.syncReadBytes(), said.syncTotalBytes(), said.outputBytesPerSecond(), links), r.memory(), r.settings(), r.rows());
     }

@@ -117,8 +117,8 @@ class InfoTextTest {
         Replication replication = InfoText.parse("role:master\nconnected_slaves:11\nmaster_repl_offset:100\n"
                 + "slave10:ip=10.0.0.10,port=6379,state=wait_bgsave,offset=0,lag=0\n"
                 + "slave2:ip=fd00::2,port=6380,state=online,offset=90,lag=1,type=replica\n").replication();
-        assertEquals(List.of(new ReplicaLink(new Address("fd00::2", 6380), true, 90, 1),
-                new ReplicaLink(new Address("10.0.0.10", 6379), false, 0, 0)), replication.replicas());
+        assertEquals(List.of(new ReplicaLink(new Address("fd00::2", 6380), true),
+                new ReplicaLink(new Address("10.0.0.10", 6379), false)), replication.replicas());
     }
 
     @Test

@@ -140,7 +140,7 @@ final class BigCluster {
         seen.set(i, Values.nodeRow(own.id(), own.address(), flags, own.primary(), own.configEpoch(), true, own.slots(), Set.of()));
         Replication said = like.replication();
         List<ReplicaLink> replicas = replica(i) ? List.of() : IntStream.range(1, nodes / shards)
-                .mapToObj(copy -> new ReplicaLink(address(i + copy * shards), true, said.offset(), 0)).toList();
+                .mapToObj(copy -> new ReplicaLink(address(i + copy * shards), true)).toList();
         return new NodeReport(like.flavour(), like.version(), String.format("%040x", i), true, shards, 1000L * slots(primary(i)).count(), false,
                 new Replication(said.role(), said.linkUp(), said.syncing(), said.offset(), 0, 0, 0, replicas), like.memory(), like.settings(), seen, like.way(), List.of());
     }
