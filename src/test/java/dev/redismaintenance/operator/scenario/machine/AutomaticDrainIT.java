@@ -105,7 +105,7 @@ class AutomaticDrainIT {
     void twenty_cordons_with_two_operator_pods_create_twenty_maintenances() throws IOException {
         try (Ground ground = new Ground();
                 RedisCluster cluster = annotatedCluster(ground);
-                ChartRelease release = new ChartRelease(ground, "automatic: { enabled: true, cordonSeconds: 0 }");
+                ChartRelease release = new ChartRelease(ground, "automatic: { enabled: true, cordonSeconds: 0 }\n");
                 SharedIndexInformer<NodeMaintenance> informer = ground.client
                         .resources(NodeMaintenance.class)
                         .inNamespace(ground.namespace)
