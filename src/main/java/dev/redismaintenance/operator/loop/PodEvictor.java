@@ -12,9 +12,12 @@ import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.ElectionPause;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.pod.EnterPlanner;
@@ -43,8 +46,10 @@ record PodEvictor(Kubernetes kubernetes, Observer observer) {
         NodeMaintenance child = Children.ofPod(step.pod(), Children.of(owner, r.all()));
         Observation seen = observer.look(child, r.all(), false, r.now());
         Request move = seen.request(child, r.now()).in(Scope.MOVE);
-        Decision left =
-                seen.blocked().map(Trouble::refusal).orElseGet(() -> EnterPlanner.decide(seen.situation(), move));
+        // the eviction must not wait for a setting that the pod's own loop has stopped making
+        Remembered.Reverted reverted = r.namespace().of(child).reverted().observe(child, seen.situation(), r.now());
+        Situation s = seen.situation().with(new Remembered(reverted, false, Optional.empty(), ElectionPause.NONE));
+        Decision left = seen.blocked().map(Trouble::refusal).orElseGet(() -> EnterPlanner.decide(s, move));
         if (left.reason() != Reason.WaitingForRelease) {
             String message = "pod " + step.pod() + " is not evicted yet: " + left.message();
             return Optional.of(
@@ -52,7 +57,7 @@ record PodEvictor(Kubernetes kubernetes, Observer observer) {
                             ? new Decision.Refuse(Reason.EvictingPods, message, left.gates())
                             : new Decision.Wait(Reason.EvictingPods, message, left.gates()));
         }
-        String pod = seen.situation().pod().map(PodFacts::name).orElse(step.pod());
+        String pod = s.pod().map(PodFacts::name).orElse(step.pod());
         String notes = EvictionNotes.with(owner, step.pod(), step.uid(), step.purpose(), r.now());
         kubernetes.annotateMaintenance(owner, EvictionNotes.ANNOTATION, notes);
         EvictionResult eviction = kubernetes.evict(r.namespace().name(), pod, step.uid());

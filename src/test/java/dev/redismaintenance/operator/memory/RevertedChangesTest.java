@@ -1,19 +1,25 @@
 package dev.redismaintenance.operator.memory;
 
+import static dev.redismaintenance.operator.simulation.world.InMemoryKubernetes.NAMESPACE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
+import dev.redismaintenance.operator.simulation.world.MachineScene;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The operator stops repeating changes that another program reverts. That program runs every few seconds, as cluster operators do. */
@@ -69,6 +75,49 @@ class RevertedChangesTest {
                 world.message("patch")
                         .contains("another program has changed cluster-allow-replica-migration back twice"),
                 world.message("patch"));
+    }
+
+    @Test
+    void a_pod_that_waits_for_its_worker_is_drainable_although_its_setting_is_changed_back()
+            throws KubernetesException {
+        World world = new World(Topology.of(List.of(0, 2, 1), 0).onMachine(MachineScene.NODE, "cache-0", "cache-3"));
+        MaintenanceLoop operator = world.operator();
+        MachineScene.apply(world, spec -> {});
+        NodeMaintenance owner = world.kubernetes.get("patch").orElseThrow();
+        world.kubernetes.createMaintenance(Children.make(owner, "cache-3", false, List.of(owner)));
+        revertSettingTwice(world, operator, "cache-3");
+        // the label may date from before the second revert, so it has to be set once more
+        world.kubernetes.sayDrainable(NAMESPACE, "cache-3", false);
+        operator.reconcile(NAMESPACE, "patch-cache-3");
+        assertTrue(world.pods.marks().get("cache-3").drainable());
+    }
+
+    @Test
+    void a_pod_that_has_to_move_is_evicted_although_its_setting_is_changed_back() throws KubernetesException {
+        World world = new World(Topology.of(3, 1, 0).onMachine(MachineScene.NODE, "cache-0", "cache-3"));
+        MaintenanceLoop operator = world.operator();
+        MachineScene.apply(world, spec -> {});
+        world.until(
+                operator, "begun", () -> world.kubernetes.get("patch-cache-3").isPresent());
+        revertSettingTwice(world, operator, "cache-3");
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        assertEquals(List.of("cache-3"), world.pods.scheduler().evictions());
+    }
+
+    /** Reconciles only the maintenance of this pod, so that it still waits for its worker afterwards. */
+    private static void revertSettingTwice(World world, MaintenanceLoop operator, String pod)
+            throws KubernetesException {
+        int changed = 0;
+        for (int second = 1; second <= 60; second++) {
+            operator.reconcile(NAMESPACE, "patch-" + pod);
+            world.pass();
+            if (second % 10 == 0 && "no".equals(world.cluster.setting(pod, Setting.ALLOW_REPLICA_MIGRATION))) {
+                changed++;
+                world.cluster.configure(pod, Setting.ALLOW_REPLICA_MIGRATION, "yes");
+            }
+        }
+        assertEquals(2, changed);
+        assertEquals("False " + Reason.WaitingForRelease, world.ready("patch-" + pod), world.message("patch-" + pod));
     }
 
     @Test
