@@ -1,0 +1,104 @@
+package dev.redismaintenance.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.operator.drains.DrainSettings.Trigger;
+import io.smallrye.config.ConfigValidationException;
+import io.smallrye.config.EnvConfigSource;
+import io.smallrye.config.PropertiesConfigSource;
+import io.smallrye.config.SmallRyeConfigBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The environment variables are an interface for users, so this test spells each of them out. */
+class OperatorConfigTest {
+    private static OperatorConfig read(Map<String, String> environment) throws IOException {
+        Path properties = Path.of("src/main/resources/application.properties");
+        return new SmallRyeConfigBuilder()
+                .addDiscoveredConverters()
+                .withSources(new EnvConfigSource(environment, EnvConfigSource.ORDINAL))
+                .withSources(new PropertiesConfigSource(properties.toUri().toURL()))
+                .withMapping(OperatorConfig.class)
+                .build()
+                .getConfigMapping(OperatorConfig.class);
+    }
+
+    @Test
+    void without_variables_nothing_starts_by_itself_and_no_check_can_be_overridden() throws IOException {
+        OperatorConfig config = read(Map.of());
+        assertFalse(config.automatic());
+        assertFalse(config.overrideGates());
+        assertFalse(config.healRestartedClusters());
+        assertEquals(Optional.empty(), config.rest().clusters());
+        assertEquals(Set.of(Trigger.Cordon, Trigger.Removal), config.automaticTriggers());
+        assertEquals(5, config.automaticCordonSeconds());
+        assertEquals(Duration.ofHours(4), config.overdueAfter());
+        assertEquals(Duration.ofSeconds(15), config.leaseDuration());
+        assertEquals(0, config.snapshotsKept());
+    }
+
+    @Test
+    void the_variables_of_maintenances_replace_the_defaults() throws IOException {
+        OperatorConfig config = read(Map.of(
+                "REDIS_MAINTENANCE_OVERRIDE_GATES", "true",
+                "REDIS_MAINTENANCE_HEAL_RESTARTED_CLUSTERS", "true",
+                "REDIS_MAINTENANCE_OVERDUE_AFTER", "90m",
+                "REDIS_MAINTENANCE_LEASE_DURATION", "6s",
+                "REDIS_MAINTENANCE_SNAPSHOTS_KEPT", "3"));
+        assertTrue(config.overrideGates());
+        assertTrue(config.healRestartedClusters());
+        assertEquals(Duration.ofMinutes(90), config.overdueAfter());
+        assertEquals(Duration.ofSeconds(6), config.leaseDuration());
+        assertEquals(3, config.snapshotsKept());
+    }
+
+    @Test
+    void automatic_drains_can_be_limited_to_removals() throws IOException {
+        OperatorConfig config = read(Map.of(
+                "REDIS_MAINTENANCE_AUTOMATIC", "true",
+                "REDIS_MAINTENANCE_AUTOMATIC_TRIGGERS", "Removal",
+                "REDIS_MAINTENANCE_AUTOMATIC_CORDON_SECONDS", "0"));
+        assertTrue(config.automatic());
+        assertEquals(Set.of(Trigger.Removal), config.automaticTriggers());
+        assertEquals(0, config.automaticCordonSeconds());
+    }
+
+    @Test
+    void the_variables_of_the_rest_api_are_read() throws IOException {
+        OperatorConfig.Rest rest = read(Map.of(
+                        "REDIS_MAINTENANCE_REST_CLUSTERS", "clusters",
+                        "REDIS_MAINTENANCE_REST_CERTIFICATE", "/certificate",
+                        "REDIS_MAINTENANCE_REST_HOST", "127.0.0.1",
+                        "REDIS_MAINTENANCE_REST_PORT", "9444"))
+                .rest();
+        assertEquals(Optional.of("clusters"), rest.clusters());
+        assertEquals(Optional.of("/certificate"), rest.certificate());
+        assertEquals(Optional.of("127.0.0.1"), rest.host());
+        assertEquals(Optional.of("9444"), rest.port());
+    }
+
+    @Test
+    void an_unknown_trigger_is_refused_by_its_name() {
+        ConfigValidationException refusal = assertThrows(
+                ConfigValidationException.class,
+                () -> read(Map.of("REDIS_MAINTENANCE_AUTOMATIC_TRIGGERS", "Cordon,Reboot")));
+        assertTrue(refusal.getMessage().contains("Reboot"), refusal.getMessage());
+    }
+
+    @Test
+    void variables_that_the_kubelet_sets_for_a_service_do_not_prevent_the_start() throws IOException {
+        OperatorConfig config = read(Map.of(
+                "REDIS_MAINTENANCE_SERVICE_HOST", "10.96.0.7",
+                "REDIS_MAINTENANCE_REST_PORT", "tcp://10.96.0.8:9443",
+                "REDIS_MAINTENANCE_REST_PORT_9443_TCP_PROTO", "tcp"));
+        assertEquals(Optional.empty(), config.rest().clusters());
+    }
+}
