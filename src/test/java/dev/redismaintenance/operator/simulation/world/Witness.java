@@ -16,9 +16,11 @@ import dev.redismaintenance.memory.Call;
 import dev.redismaintenance.memory.Ready;
 import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.snapshot.Snapshot;
@@ -57,6 +59,7 @@ public final class Witness implements LoopListener {
     private Set<String> closed = Set.of();
     private List<String> traces = List.of();
     private int statuses;
+    private int evictionsBefore;
 
     /** @param teller is told each status that differs in what it says of Ready */
     public Witness(World world, Consumer<String> teller) {
@@ -110,6 +113,7 @@ public final class Witness implements LoopListener {
         acting = Optional.empty();
         closed = new TreeSet<>(world.pods.closed());
         traces = traces();
+        evictionsBefore = world.pods.scheduler().evictions().size();
         whole.turnBegins();
         settings.turnBegins();
         cordons.turnBegins();
@@ -118,6 +122,7 @@ public final class Witness implements LoopListener {
 
     public void turnEnds() {
         if (decisions.stream().noneMatch(d -> d instanceof Decision.Act)) {
+            traces = withoutMarksOfNotedEvictions(traces);
             require(traces.equals(traces()), "marks or snapshots were changed by " + decisions + ": " + traces + " and now " + traces());
         }
         closed.removeAll(world.pods.closed());
@@ -257,6 +262,14 @@ public final class Witness implements LoopListener {
         // that a pod may be evicted is said at rest, too
         world.pods.marks().forEach((pod, mark) -> all.add(pod + " " + mark.drainable(false)));
         return all;
+    }
+
+    /** An eviction whose answer is lost reaches no status in its turn. The annotation that precedes it has to name it instead. */
+    private List<String> withoutMarksOfNotedEvictions(List<String> before) {
+        List<String> evictions = world.pods.scheduler().evictions();
+        List<String> noted = all().stream().flatMap(m -> EvictionNotes.read(m, world.clock().instant()).stream())
+                .map(EvictionRecord::pod).filter(evictions.subList(evictionsBefore, evictions.size())::contains).toList();
+        return before.stream().filter(trace -> noted.stream().noneMatch(pod -> trace.startsWith(pod + " "))).toList();
     }
 
     private List<NodeMaintenance> all() {
