@@ -85,8 +85,7 @@ final class RetryingInformer<T extends HasMetadata> {
 
     private void connect() {
         try {
-            // a small list tests the permission, because the client logs a failed informer as an error with a stack
-            // trace
+            // a small list tests the permission, because the client logs a failed informer with a stack trace
             source.list(new ListOptionsBuilder().withLimit(1L).build());
             int own = generation.get();
             ItemStore<T> store = cache.store(initial.namespace(), () -> accepts(own));

@@ -92,8 +92,7 @@ public final class DrainLoop {
         Set<String> leaving = signals.see(machines);
         waiting.clear();
         for (NamespaceMemory namespace : memory.all()) {
-            // a turn is kept until the Node's note that it was declined is removed, so that the namespace is checked
-            // until then
+            // a turn is kept until the Node no longer says that it was declined, so the namespace is still checked
             namespace
                     .drains()
                     .lastTurn()

@@ -35,8 +35,7 @@ final class DrainableLabeler {
 
     /** Returns empty while that is unknown, for example while the nodes disagree. The label then stays as it is. */
     private static Optional<Boolean> mayGo(Reconciliation r, Situation seen, Decision decided) {
-        // the machine may wait for another pod or for the copies of this shard, so the pod is judged as if it left
-        // alone
+        // the machine may wait for another pod or for copies of this shard, so the pod is judged as if it left alone
         Decision decision = decided.reason() == Reason.WaitingForRelease
                 ? EnterPlanner.decide(
                         seen, Reported.request(r.resource(), r.now()).in(Scope.MOVE))

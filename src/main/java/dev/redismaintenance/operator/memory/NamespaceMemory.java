@@ -37,8 +37,7 @@ public record NamespaceMemory(
     /** @param failoverResults see {@link PendingFailovers} */
     public static NamespaceMemory empty(
             String name, NamespaceLease lease, SlotWorkers workers, Consumer<Boolean> failoverResults) {
-        // the lock is fair: a server that does not answer makes a reconciliation take seconds, and other resources need
-        // their turn
+        // the lock is fair, because a silent server makes a reconciliation take seconds while other resources wait
         ReentrantLock lock = new ReentrantLock(true);
         ForeignFailovers foreign = new ForeignFailovers();
         return new NamespaceMemory(
