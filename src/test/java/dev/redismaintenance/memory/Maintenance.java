@@ -47,8 +47,9 @@ public final class Maintenance {
 
     /** As its status has noted. */
     public Maintenance closedSince(String since) {
-        return with(Values.request(request.name(), request.uid(), request.podName(), request.reason(), request.now(), since,
-                request.overwriteSnapshot(), request.demoteNode(), request.evictHaReplica(), request.skipShardsRestore()));
+        return with(new Request(request.name(), request.uid(), request.podName(), request.reason(), request.now(), since,
+                request.overwriteSnapshot(), request.demoteNode(), request.evictHaReplica(), request.skipShardsRestore(),
+                request.scope(), request.relief(), request.replicaUntil()));
     }
 
     /** {@code mode: Off}. */

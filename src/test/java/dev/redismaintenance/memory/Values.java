@@ -45,7 +45,6 @@ public final class Values {
             String podName,
             String reason,
             String now,
-            String since,
             boolean overwriteSnapshot,
             Optional<Boolean> demoteNode,
             boolean evictHaReplica,
@@ -56,7 +55,7 @@ public final class Values {
                 podName,
                 reason,
                 now,
-                since,
+                now,
                 overwriteSnapshot,
                 demoteNode,
                 evictHaReplica,
@@ -64,20 +63,6 @@ public final class Values {
                 Scope.MACHINE,
                 Request.Relief.ALWAYS,
                 Optional.empty());
-    }
-
-    public static Request request(
-            String name,
-            String uid,
-            String podName,
-            String reason,
-            String now,
-            boolean overwriteSnapshot,
-            Optional<Boolean> demoteNode,
-            boolean evictHaReplica,
-            boolean skipShardsRestore) {
-        return request(
-                name, uid, podName, reason, now, now, overwriteSnapshot, demoteNode, evictHaReplica, skipShardsRestore);
     }
 
     public static NodeReport nodeReport(
@@ -118,7 +103,7 @@ public final class Values {
             SlotRanges slots,
             Set<String> openSlots) {
         return new NodeRow(
-                id, address, flags, primary, configEpoch, linkUp, slots, openSlots, address.port() + 10000, "");
+                id, address, flags, primary, configEpoch, linkUp, slots, openSlots, address.port() + NodeRow.BUS, "");
     }
 
     public static Memory memory(long dataset, long used, long limit) {
