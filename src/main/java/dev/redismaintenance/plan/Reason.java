@@ -84,6 +84,10 @@ public enum Reason {
             "The primary of the shard has failed, and the node in maintenance was promoted. Its machine must not be shut down now.",
             "Bring the failed node back: the operator then hands the shard over again. After 5 minutes it uses a spare node or moves the "
                     + "slots instead. To move the slots at once, set demoteNode: false."),
+    WaitingForFailover(
+            "The server in the pod is down. The other nodes have not marked it as failed yet, or no replica has taken over its slots yet.",
+            "Wait: this takes a little longer than cluster-node-timeout. If it is stalled, bring the server back, or promote the replica "
+                    + "that the message names."),
     WaitingForClients(
             "Clients still send commands to the node that has handed its shard over. It stays until they know the new primary.",
             "Wait: at most 10 seconds."),
@@ -148,6 +152,9 @@ public enum Reason {
     SwitchedOff(
             "The NodeMaintenance of one of the pods on the Kubernetes node was set to mode Off or dryRun by hand.",
             "Set it back, or delete it: the operator creates it again."),
+    LastCopy(
+            "The server in the pod is down, and no other copy of its shard is alive. Its volume may hold the last copy of the data.",
+            "Bring this server or another node of its shard back. Keep the volume until then."),
     PodNotFound(
             "The pod does not exist in the namespace of the NodeMaintenance.",
             "Create the pod or scale up its StatefulSet. If the pod will not return, end without restoring."),
@@ -207,6 +214,10 @@ public enum Reason {
     CannotRestore(
             "The recorded roles or slots cannot be restored. The message gives the cause for each.",
             "Fix the causes, name another snapshot in snapshotName, or end without restoring."),
+    CopyRestarts(
+            "A replica begins its full copy again and again, and never gets in sync.",
+            "Raise client-output-buffer-limit for replicas on the primary, or reduce the writes. The logs of both servers say why each "
+                    + "copy ends. The maintenance continues when the replica is in sync."),
     HandoverFailed(
             "A replica was asked several times to take over and was not promoted.",
             "Check the logs of both servers. The operator tries again every minute."),
