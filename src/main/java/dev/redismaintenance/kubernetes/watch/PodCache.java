@@ -3,6 +3,7 @@ package dev.redismaintenance.kubernetes.watch;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class PodCache {
     private final ExpiringMap<Owner, AtomicBoolean> followedControllers = new ExpiringMap<>();
 
     /** @param server the pod is recognised or followed; otherwise it is kept only because it avoids others */
-    record Entry(PodFacts facts, boolean recognised, boolean avoidsOthers, boolean server) {}
+    record Entry(PodFacts facts, boolean recognised, boolean avoidsOthers, boolean server, boolean atRisk) {}
 
     private record PodName(String namespace, String name) {
         static PodName of(Pod pod) {
@@ -57,6 +58,11 @@ public final class PodCache {
     /** Returns the names of the matching pods by namespace, without namespaces that have none. */
     public Map<String, Set<String>> names(Predicate<PodFacts> which) {
         return cache.names(entry -> entry.server() && which.test(entry.facts()));
+    }
+
+    /** Returns the names of the pods with the {@link AtRiskLabel}, by namespace. */
+    public Map<String, Set<String>> atRisk() {
+        return cache.names(Entry::atRisk);
     }
 
     /** Keeps the pod of this name from its next change on, until it is deleted. */
@@ -116,7 +122,7 @@ public final class PodCache {
         boolean server = matters(pod);
         boolean avoidsOthers = ServerPods.avoidsOthers(pod);
         return server || avoidsOthers
-                ? Optional.of(new Entry(PodReader.read(pod), ServerPods.recognised(pod), avoidsOthers, server))
+                ? Optional.of(new Entry(PodReader.read(pod), ServerPods.recognised(pod), avoidsOthers, server, AtRiskLabel.isOn(pod)))
                 : Optional.empty();
     }
 

@@ -27,6 +27,8 @@ public final class Children {
     static final String MOVES = "redis-maintenance.dev/moves";
     /** A digest of what this one was handed on. A person may change it until the owner says something else. */
     static final String HANDED_ON = "redis-maintenance.dev/handed-on";
+    /** The UID of the owner, which remains when a deletion with the policy Orphan removes the owner reference. */
+    static final String OWNER = "redis-maintenance.dev/owner-uid";
     private static final int LONGEST_NAME = 253;
 
     private Children() {
@@ -73,6 +75,17 @@ public final class Children {
                 .filter(o -> Boolean.TRUE.equals(o.getController())).map(OwnerReference::getUid).anyMatch(owner.getMetadata().getUid()::equals);
     }
 
+    /** Returns whether the owner has created it, and it has no owner reference any more. */
+    static boolean orphanOf(NodeMaintenance child, NodeMaintenance owner) {
+        return !Intent.hasNodeName(child) && annotation(child, OWNER).equals(owner.getMetadata().getUid())
+                && Optional.ofNullable(child.getMetadata().getOwnerReferences()).orElse(List.of()).isEmpty();
+    }
+
+    static OwnerReference referenceTo(NodeMaintenance owner) {
+        return new OwnerReferenceBuilder().withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
+                .withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid()).withController(true).build();
+    }
+
     public static int turn(NodeMaintenance child) {
         String text = annotation(child, TURN);
         // written by us; whatever else stands there comes last
@@ -99,8 +112,7 @@ public final class Children {
         child.setMetadata(new ObjectMetaBuilder().withNamespace(owner.getMetadata().getNamespace()).withName(name(owner, pod, all))
                 .withAnnotations(Map.of(TURN, String.valueOf(turn), HANDED_ON, digest(owner, owner.getSpec().isDryRun())))
                 .addToAnnotations(moves ? Map.of(MOVES, "true") : Map.of()).withLabels(Automatic.labels(owner))
-                .withOwnerReferences(new OwnerReferenceBuilder().withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
-                        .withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid()).withController(true).build()).build());
+                .addToAnnotations(OWNER, owner.getMetadata().getUid()).withOwnerReferences(referenceTo(owner)).build());
         child.setSpec(spec(owner, pod));
         return child;
     }
@@ -123,6 +135,10 @@ public final class Children {
         if (!spec.isSkipShardsRestore()) {
             spec.setSnapshotName(child.getSpec().getSnapshotName());
         }
+        if (owner.getMetadata().getDeletionTimestamp() != null) {
+            // the mode says whether the pod has its turn (CascadingDeletion)
+            spec.setMode(child.getSpec().getMode());
+        }
         fresh.setSpec(spec);
         Map<String, String> annotations = new HashMap<>(Optional.ofNullable(child.getMetadata().getAnnotations()).orElse(Map.of()));
         annotations.put(HANDED_ON, digest(owner, spec.isDryRun()));
@@ -131,7 +147,7 @@ public final class Children {
     }
 
     /**
-     * It is ended by deletion, so that it is always On. Gates to pass over are not copied: they are read from the owner, where who may set
+     * It is ended by deletion, so that it is On until then. Gates to pass over are not copied: they are read from the owner, where who may set
      * them did so. Nor is whether pods are evicted: the owner evicts them. What the owner has begun is not given up half-way.
      */
     private static NodeMaintenanceSpec spec(NodeMaintenance owner, String pod) {
