@@ -18,6 +18,12 @@ public record Position(NodeId id, String podName, Optional<String> kubernetesNod
         return new Position(id, name, kubernetesNode, address, role, primary, slots, configEpoch);
     }
 
+    /** Returns this position on the Kubernetes Node of an earlier one of the same node, if that is known. */
+    Position onMachineOf(Optional<Position> earlier) {
+        Optional<String> machine = earlier.flatMap(Position::kubernetesNode).or(this::kubernetesNode);
+        return new Position(id, podName, machine, address, role, primary, slots, configEpoch);
+    }
+
     /** @param newPrimary empty: it is an empty primary itself */
     Position following(Optional<NodeId> newPrimary) {
         return new Position(id, podName, kubernetesNode, address, newPrimary.isPresent() ? Role.REPLICA : Role.PRIMARY, newPrimary, slots, configEpoch);
