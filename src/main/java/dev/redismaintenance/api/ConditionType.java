@@ -23,5 +23,9 @@ public enum ConditionType {
     /** Leaving only: roles, slots and settings are back as the snapshot recorded them. */
     Restored,
     /** The node has been closed for longer than is usual ({@code redis-maintenance.overdue-after}). Only there while True; it changes nothing. */
-    Overdue
+    Overdue,
+    /** A further failure would cost more than before the maintenance. Only there while True; set before the first change. */
+    ReducedRedundancy,
+    /** A primary has restarted during the maintenance, and most of its keys are gone. Only there while True. */
+    KeysLost
 }

@@ -227,6 +227,10 @@ public enum Reason {
     MissingPermission(
             "The operator lacks a permission in the Kubernetes API. The message names it.",
             "Grant the permission. For nodeName, install the chart with nodeName.allowed=true."),
+    ApiServerRefuses(
+            "The Kubernetes API server refuses a write, or would: because of a ResourceQuota, an admission policy, a webhook, or the "
+                    + "object itself. The message has the server's own sentence.",
+            "Do what the message says, for example raise the quota. The maintenance then continues by itself."),
     PodFailing(
             "A container of the pod does not start, or ends again and again.",
             "Check the exit code or the image that the message names, and the log of the container."),

@@ -2,6 +2,7 @@ package dev.redismaintenance.plan;
 
 import dev.redismaintenance.cluster.NodeId;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -10,11 +11,24 @@ import java.util.Set;
  *
  * @param outOfPatience an end with {@code skipShardsRestore} has made no progress for so long that it goes on without the servers
  * @param failover a failover in the namespace whose result is not visible yet
+ * @param repeatedCopies the primaries that begin full copies again and again
+ * @param lostKeys the primaries that have restarted without most of their keys
  */
 public record Remembered(
-        Reverted reverted, boolean outOfPatience, Optional<Failover> failover, ElectionPause elections) {
-    public static final Remembered NOTHING =
-            new Remembered(Reverted.NOTHING, false, Optional.empty(), ElectionPause.NONE);
+        Reverted reverted,
+        boolean outOfPatience,
+        Optional<Failover> failover,
+        ElectionPause elections,
+        Set<NodeId> repeatedCopies,
+        List<LostKeys> lostKeys) {
+    public static final Remembered NOTHING = only(Reverted.NOTHING);
+
+    public static Remembered only(Reverted reverted) {
+        return new Remembered(reverted, false, Optional.empty(), ElectionPause.NONE, Set.of(), List.of());
+    }
+
+    /** The numbers of keys that were seen before and after the restart of a primary. */
+    public record LostKeys(String pod, long before, long after) {}
 
     /**
      * The changes that another program has reverted twice. The operator does not make them a third time.

@@ -16,12 +16,18 @@ import java.util.Optional;
  * @param from          as a replica: the host that it asks for the stream, where it was told
  * @param failingOver   as a primary: it holds back writes for a replica that is to take over, where the server tells that (Valkey 8.1 and later)
  * @param streaming     as a replica: whether anything of the stream has come since its initial copy; true for a primary
+ * @param fullCopies    how many full copies the server has begun to send since it started ({@code sync_full})
  */
 public record Replication(Role role, boolean linkUp, boolean syncing, long offset, long syncReadBytes,
                           long syncTotalBytes, long outputBytesPerSecond, List<ReplicaLink> replicas, Optional<String> from, boolean failingOver,
-                          boolean streaming) {
+                          boolean streaming, long fullCopies) {
     public Replication {
         replicas = List.copyOf(replicas);
+    }
+
+    public Replication(Role role, boolean linkUp, boolean syncing, long offset, long syncReadBytes, long syncTotalBytes,
+            long outputBytesPerSecond, List<ReplicaLink> replicas, Optional<String> from, boolean failingOver, boolean streaming) {
+        this(role, linkUp, syncing, offset, syncReadBytes, syncTotalBytes, outputBytesPerSecond, replicas, from, failingOver, streaming, 0);
     }
 
     public Replication(Role role, boolean linkUp, boolean syncing, long offset, long syncReadBytes, long syncTotalBytes, long outputBytesPerSecond,

@@ -5,6 +5,7 @@ import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.PodDecision;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -19,6 +20,7 @@ import dev.redismaintenance.plan.pod.Promotion;
 import dev.redismaintenance.plan.pod.SnapshotPlanner;
 import dev.redismaintenance.plan.pod.UpgradePlanner;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
+import dev.redismaintenance.plan.pod.RepeatedCopies;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -73,7 +75,8 @@ record PodDecider(
         Decision decided = seen.wanted()
                 .map(w -> SnapshotPlanner.decide(planned, situation, request, w, seen.blocked()))
                 .orElse(planned);
-        Decision paced = FailoverPacing.apply(asAllowed(decided), situation, request.name(), now);
+        Decision explained = RepeatedCopies.explain(decided, situation, Reported.stalledBy(resource, Reason.CopyRestarts));
+        Decision paced = FailoverPacing.apply(asAllowed(explained), situation, request.name(), now);
         return new PodDecision(
                 namingRevertedSettings(paced),
                 Optional.empty(),

@@ -12,7 +12,6 @@ import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
-import dev.redismaintenance.plan.ElectionPause;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Request;
@@ -48,7 +47,7 @@ record PodEvictor(Kubernetes kubernetes, Observer observer) {
         Request move = seen.request(child, r.now()).in(Scope.MOVE);
         // the eviction must not wait for a setting that the pod's own loop has stopped making
         Remembered.Reverted reverted = r.namespace().of(child).reverted().observe(child, seen.situation(), r.now());
-        Situation s = seen.situation().with(new Remembered(reverted, false, Optional.empty(), ElectionPause.NONE));
+        Situation s = seen.situation().with(Remembered.only(reverted));
         Decision left = seen.blocked().map(Trouble::refusal).orElseGet(() -> EnterPlanner.decide(s, move));
         if (left.reason() != Reason.WaitingForRelease) {
             String message = "pod " + step.pod() + " is not evicted yet: " + left.message();

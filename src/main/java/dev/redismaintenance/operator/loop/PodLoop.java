@@ -81,7 +81,9 @@ record PodLoop(
                         r.memory().reverted().observe(resource, s, r.now()),
                         r.memory().forcedOpening().outOfPatience(resource, s, pace.waitsTooLong(), r.now()),
                         failovers.pending(),
-                        failovers.elections()));
+                        failovers.elections(),
+                        r.memory().fullCopies().repeated(s.view()),
+                        r.memory().keyCounts().lost(s.view(), s.begun())));
     }
 
     /** Looks the pod's operator up only if a refusal will name it. */

@@ -18,6 +18,8 @@ public record ResourceMemory(
         PhaseTracker phases,
         RevertedChanges reverted,
         ForcedOpening forcedOpening,
+        FullCopies fullCopies,
+        KeyCounts keyCounts,
         NamespaceDeletion namespaceDeletion,
         IdleState idle,
         ReportedErrors errors) {
@@ -30,6 +32,8 @@ public record ResourceMemory(
                 new PhaseTracker(),
                 new RevertedChanges(),
                 new ForcedOpening(),
+                new FullCopies(),
+                new KeyCounts(),
                 new NamespaceDeletion(),
                 new IdleState(),
                 new ReportedErrors());

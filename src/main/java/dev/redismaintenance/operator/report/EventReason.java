@@ -36,6 +36,8 @@ public enum EventReason {
     LeftInPlace(Type.Warning, ConditionType.Restored, ConditionStatus.True, Finding.LeftInPlace),
     EndedElsewhere(Type.Warning, ConditionType.Restored, ConditionStatus.Unknown, Finding.EndedElsewhere),
     ClosedForLong(Type.Warning, ConditionType.Overdue, ConditionStatus.True, Finding.ClosedForLong),
+    FewerVoters(ConditionType.ReducedRedundancy, Finding.FewerVoters),
+    RestartedEmpty(Type.Warning, ConditionType.KeysLost, ConditionStatus.True, Finding.RestartedEmpty),
     SlotsMoved(Type.Normal, "Slots have arrived. The message has the slots, both nodes, the keys, the bytes and the rate."),
     BigKeys(Type.Warning, "Big keys will block a server noticeably while they migrate. Reported once, before anything moves."),
     GateOverridden(Type.Warning, "The maintenance continues although this check fails or waits, because spec.overrideGates names it. The "

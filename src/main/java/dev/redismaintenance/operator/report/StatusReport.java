@@ -108,7 +108,8 @@ public final class StatusReport {
         STEPS.forEach(type -> conditions.before(type)
                 .ifPresentOrElse(conditions::keep, () -> conditions.add(type, Unknown, Finding.NotAsked, Finding.NotAsked.sentence())));
         restored();
-        conditions.before(ConditionType.Overdue).ifPresent(conditions::keep);
+        Stream.of(ConditionType.Overdue, ConditionType.ReducedRedundancy, ConditionType.KeysLost)
+                .forEach(type -> conditions.before(type).ifPresent(conditions::keep));
         status.setConditions(conditions.list());
         status.setGates(gates());
         status.setPlan(List.of());
@@ -131,6 +132,12 @@ public final class StatusReport {
         restored();
         Optional<String> since = since();
         since.ifPresent(this::overdue);
+        if (entering) {
+            RiskReport.entering(conditions, s, Reported.request(resource, now), decision, rehearsal);
+        } else {
+            RiskReport.leaving(conditions, s, decision);
+        }
+        LostKeysReport.ofPod(conditions, s.remembered().lostKeys(), entering && decision.reason() == Reason.TakingSnapshot);
         status.setConditions(conditions.list());
         status.setGates(gates());
         Optional.ofNullable(resource.getSpec().getPodName()).filter(name -> !name.isEmpty()).ifPresentOrElse(name -> {
@@ -157,7 +164,11 @@ public final class StatusReport {
 
     /** Neither snapshot nor mark was seen, and this maintenance is not over for all that: what was said of it stands. */
     private boolean onlyKnownFromBefore() {
-        return s.recorded().isEmpty() && Set.of(Reason.SnapshotMissing, Reason.MissingPermission).contains(decision.reason());
+        return s.recorded().isEmpty() && (decision.reason() == Reason.SnapshotMissing || refusedByApiServer());
+    }
+
+    private boolean refusedByApiServer() {
+        return Set.of(Reason.MissingPermission, Reason.ApiServerRefuses).contains(decision.reason());
     }
 
     private void overdue(String since) {
@@ -227,7 +238,7 @@ public final class StatusReport {
         if (verdict.isPresent()) {
             boolean passed = verdict.get().isPassed();
             conditions.add(ConditionType.QuorumVerified, passed ? True : False, passed ? Finding.MajorityStays : Finding.MajorityLost, verdict.get().message());
-        } else if (entering && conditions.before(ConditionType.QuorumVerified).isPresent()) {
+        } else if (entering && !s.view().members().isEmpty() && conditions.before(ConditionType.QuorumVerified).isPresent()) {
             conditions.keep(conditions.before(ConditionType.QuorumVerified).get());
         } else {
             conditions.add(ConditionType.QuorumVerified, Unknown, Finding.NotAsked, Finding.NotAsked.sentence());
@@ -379,7 +390,7 @@ public final class StatusReport {
         }
         Optional<Condition> before = restoredBefore();
         boolean cleaningUp = Set.of(Reason.CleaningUp, Reason.ReturningToService, Reason.Restored).contains(decision.reason());
-        boolean unseen = s.recorded().isEmpty() && decision.reason() == Reason.MissingPermission;
+        boolean unseen = s.recorded().isEmpty() && refusedByApiServer();
         if (before.isPresent() && (s.recorded().isPresent() && cleaningUp || unseen)) {
             conditions.keep(before.get());
         } else if (endedElsewhere()) {

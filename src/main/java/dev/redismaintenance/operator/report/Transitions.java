@@ -14,7 +14,8 @@ import java.util.Set;
 /** Which events does the change from one status to the next make? One a transition: the phase, and each milestone reached. */
 final class Transitions {
     /** Told also where there was no such condition before: there is one only when there is something to say, or it is the record of who did it. */
-    private static final Set<EventReason> ALSO_FIRST = Set.of(EventReason.ClosedForLong, EventReason.Uncordoned, EventReason.LeftInPlace);
+    private static final Set<EventReason> ALSO_FIRST = Set.of(EventReason.ClosedForLong, EventReason.Uncordoned, EventReason.LeftInPlace,
+            EventReason.FewerVoters, EventReason.RestartedEmpty);
 
     private Transitions() {
     }

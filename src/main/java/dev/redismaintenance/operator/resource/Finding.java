@@ -72,7 +72,20 @@ public enum Finding {
     // Overdue
     ClosedForLong(
             "The node has been in maintenance for longer than operator.overdueAfter. Someone may have forgotten it.",
-            "When the machine is ready, delete the NodeMaintenance. If the work takes longer, nothing is wrong.");
+            "When the machine is ready, delete the NodeMaintenance. If the work takes longer, nothing is wrong."),
+    // ReducedRedundancy, worst first
+    FewerVoters(
+            "A primary without slots does not vote, so the cluster survives fewer failures until the slots have returned.",
+            "To keep the vote, add a replica or an empty node on another machine before the maintenance, and do not set demoteNode: "
+                    + "false."),
+    PrimariesTogether("So many primaries run on one Kubernetes node that no replica can be promoted if it fails."),
+    SlotsOnOthers("Other primaries hold the slots of the node, so their failure affects these slots too."),
+    FewerReplicas("A shard has fewer replicas than before: one is lent to another shard, or its machine may go down."),
+    // KeysLost
+    RestartedEmpty(
+            "A primary restarted before a replica was promoted, and came back without most of its keys. Its replicas copy that state.",
+            "Restore the shard from a backup, unless it is a cache. Find out why the server ended: kubectl describe pod. To prevent "
+                    + "it, enable persistence, or delay the start of a server by more than twice cluster-node-timeout.");
 
     private final String sentence;
     private final Optional<String> fix;

@@ -121,7 +121,8 @@ public final class InfoText {
                 replicas(), replica ? field("master_host") : Optional.empty(),
                 field("paused_reason").filter("failover_in_progress"::equals).isPresent(),
                 // a replica keeps what has come of the stream, as a primary does, and begins anew with each copy
-                !replica || number("repl_backlog_histlen").filter(bytes -> bytes == 0).isEmpty());
+                !replica || number("repl_backlog_histlen").filter(bytes -> bytes == 0).isEmpty(),
+                number("sync_full").orElse(0L));
     }
 
     private List<ReplicaLink> replicas() {

@@ -1,0 +1,45 @@
+package dev.redismaintenance.plan.pod;
+
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Turns the wait for a replica into a refusal if its full copy starts again and again. The primary buffers all writes during a copy, and
+ * closes the link when the buffer exceeds its limit ({@code closeClientOnOutputBufferLimitReached}). The next copy meets the same limit.
+ */
+public final class RepeatedCopies {
+    /** Redis refuses CLUSTER NODES while it loads, so the same wait has several reasons in turn. */
+    private static final Set<Reason> WAITS = Set.of(Reason.WaitingForReplica, Reason.WaitingForPod, Reason.ServerLoading);
+
+    private RepeatedCopies() {}
+
+    /** @param reported the status has this refusal already, perhaps from a process that has counted for longer */
+    public static Decision explain(Decision planned, Situation s, boolean reported) {
+        if (!(planned instanceof Decision.Wait) || !WAITS.contains(planned.reason())) {
+            return planned;
+        }
+        return Stream.concat(s.node().stream(), s.loans().stream().map(loan -> loan.spare()))
+                .flatMap(node -> s.view().primaryOf(node).stream())
+                .filter(primary -> reported || s.remembered().repeatedCopies().contains(primary.id()))
+                .filter(primary -> !copying(s, primary).isEmpty())
+                .findFirst()
+                .<Decision>map(primary -> new Decision.Refuse(Reason.CopyRestarts, message(s, primary), planned.gates()))
+                .orElse(planned);
+    }
+
+    private static List<String> copying(Situation s, Member primary) {
+        return s.view().replicasOf(primary.id()).stream().filter(r -> !r.inSync() && !r.failing()).map(Member::name).sorted().toList();
+    }
+
+    private static String message(Situation s, Member primary) {
+        return primary.name() + " has begun several full copies, but " + String.join(" and ", copying(s, primary))
+                + " did not get in sync. Most likely the writes during a copy exceed client-output-buffer-limit for replicas: raise it on "
+                + primary.name() + ", or reduce the writes. Other causes are repl-timeout and a replica that runs out of memory. The "
+                + "logs of both servers say which";
+    }
+}
