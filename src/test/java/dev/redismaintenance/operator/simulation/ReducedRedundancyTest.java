@@ -1,0 +1,110 @@
+package dev.redismaintenance.operator.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.api.Condition;
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.Mode;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.simulation.world.World;
+import dev.redismaintenance.plan.Reason;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The status and the dry run say which failures a maintenance makes worse, before it changes anything. */
+class ReducedRedundancyTest {
+    private World world;
+    private MaintenanceLoop operator;
+
+    static Stream<Arguments> costs() {
+        return Stream.of(
+                Arguments.of(Topology.of(3, 0, 0), "FewerVoters", "Only 2 of 3 primaries vote: if one of them fails, no replica"),
+                Arguments.of(Topology.of(5, 0, 0), "FewerVoters", "after 1 failure at a time instead of 2"),
+                Arguments.of(Topology.of(4, 0, 0), "SlotsOnOthers", "no replica has a copy of those on cache-0, cache-2, cache-3"),
+                Arguments.of(Topology.of(3, 1, 0), "FewerReplicas", "While the machine is down, cache-4 has no replica"),
+                Arguments.of(
+                        Topology.of(3, 1, 0).onMachine("shared", "cache-0", "cache-4"),
+                        "PrimariesTogether",
+                        "Kubernetes Node shared has 2 of 3 voting primaries"),
+                Arguments.of(Topology.of(List.of(2, 1, 1), 0), "FewerReplicas", "Primary cache-0 has 1 replica instead of 2"));
+    }
+
+    private void start(Topology topology) {
+        world = new World(topology);
+        operator = world.operator();
+    }
+
+    private Optional<Condition> condition() {
+        return world.kubernetes.get("patch").flatMap(m -> ConditionList.find(m, ConditionType.ReducedRedundancy));
+    }
+
+    private String cost() {
+        return condition().map(c -> c.getReason() + ": " + c.getMessage()).orElse("");
+    }
+
+    @ParameterizedTest
+    @MethodSource("costs")
+    void the_dry_run_and_the_status_before_the_first_change_name_the_cost_that_arises(Topology topology, String reason, String words) {
+        start(topology);
+        world.kubernetes.apply("patch", "cache-1", spec -> spec.setDryRun(true));
+        world.until(operator, "planned", () -> world.ready("patch").equals("False " + Reason.Planned));
+        String foreseen = cost();
+        assertTrue(foreseen.startsWith(reason) && foreseen.contains(words), foreseen);
+
+        world.kubernetes.apply("patch", "cache-1", spec -> spec.setDryRun(false));
+        world.until(operator, "begun", () -> !world.kubernetes.snapshotNames().isEmpty());
+        assertEquals(List.of(), world.cluster.changes());
+        world.until(operator, "ready", () -> {
+            assertEquals(foreseen, cost());
+            return world.ready("patch").equals("True " + Reason.InMaintenance);
+        });
+
+        world.kubernetes.apply("patch", "cache-1", spec -> spec.setMode(Mode.Off));
+        world.untilReady(operator, "patch", Reason.Restored);
+        assertEquals("", cost());
+    }
+
+    @ParameterizedTest
+    @MethodSource("costs")
+    void the_maintenance_of_a_worker_names_the_cost_before_it_cordons(Topology topology, String reason, String words) {
+        start(topology);
+        world.kubernetes.apply("patch", null, spec -> spec.setNodeName(world.pods.machineOf("cache-1")));
+        world.until(operator, "cordoning", () -> world.ready("patch").equals("False " + Reason.Cordoning));
+        assertTrue(cost().startsWith(reason) && cost().contains(words), cost());
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        assertTrue(cost().startsWith(reason) && cost().contains(words), cost());
+    }
+
+    @Test
+    void a_maintenance_with_a_spare_node_costs_nothing() {
+        start(Topology.of(3, 1, 1));
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.until(operator, "ready", () -> {
+            assertEquals("", cost());
+            return world.ready("patch").equals("True " + Reason.InMaintenance);
+        });
+    }
+
+    @Test
+    void a_change_of_the_way_is_announced_before_a_slot_moves() {
+        start(Topology.of(3, 1, 0));
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.until(operator, "begun", () -> !world.kubernetes.snapshotNames().isEmpty());
+        assertFalse(cost().startsWith("FewerVoters"), cost());
+        int slots = world.cluster.slots("cache-1").count();
+
+        world.kubernetes.apply("patch", "cache-1", spec -> spec.setDemoteNode(false));
+        world.until(operator, "announced", () -> cost().startsWith("FewerVoters"));
+        assertEquals(slots, world.cluster.slots("cache-1").count());
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+    }
+}
