@@ -22,6 +22,9 @@ final class ClusterHealthy implements Gate {
     @Override
     public Verdict ask(Question question) {
         ClusterView view = question.now();
+        if (view.blind()) {
+            return Verdict.refused(ClusterHealthy, "no server of the cluster can be read, so its health is not known");
+        }
         if (!view.agreed()) {
             String message = "the nodes do not agree on the topology: " + some(view.disagreements());
             return question.begun() ? Verdict.waiting(ClusterHealthy, message)
@@ -52,6 +55,11 @@ final class ClusterHealthy implements Gate {
                     + "must be pods in the namespace of the NodeMaintenance");
         }
         List<Member> down = view.voters().filter(m -> !m.goodVoter()).toList();
+        if (!down.isEmpty() && down.stream().noneMatch(m -> m.reachable() || view.suspected(m))) {
+            return Verdict.refused(ClusterHealthy, "the operator cannot read primaries that no other node reports as failed: "
+                    + down.stream().map(m -> m.name() + " (" + why(m) + ")").collect(Collectors.joining(", "))
+                    + ". Restore its access to them");
+        }
         if (!down.isEmpty()) {
             return Verdict.refused(ClusterHealthy, "primaries with slots are not healthy: "
                     + down.stream().map(m -> m.name() + " (" + why(m) + ")").collect(Collectors.joining(", ")) + ". Repair them first");

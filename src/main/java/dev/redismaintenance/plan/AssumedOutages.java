@@ -27,7 +27,17 @@ public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, S
         return new AssumedOutages(
                 new UnavailableNodes(s.released(), leaving),
                 UnavailableNodes.of(all),
-                Collections.unmodifiableSet(scope == Scope.MACHINE ? leaving : new TreeSet<>(node)));
+                withoutDown(s, scope == Scope.MACHINE ? leaving : node));
+    }
+
+    /** Leaves out the nodes that have been down since before the maintenance: their shards lose no copy by it. */
+    public static Set<NodeId> withoutDown(Situation s, Set<NodeId> nodes) {
+        Set<NodeId> up = new TreeSet<>(nodes);
+        up.removeIf(id -> s.view().member(id).filter(s.view()::down).isPresent()
+                && s.recorded()
+                        .filter(r -> r.placement().settings().containsKey(id))
+                        .isEmpty());
+        return Collections.unmodifiableSet(up);
     }
 
     /** Returns the outages to check at the start: a single-pod maintenance is refused if its worker could not be released afterwards. */

@@ -15,6 +15,11 @@ public record Trouble(Reason reason, String message) {
         return PASSING.contains(reason);
     }
 
+    /** Returns whether no server has answered at all, not even with an error. */
+    public boolean noAnswer() {
+        return reason == Reason.PodNotRunning || reason == Reason.PodFailing || reason == Reason.NodeUnreachable;
+    }
+
     /** Nothing is done for it. */
     public Decision refusal() {
         return new Decision.Refuse(reason, message, List.of());

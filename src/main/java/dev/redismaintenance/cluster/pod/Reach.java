@@ -16,10 +16,11 @@ import java.util.Set;
  * @param instance   what it was installed as, by its label {@code app.kubernetes.io/instance}
  * @param standstill why its server does not run, where the pod's status tells
  * @param automatic  the pod itself asks for automatic maintenance
+ * @param ignored    its annotation says that it is no cluster node
  */
 public record Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine,
                     Optional<Instant> started, Optional<String> astray, Optional<String> instance,
-                    Optional<String> standstill, boolean automatic) {
+                    Optional<String> standstill, boolean automatic, boolean ignored) {
     public static final Reach UNKNOWN = new Reach(List.of(), Optional.empty(), Listening.UNSAID);
 
     public Reach {
@@ -35,8 +36,13 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
         this(ips, controller, listening, ofMachine, started, astray, Optional.empty(), Optional.empty(), false);
     }
 
+    public Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine, Optional<Instant> started,
+                 Optional<String> astray, Optional<String> instance, Optional<String> standstill, boolean automatic) {
+        this(ips, controller, listening, ofMachine, started, astray, instance, standstill, automatic, false);
+    }
+
     Reach astray(String name) {
-        return new Reach(ips, controller, listening, ofMachine, started, Optional.of(name), instance, standstill, automatic);
+        return new Reach(ips, controller, listening, ofMachine, started, Optional.of(name), instance, standstill, automatic, ignored);
     }
 
     /** @param statefulSet Kubernetes' own; others may have the same kind */

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.cluster.slots.SlotJob;
@@ -208,11 +209,33 @@ public final class ClusterView {
      * their views cover it, and gossip never mends it, since only claims travel.
      */
     public SlotRanges unclaimed() {
-        return without(m -> m.report().map(r -> r.own().slots()).orElse(m.slots()));
+        return blind() ? SlotRanges.NONE : without(m -> m.report().map(r -> r.own().slots()).orElse(m.slots()));
     }
 
     private SlotRanges without(Function<Member, SlotRanges> slots) {
         return SlotRanges.of(0, SlotRanges.ALL - 1).minus(SlotRanges.union(all().stream().map(slots)));
+    }
+
+    /** Returns whether no server that knows the cluster has answered. Nothing follows from such a view about slots or members. */
+    public boolean blind() {
+        return all().stream().noneMatch(m -> m.reachable() && (!m.isolated() || m.voter()));
+    }
+
+    /**
+     * Returns whether the node does not answer and the cluster has given it up. The flag {@code fail} takes a majority of the primaries
+     * (markNodeAsFailingIfNeeded), so a node that only the operator cannot reach is not down.
+     */
+    public boolean down(Member node) {
+        return !node.reachable() && rowsOf(node).anyMatch(row -> row.failed() || row.addressUnknown());
+    }
+
+    /** Returns whether the node does not answer, and another node has lost contact with it too. */
+    public boolean suspected(Member node) {
+        return !node.reachable() && rowsOf(node).anyMatch(row -> row.failing() || row.addressUnknown() || !row.linkUp());
+    }
+
+    private Stream<NodeRow> rowsOf(Member node) {
+        return all().stream().flatMap(m -> m.row(node.id()).stream());
     }
 
     public boolean agreed() {

@@ -37,6 +37,9 @@ public record Placement(NodeId node, String podName, String activation, String t
                         String server, long currentEpoch, long dataBytes, List<String> volumes,
                         Map<NodeId, Position> positions, Map<NodeId, Map<String, String>> settings, boolean gated,
                         Map<NodeId, Position> afterwards, Optional<String> controller) {
+    /** The value of {@code server} for a node that was down. */
+    private static final String DOWN = "unknown, because it was down";
+
     public Placement {
         volumes = List.copyOf(volumes);
         positions = Map.copyOf(positions);
@@ -55,18 +58,21 @@ public record Placement(NodeId node, String podName, String activation, String t
     /**
      * How the cluster stands now; with the settings of every node, since any may come to be lent or to be the shard's primary.
      *
-     * @throws java.util.NoSuchElementException when the node is not in the view or did not answer
+     * @throws java.util.NoSuchElementException when the node is not in the view
      */
     public static Placement of(ClusterView view, NodeId node, String podName, String activation, String takenBy, String takenAt, String reason) {
         Member own = view.member(node).orElseThrow();
-        NodeReport report = own.report().orElseThrow();
+        Optional<NodeReport> report = own.report();
+        long epoch = report.map(NodeReport::currentEpoch).orElseGet(() -> view.all().stream().flatMap(m -> m.report().stream())
+                .mapToLong(NodeReport::currentEpoch).max().orElse(0));
         Map<NodeId, Position> positions = new HashMap<>();
         view.all().forEach(m -> positions.put(m.id(), new Position(m.id(), m.pod().map(PodFacts::name).orElse(""),
                 m.machine(), m.address(), m.role(), m.primary(), m.slots(), m.configEpoch())));
         Map<NodeId, Map<String, String>> settings = new HashMap<>();
         view.all().forEach(m -> m.report().ifPresent(r -> settings.put(m.id(), changeable(r))));
-        return new Placement(node, podName, activation, takenBy, takenAt, reason, report.flavour() + " " + report.version(), report.currentEpoch(),
-                report.memory().dataset(), own.pod().map(PodFacts::volumes).orElse(List.of()), positions, settings,
+        return new Placement(node, podName, activation, takenBy, takenAt, reason,
+                report.map(r -> r.flavour() + " " + r.version()).orElse(DOWN), epoch,
+                report.map(r -> r.memory().dataset()).orElse(0L), own.pod().map(PodFacts::volumes).orElse(List.of()), positions, settings,
                 own.pod().filter(p -> p.inService().declared()).isPresent(), Map.of(),
                 own.pod().flatMap(p -> p.reach().controller()).filter(c -> !c.statefulSet()).map(Reach.Controller::toString));
     }
@@ -76,6 +82,11 @@ public record Placement(NodeId node, String podName, String activation, String t
         Map<String, String> settings = new TreeMap<>();
         Setting.CHANGED.forEach(name -> report.setting(name).ifPresent(value -> settings.put(name, value)));
         return settings;
+    }
+
+    /** Returns whether the node was down. Its settings are not recorded then, and its position is what the other nodes remembered. */
+    public boolean wasDown() {
+        return server.equals(DOWN);
     }
 
     /** Where the node itself stood. */

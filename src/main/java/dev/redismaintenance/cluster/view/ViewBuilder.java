@@ -1,5 +1,6 @@
 package dev.redismaintenance.cluster.view;
 
+import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.InSync;
@@ -26,7 +27,7 @@ import java.util.stream.Collectors;
  * <ol>
  * <li>Servers that know nobody else (reset, or without memory) have no view of the cluster and are set aside as isolated.</li>
  * <li>Nodes that own nothing and that somebody holds for failed are left out of the comparison: their last known role is
- *     hearsay, and views learn of a failure at different moments.</li>
+ *     hearsay, and views learn of a failure at different moments. So are handshakes with addresses at which no server answers.</li>
  * <li>Every two views must name the same role, primary and slots for each node; each difference is told, with both views.</li>
  * <li>The map is taken from the view that most share (first by id among equals), so that with a disagreement there is still
  *     something to show; nothing may be decided on it, which {@link ClusterView#agreed()} says.</li>
@@ -133,11 +134,20 @@ public final class ViewBuilder {
 
     private Optional<String> placement(NodeRow row, Set<NodeId> hearsay) {
         if (row.handshake()) {
-            return Optional.of("joining");
+            return Optional.of("joining").filter(text -> answersAt(row.address()));
         }
         return hearsay.contains(row.id()) ? Optional.empty() : Optional.of(row.role() == Role.PRIMARY
                 ? "primary of [" + row.slots() + "]"
                 : "replica of " + row.primary().map(this::nameOf).orElse("an unknown node"));
+    }
+
+    /**
+     * A handshake with an address at which no server answers never becomes a member. It has a random ID, owns nothing, and is dropped after
+     * the node timeout (clusterNodeCronHandleReconnect), but a script may repeat its {@code CLUSTER MEET} for ever.
+     */
+    private boolean answersAt(Address address) {
+        return answered.values().stream().anyMatch(p -> p.pod().at(address.host())
+                && p.report().orElseThrow().own().address().port() == address.port());
     }
 
     private List<String> disagreements(NodeReport reference, List<NodeReport> views, Map<NodeReport, Map<NodeId, String>> maps) {

@@ -23,6 +23,8 @@ import java.util.Optional;
 public final class PodReader {
     /** How the servers of the pod's cluster are reached, for all maintenances that do not say it themselves. */
     public static final String CONNECTION = "redis-maintenance.dev/connection";
+    /** With the value {@code "true"}, a pod whose server cannot be read does not stop the maintenance of its Kubernetes Node. */
+    public static final String IGNORE = "redis-maintenance.dev/ignore";
     /** The condition type of the readiness gate that a pod declares to leave its Services while its node is in maintenance. */
     public static final String IN_SERVICE = "redis-maintenance.dev/in-service";
     private static final String REVISION = "controller-revision-hash";
@@ -59,7 +61,8 @@ public final class PodReader {
         return new Reach(Optional.ofNullable(pod.getStatus()).stream().flatMap(s -> s.getPodIPs().stream()).map(PodIP::getIp).toList(),
                 controller(pod), ListeningReader.read(pod.getSpec().getContainers()),
                 Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), started(pod), Optional.empty(), label(pod, INSTANCE),
-                server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()));
+                server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()),
+                "true".equals(orEmpty(pod.getMetadata().getAnnotations()).get(IGNORE)));
     }
 
     public static Optional<Reach.Controller> controller(Pod pod) {

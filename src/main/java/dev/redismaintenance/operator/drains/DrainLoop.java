@@ -10,6 +10,7 @@ import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
@@ -184,9 +185,18 @@ public final class DrainLoop {
                     manual.contains(m.name()),
                     Optional.ofNullable(lastTurn.get(m.name())).map(this::since).orElse(NEVER)));
         });
+        Set<String> down = automatic.isEmpty() ? Set.of() : downAtStart(namespace);
         List<DrainPlanner.Running> running =
-                automatic.stream().map(m -> running(m, pods, known.drains())).toList();
+                automatic.stream().map(m -> running(m, pods, down, known.drains())).toList();
         return DrainPlanner.next(leaving, running, declined, settings.cordonFor());
+    }
+
+    /** Returns the snapshots of pods that were down when their maintenance began. Such a pod may never be ready on another worker. */
+    private Set<String> downAtStart(String namespace) throws KubernetesException {
+        return kubernetes.snapshots(namespace).stream()
+                .filter(s -> s.placement().filter(Placement::wasDown).isPresent())
+                .map(snapshot -> snapshot.name())
+                .collect(Collectors.toSet());
     }
 
     private static Set<String> declined(List<Machine> machines, String namespace) {
@@ -204,9 +214,9 @@ public final class DrainLoop {
         return Duration.between(then, clock.instant());
     }
 
-    private DrainPlanner.Running running(NodeMaintenance m, List<PodFacts> pods, DrainMemory known) {
+    private DrainPlanner.Running running(NodeMaintenance m, List<PodFacts> pods, Set<String> down, DrainMemory known) {
         String machine = m.getSpec().getNodeName();
-        DrainPlanner.Pods where = where(m, pods);
+        DrainPlanner.Pods where = where(m, pods, down);
         Duration away = Duration.ZERO;
         if (where == DrainPlanner.Pods.HERE) {
             known.emptySince().remove(machine);
@@ -217,7 +227,7 @@ public final class DrainLoop {
         return new DrainPlanner.Running(m.getMetadata().getName(), machine, quiet(m), where, away, ending);
     }
 
-    private static DrainPlanner.Pods where(NodeMaintenance m, List<PodFacts> pods) {
+    private static DrainPlanner.Pods where(NodeMaintenance m, List<PodFacts> pods, Set<String> down) {
         List<NodeStatus> nodes =
                 m.getStatus() == null ? List.of() : m.getStatus().getNodes();
         List<PodFacts> found = nodes.stream()
@@ -230,7 +240,9 @@ public final class DrainLoop {
                 || found.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
             return DrainPlanner.Pods.UNPLACED;
         }
-        return found.stream().allMatch(PodFacts::ready) ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
+        boolean arrived = found.stream()
+                .allMatch(p -> p.ready() || p.mark().map(Mark::snapshot).filter(down::contains).isPresent());
+        return arrived ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
     }
 
     /** Returns for how long the maintenance has been Ready or Stalled. */

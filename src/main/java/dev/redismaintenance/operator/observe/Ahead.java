@@ -77,11 +77,16 @@ public final class Ahead {
         Census.Found found = census.on(resource, Automatic.is(resource) ? asking(resource, pods) : pods);
         Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
         Map<String, Look> looks = new LinkedHashMap<>();
-        for (String pod : found.nodes()) {
+        List<String> ignored = new ArrayList<>(found.ignored());
+        for (String pod : Stream.concat(found.nodes().stream(), found.suspects().stream()).toList()) {
             NodeMaintenance child = virtual(resource, pod, all);
             Look look = new Look(child, observer.look(child, all, true, now));
-            looks.put(pod, look);
-            look.observation().blocked().ifPresent(t -> troubles.put(pod, t));
+            if (found.suspects().contains(pod) && look.observation().situation().target().isEmpty()) {
+                ignored.add(pod);
+            } else {
+                looks.put(pod, look);
+                look.observation().blocked().ifPresent(t -> troubles.put(pod, t));
+            }
         }
         List<MachineRehearsal.Candidate> candidates = looks.values().stream()
                 .map(l -> new MachineRehearsal.Candidate(l.observation().situation(), Reported.request(l.maintenance(), now)))
@@ -100,8 +105,8 @@ public final class Ahead {
             troubles.putAll(refused && moving.isEmpty() ? choice.troubles() : Map.of());
         }
         List<String> order = Stream.concat(rehearsal.stream().flatMap(r -> r.parts().stream()).map(MachineRehearsal.One::pod),
-                found.nodes().stream()).distinct().toList();
-        return new Coming(order, found.ignored(), troubles, looks, rehearsal);
+                looks.keySet().stream()).distinct().toList();
+        return new Coming(order, ignored, troubles, looks, rehearsal);
     }
 
     /** Of those on the machine: nobody has asked for the maintenance of the others. */

@@ -8,12 +8,14 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.Connections;
 import dev.redismaintenance.operator.connect.InvalidConnection;
+import dev.redismaintenance.operator.connect.UnlistedPod;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
@@ -45,7 +47,10 @@ import java.util.stream.Stream;
  * say enough that may be of its cluster: one like it, or any where nodes are named that have not answered. And so has that of a pod that
  * runs a server of which nothing tells the port. That was asked before the first went into maintenance, and is not again when the machine
  * is down.</li>
+ * <li>A pod that is not ready and that no server names, or that does not run, may hold a node that is down. It is a suspect if its
+ * controller has other members, or a server names it; the {@link Observer} decides.</li>
  * </ol>
+ * The annotation that {@link UnlistedPod} names settles the third case for a pod that nothing connects with a cluster.
  * Where nothing listens at the port that the request says, the pod may be of another cluster, and is asked as though the request said nothing.
  * All others are none: nothing listens there, or not a server in cluster mode, or one that is no member of any cluster.
  */
@@ -59,8 +64,12 @@ public final class Census {
      * @param nodes    pods that are cluster nodes
      * @param troubles by pod, why that could not be found out
      * @param ignored  pods that are none
+     * @param suspects pods that may hold a node that is down
      */
-    record Found(List<String> nodes, Map<String, Trouble> troubles, List<String> ignored) {
+    record Found(List<String> nodes, Map<String, Trouble> troubles, List<String> ignored, List<String> suspects) {
+        Found(List<String> nodes, Map<String, Trouble> troubles, List<String> ignored) {
+            this(nodes, troubles, ignored, new ArrayList<>());
+        }
     }
 
     /** Why a pod has given no report, where that tells something. */
@@ -133,35 +142,71 @@ public final class Census {
             }
         }
         Found found = new Found(nodes, troubles, ignored);
-        if (!silent.isEmpty()) {
-            judge(silent, answers, resource, pods.stream().filter(p -> p.running() && p.ip().isPresent() && !here.contains(p)).toList(),
-                    found);
+        List<PodFacts> stopped = pods.stream().filter(p -> !here.contains(p) && p.kubernetesNode().filter(machine::equals).isPresent())
+                .filter(p -> p.reach().listening().server() || pods.stream().anyMatch(other -> other.running() && siblings(p, other)))
+                .toList();
+        if (silent.isEmpty() && troubles.isEmpty() && stopped.isEmpty()) {
+            return found;
         }
+        List<Answer> all = new ArrayList<>(answers);
+        all.addAll(ask(resource, pods.stream().filter(p -> p.running() && p.ip().isPresent() && !here.contains(p)).toList()));
+        if (!silent.isEmpty()) {
+            all.addAll(ask(resource, unrecognised(resource, silent, all)));
+            judge(silent, all, resource, found);
+        }
+        stopped.stream().filter(p -> ofKnownCluster(p, all)).forEach(p -> found.suspects().add(p.name()));
+        answers.stream().filter(a -> troubles.containsKey(a.pod().name()) && !ofKnownCluster(a.pod(), all))
+                .forEach(a -> unlisted(a, all, found));
         return found;
     }
 
+    /** Returns whether a server names the pod, or another pod of its controller is a member. */
+    private static boolean ofKnownCluster(PodFacts pod, List<Answer> all) {
+        return rows(all).anyMatch(row -> SilentPod.names(row, pod)) || all.stream().anyMatch(a -> a.member() && siblings(pod, a.pod()));
+    }
+
+    private static boolean siblings(PodFacts one, PodFacts other) {
+        return !one.name().equals(other.name()) && one.reach().controller().isPresent()
+                && one.reach().controller().equals(other.reach().controller());
+    }
+
+    /** Handles a pod that cannot be read and that no known cluster lists. Unreadable pods of its controller may be its cluster. */
+    private static void unlisted(Answer answer, List<Answer> all, Found found) {
+        PodFacts pod = answer.pod();
+        boolean single = all.stream().noneMatch(a -> a.trouble().isPresent() && !a.pod().reach().ignored() && siblings(pod, a.pod()));
+        if (pod.reach().ignored() && single) {
+            found.troubles().remove(pod.name());
+            found.ignored().add(pod.name());
+        } else if (pod.reach().ignored()) {
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.notIgnored(trouble));
+        } else if (all.stream().anyMatch(Answer::member)) {
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.besideCluster(trouble));
+        } else if (single) {
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.alone(trouble));
+        }
+    }
+
     /** Those that do not answer: what do the others say of them? */
-    private void judge(List<Answer> silent, List<Answer> answers, NodeMaintenance resource, List<PodFacts> others, Found found)
-            throws KubernetesException {
-        List<Answer> all = new ArrayList<>(answers);
-        all.addAll(ask(resource, others));
-        all.addAll(ask(resource, unrecognised(resource, silent, all)));
+    private static void judge(List<Answer> silent, List<Answer> all, NodeMaintenance resource, Found found) {
         Set<String> named = named(all);
         Set<String> failed = rows(all).filter(NodeRow::failed).map(row -> row.address().host()).collect(Collectors.toSet());
         boolean blind = all.stream().noneMatch(Answer::member);
-        List<PodFacts> reticent = all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod).toList();
+        List<PodFacts> reticent = all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod)
+                .filter(p -> !p.reach().ignored() || ofKnownCluster(p, all)).toList();
         boolean complete = accountedFor(all);
         for (Answer a : silent) {
             String pod = a.pod().name();
             boolean another = (a.closed() || Reported.closed(resource)) && another(a.pod(), all);
             if (named.stream().anyMatch(a.pod()::at) || named.contains(pod) || !another && failed.stream().anyMatch(a.pod()::at)) {
                 found.nodes().add(pod);
+            } else if (!a.pod().ready() && ofKnownCluster(a.pod(), all) && !another) {
+                found.suspects().add(pod);
             } else if (blind || !a.closed() && !Reported.closed(resource)
                     && reticent.stream().anyMatch(r -> !complete || alike(r, a.pod()))) {
                 found.troubles().put(pod, new Trouble(Reason.NodeUnreachable,
                         "it does not answer, and the operator cannot determine whether it is a cluster node: "
                         + (blind ? "no cluster node of the namespace answers" : "servers of other pods do not answer all questions either")
-                        + a.blame()));
+                        + refusalOfAlike(a.pod(), all).orElse(a.blame())));
             } else if (a.lost() && !Reported.closed(resource)) {
                 found.troubles().put(pod, new Trouble(Reason.NodeUnreachable,
                         "it runs a Redis or Valkey server, but its port cannot be determined" + a.blame()));
@@ -169,6 +214,12 @@ public final class Census {
                 found.ignored().add(pod);
             }
         }
+    }
+
+    /** A server of the same kind that answers with an error tells more than the silence of a pod whose machine may be down. */
+    private static Optional<String> refusalOfAlike(PodFacts pod, List<Answer> all) {
+        return all.stream().filter(a -> !a.pod().reach().ignored() && alike(a.pod(), pod))
+                .flatMap(a -> a.trouble().map(t -> ". In " + PodText.about(a.pod().name(), t.message())).stream()).findFirst();
     }
 
     /**

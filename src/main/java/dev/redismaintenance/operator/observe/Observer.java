@@ -23,7 +23,6 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
-import dev.redismaintenance.operator.connect.ConnectionDiagnosis;
 import dev.redismaintenance.operator.connect.Connections;
 import dev.redismaintenance.operator.connect.InvalidConnection;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
@@ -71,7 +70,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  * <li>The other maintenances, the snapshots, and the pods ({@link PodSearch}).</li>
  * <li>The cluster is found from any one pod: the target, or, when that is down or knows nobody, a pod that the snapshot
- *     recorded; from there a {@link Survey} finds the others.</li>
+ *     recorded, or one that lists the target; from there a {@link Survey} finds the others.</li>
  * <li>Pods that a snapshot recorded and no address names are asked as well. Whoever was found counts when the others know it by its id.</li>
  * <li>Every asked pod answers with a report or a reason; one view is built from all.</li>
  * <li>What the account may not run is asked of all that answered, unless the maintenance is settled.</li>
@@ -147,13 +146,18 @@ public final class Observer {
             }
             Optional<NodeId> answered = survey.report(called()).map(NodeReport::id);
             SnapshotChoice choice = choice(answered).inPod(podName, called());
-            Optional<NodeId> node = answered.or(() -> choice.recorded().map(Recorded::placement).map(Placement::node));
-            ClusterView view = ViewBuilder.build(survey.probes(), remembered());
+            Optional<NodeId> known = answered.or(() -> choice.recorded().map(Recorded::placement).map(Placement::node));
+            Map<String, NodeId> ids = remembered();
+            Optional<NodeId> node = known.or(() -> pod.filter(survey::isSilent)
+                    .flatMap(p -> SilentPod.nodeOf(p, ViewBuilder.build(survey.probes(), ids), survey.probes())));
+            node.filter(id -> known.isEmpty()).ifPresent(id -> ids.put(called(), id));
+            ClusterView view = ViewBuilder.build(survey.probes(), ids);
+            boolean begun = choice.recorded().filter(Recorded::thisActivation).isPresent();
             Map<NodeId, Endpoint> endpoints = survey.endpoints(view);
             Map<NodeId, Denied> denied = preflight ? denied(view) : Map.of();
             SlotRanges ours = choice.recorded().map(r -> r.ours(view)).orElse(SlotRanges.NONE);
             SlotRanges left = memory.leftSlots().look(view, ours, endpoints, servers::keysInSlot, now);
-            TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble(),
+            TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble(view, node, begun),
                     Children.owner(self, all).map(owner -> owner.getSpec().getNodeName()));
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
             List<Peer> peers = Peers.of(self, all, List.copyOf(pods.values()), snapshots, view).stream()
@@ -210,6 +214,9 @@ public final class Observer {
             pod = found;
             if (another && survey.report(called()).isEmpty()) {
                 survey.ask(pod.stream().toList());
+            }
+            if (!survey.leadsOn() && begun().isEmpty()) {
+                pod.filter(survey::isSilent).ifPresent(survey::askAround);
             }
         }
 
@@ -339,24 +346,14 @@ public final class Observer {
             return all.stream().filter(m -> podName.equals(m.getSpec().getPodName()) && which.test(m)).map(m -> m.getMetadata().getUid()).collect(Collectors.toCollection(HashSet::new));
         }
 
-        private Optional<Trouble> trouble() {
-            if (pod.isEmpty()) {
-                return Optional.of(new Trouble(Reason.PodNotFound, "there is no pod " + podName + " in namespace " + namespace
-                        + ", the namespace of this NodeMaintenance. The maintenance starts when the pod exists"));
-            }
-            if (!pod.get().running() || pod.get().ip().isEmpty()) {
-                return Optional.of(ConnectionDiagnosis.notRunning(called(), hints()));
-            }
-            if (survey.report(called()).filter(NodeReport::alone).filter(r -> r.own().slots().isEmpty()).isPresent()) {
-                return Optional.of(new Trouble(Reason.NotAClusterMember, "the server in pod " + called()
-                        + " knows no other node, so it is not a member of a cluster. The maintenance starts when it has joined one"));
-            }
-            return survey.error(called()).map(e -> ConnectionDiagnosis.of(e, chosen, hints()));
+        private Optional<Trouble> trouble(ClusterView view, Optional<NodeId> node, boolean begun) {
+            ReadFailure failure = new ReadFailure(namespace, called(), pod, survey, chosen, this::hints);
+            return begun && view.blind() ? Optional.of(failure.ofCluster()) : failure.ofPod(view, node);
         }
 
-        private PodHints hints() {
+        private PodHints hints(String name) {
             try {
-                return kubernetes.hints(namespace, called());
+                return kubernetes.hints(namespace, name);
             } catch (KubernetesException e) {
                 // what is wrong is known; this would only say it better
                 LOG.debug("{}", e.getMessage());

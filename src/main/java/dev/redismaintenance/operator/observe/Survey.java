@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -61,6 +62,9 @@ final class Survey {
     private Optional<List<NodeRow>> told = Optional.empty();
     /** Answers that do not count, as nobody of the cluster knows whose they are; one that is asked later may. */
     private final Map<String, Asked> strangers = new LinkedHashMap<>();
+
+    /** The controller of the silent pod whose cluster was looked for. */
+    private Optional<Reach.Controller> around = Optional.empty();
 
     private record Asked(Probe probe, Endpoint endpoint, Optional<ServerException> error) {
         Optional<NodeReport> report() {
@@ -130,6 +134,38 @@ final class Survey {
         ask(servers, true);
         servers.stream().map(PodFacts::name).filter(name -> report(name).filter(r -> ids.contains(r.id())).isEmpty())
                 .forEach(name -> strangers.put(name, asked.remove(name)));
+    }
+
+    /** Returns whether the pod was asked and nothing has answered, not even with an error. */
+    boolean isSilent(PodFacts pod) {
+        return asked.containsKey(pod.name()) && report(pod.name()).isEmpty()
+                && error(pod.name()).filter(e -> e.kind() != ServerException.Kind.Unreachable).isEmpty();
+    }
+
+    /** Finds the cluster of a silent pod: one that lists it, or else the one that the other pods of its controller belong to. */
+    void askAround(PodFacts silent) {
+        Optional<Reach.Controller> controller = silent.reach().controller();
+        around = controller;
+        Predicate<PodFacts> sibling = p -> controller.isPresent() && p.reach().controller().equals(controller);
+        Predicate<PodFacts> lists = p -> report(p.name()).filter(r -> r.rows().stream().anyMatch(row -> SilentPod.names(row, silent)))
+                .isPresent();
+        Predicate<PodFacts> member = p -> report(p.name()).filter(r -> !r.alone()).isPresent();
+        Predicate<PodFacts> likely = p -> !p.reach().ignored() && !p.reach().ofMachine() && (p.reach().listening().server()
+                || p.reach().controller().filter(c -> controller.filter(c::like).isPresent()).isPresent());
+        if (askForOne(sibling, List.of(lists, member)) || askForOne(likely.and(sibling.negate()), List.of(lists))) {
+            follow();
+        }
+    }
+
+    /** Keeps the first answer that fits, and those of its cluster. Returns whether there is one. */
+    private boolean askForOne(Predicate<PodFacts> whom, List<Predicate<PodFacts>> fitting) {
+        List<PodFacts> some = pods.stream().filter(p -> isNew(p) && p.running() && whom.test(p)).toList();
+        askAll(some.stream().map(p -> new Question(p, p.ip().stream().toList(), List.of(port), Optional.empty(), true)).toList());
+        Optional<PodFacts> first = fitting.stream().flatMap(fits -> some.stream().filter(fits)).findFirst();
+        // one that has not answered is asked again if the cluster names it, then at the port that the cluster names
+        some.stream().map(PodFacts::name).filter(name -> report(name).isEmpty()).forEach(asked::remove);
+        sift(some.stream().filter(p -> !first.equals(Optional.of(p))).toList());
+        return first.isPresent();
     }
 
     /** What those that have answered tell of: nodes by id, and addresses that they are just meeting. */
@@ -330,6 +366,7 @@ final class Survey {
                 .filter(r -> at(r.address().host(), r.address().port()).filter(PodFacts::running).isEmpty())
                 .map(r -> r.address().host()).toList();
         return PodQuery.named(asked.keySet()).and(PodQuery.ownedBy(controllers())).and(PodQuery.at(addresses))
+                .and(PodQuery.ownedBy(around.stream().toList()))
                 .and(PodQuery.named(sought.stream().flatMap(r -> r.podByHostname().stream()).toList()));
     }
 

@@ -67,7 +67,7 @@ public final class DrainPlanner {
         UNPLACED,
         /** All are on other machines, and not all are ready. */
         ARRIVING,
-        /** All are on other machines, and ready. */
+        /** All are on other machines, and ready unless they were down before. */
         ELSEWHERE
     }
 

@@ -2,6 +2,7 @@ package dev.redismaintenance.plan.machine;
 
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.text.Plural;
+import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
@@ -147,7 +148,7 @@ public final class MachinePlanner {
 
     private Optional<Decision> underWay(boolean dryRun) {
         for (Part p : s.parts().stream().filter(part -> !part.hasLeft(s.kubernetesNode()) || part.state().ending()).toList()) {
-            String told = turn(p) + p.message();
+            String told = turn(p, p.message());
             if (p.state() == State.STALLED || p.state() == State.ENDING_STALLED) {
                 return Optional.of(Decisions.refuse(p.reason().orElse(Reason.GateRefused), told));
             } else if (p.state() == State.OFF) {
@@ -163,13 +164,13 @@ public final class MachinePlanner {
         return Optional.empty();
     }
 
-    private String turn(Part p) {
-        return "pod " + p.pod() + " (" + (s.parts().indexOf(p) + 1) + " of " + s.parts().size() + "): ";
+    private String turn(Part p, String message) {
+        return PodText.about(p.pod(), " (" + (s.parts().indexOf(p) + 1) + " of " + s.parts().size() + ")", message);
     }
 
     private Optional<Decision> troubled() {
         return s.troubles().entrySet().stream().min(Map.Entry.comparingByKey())
-                .map(e -> Decisions.refuse(e.getValue().reason(), "pod " + e.getKey() + ": " + e.getValue().message()));
+                .map(e -> Decisions.refuse(e.getValue().reason(), PodText.about(e.getKey(), e.getValue().message())));
     }
 
     /** Where it cannot be foreseen how one goes on, that shows when its turn has come; its own gates are asked then as well. */
@@ -180,7 +181,7 @@ public final class MachinePlanner {
         }
         Rehearsal rehearsal = stop.get().rehearsal();
         Decision end = rehearsal.end();
-        String told = "pod " + stop.get().pod() + ": " + end.message();
+        String told = PodText.about(stop.get().pod(), end.message());
         if (end instanceof Decision.Refuse) {
             return Optional.of(new Decision.Refuse(end.reason(), told + (s.begun() || s.ours() ? "" : "; nothing was "
                     + "changed"), end.gates()));
@@ -193,7 +194,7 @@ public final class MachinePlanner {
     private Optional<Decision> counted() {
         return s.ahead().flatMap(MachineRehearsal::stop).flatMap(one -> {
             Decision end = one.rehearsal().end();
-            String told = "pod " + one.pod() + ": " + end.message();
+            String told = PodText.about(one.pod(), end.message());
             if (end instanceof Decision.Act act && act.step() instanceof Step.CountSlots) {
                 return Optional.of(new Decision.Act(act.step(), act.reason(), told, act.gates()));
             }
@@ -265,16 +266,16 @@ public final class MachinePlanner {
     private Optional<Decision> next() {
         return s.ahead().flatMap(a -> a.parts().stream().findFirst())
                 .map(one -> new Decision.Act(new Step.BeginPod(one.pod(), one.moves()), Reason.EnteringNodes,
-                turn(s.parts().stream().filter(p -> p.pod().equals(one.pod())).findFirst().orElseThrow())
-                        + "its maintenance starts", one.rehearsal().end().gates()));
+                turn(s.parts().stream().filter(p -> p.pod().equals(one.pod())).findFirst().orElseThrow(),
+                        "its maintenance starts"), one.rehearsal().end().gates()));
     }
 
     /** All have left, and what each of them saw when it was looked at last is not enough for the machine to go down. */
     private Optional<Decision> awaitRelease() {
         return s.parts().stream().filter(p -> p.state() == State.LEFT && !p.hasLeft(s.kubernetesNode())).findFirst()
                 .map(p -> s.standsStill()
-                ? Decisions.refuse(Reason.NoLongerSafe, turn(p) + p.message())
-                : Decisions.wait(Reason.EnteringNodes, turn(p) + p.message()));
+                ? Decisions.refuse(Reason.NoLongerSafe, turn(p, p.message()))
+                : Decisions.wait(Reason.EnteringNodes, turn(p, p.message())));
     }
 
     private Decision in() {
@@ -286,7 +287,13 @@ public final class MachinePlanner {
         String nodes = s.parts().isEmpty() ? "no cluster node of this namespace runs on Kubernetes Node " + s.kubernetesNode()
                 : "Kubernetes Node " + s.kubernetesNode() + " may be serviced: " + pods(s.parts().stream().map(Part::pod).toList()) + " in maintenance";
         return new Decision.Done(Reason.InMaintenance, nodes + "; " + open + unowned() + ignored()
-                + (s.automatic() ? "; pods that do not ask for automatic maintenance were not checked" : ""), List.of());
+                + (s.automatic() ? "; pods that do not ask for automatic maintenance were not checked" : "") + stalledElsewhere(), List.of());
+    }
+
+    /** A pod that has left does not keep the machine from being serviced, but the cause of its stall should be seen here too. */
+    private String stalledElsewhere() {
+        return s.parts().stream().filter(p -> p.state() == State.STALLED).findFirst()
+                .map(p -> ". The maintenance of a pod that has left it is stalled: " + PodText.about(p.pod(), p.message())).orElse("");
     }
 
     private String unowned() {

@@ -46,6 +46,11 @@ public record MachineRehearsal(List<One> parts) {
         private boolean replica() {
             return situation.target().filter(t -> t.role() == Role.REPLICA).isPresent();
         }
+
+        /** Nodes that do not answer come first, primaries before replicas: their own cause says more than what the others make of it. */
+        private int urgency() {
+            return situation.target().filter(t -> !t.reachable()).map(t -> t.voter() ? 0 : 1).orElse(2);
+        }
     }
 
     /** @param moves it leaves the machine to serve on another one */
@@ -78,8 +83,10 @@ public record MachineRehearsal(List<One> parts) {
 
     public static MachineRehearsal of(List<Candidate> candidates) {
         Comparator<Candidate> byName = Comparator.comparing(c -> c.request().podName());
-        Comparator<Candidate> replicasFirst = Comparator.comparing((Candidate c) -> c.replica() ? 0 : 1).thenComparing(byName);
-        Comparator<Candidate> primariesFirst = Comparator.comparing((Candidate c) -> c.replica() ? 1 : 0).thenComparing(byName);
+        Comparator<Candidate> replicasFirst = Comparator.comparing(Candidate::urgency).thenComparing(c -> !c.replica())
+                .thenComparing(byName);
+        Comparator<Candidate> primariesFirst = Comparator.comparing(Candidate::urgency).thenComparing(Candidate::replica)
+                .thenComparing(byName);
         List<Candidate> byPrimaries = candidates.stream().sorted(primariesFirst).toList();
         return best(Stream.of(inOrder(byPrimaries), inOrder(candidates.stream().sorted(replicasFirst).toList()), placeByPlace(byPrimaries)));
     }

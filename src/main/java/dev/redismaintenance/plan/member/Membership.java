@@ -50,7 +50,7 @@ public final class Membership {
                 .min(Comparator.comparing((Member m) -> !member.replicaOf(m.id())).thenComparing(m -> !m.voter()).thenComparing(Member::id));
         if (via.isEmpty()) {
             return Optional.of(Decisions.wait(Reason.WaitingForMember, member.name() + " must be added to the cluster again, and no other "
-                    + "node answers. Bring one back"));
+                    + "node answers" + cause(s).orElse(". Bring one back")));
         }
         String host = announced(member).orElseGet(() -> likeThatOf(via.get(), member).orElse(ip.get()));
         NodeRow own = member.report().get().own();
@@ -61,6 +61,11 @@ public final class Membership {
         }
         return Optional.of(Decisions.act(meet, Reason.ReportingAddress, member.name() + " announces " + own(member)
                         + " to clients, but its address is " + host + "; running CLUSTER MEET on " + via.get().name()));
+    }
+
+    /** Returns why no server of the cluster can be read, as the end of a sentence. */
+    static Optional<String> cause(Situation s) {
+        return s.trouble().filter(t -> s.view().blind() && t.reason() != Reason.NotAClusterMember).map(t -> ": " + t.message());
     }
 
     /**

@@ -49,6 +49,10 @@ public final class Succession {
         NodeId old = recorded.placement().node();
         NodeId now = s.node().orElseThrow();
         String differs = "the server in pod " + podName + " has the node ID " + now.brief() + ", and the snapshot has " + old.brief();
+        Optional<String> unreadable = Membership.cause(s);
+        if (unreadable.isPresent()) {
+            return Decisions.refuse(Reason.IdentityLost, differs + ", and no other node of the cluster answers" + unreadable.get());
+        }
         Optional<String> unlike = unlike(podName);
         if (unlike.isPresent()) {
             return Decisions.refuse(Reason.IdentityLost, differs + ". It cannot take the place of the old node: " + unlike.get()

@@ -18,7 +18,6 @@ import dev.redismaintenance.plan.Request.Relief;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.member.Membership;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.member.Succession;
@@ -37,12 +36,14 @@ import java.util.stream.Stream;
  * The next step on the way into maintenance.
  *
  * <ol>
- * <li>The target must be found: its pod, its server, the node id that was recorded.</li>
+ * <li>The target must be found: its pod, its server, the node id that was recorded. One that is down is released as it is
+ *     ({@link DownMember}).</li>
  * <li>Before anything is changed: servers that all came back at new addresses are brought together ({@link Reunion}); every gate, for the
  * cluster as it is and as it will be, and a way to give up the slots.</li>
  * <li>Take the snapshot, unless one is there.</li>
  * <li>Close: mark the pod, and keep the server from changing shards. Re-asserted whenever it is found missing (a restart loses both; since
  *     when is then as was noted before). The server can always be promoted: it may be the last copy of its shard ({@link Promotion}).</li>
+ * <li>While no server can be read, the cause is told and nothing else is decided.</li>
  * <li>Bring servers together again that all came back at new addresses ({@link Reunion}).</li>
  * <li>Bring the node back into the cluster, or make it tell its right address, where it came back changed. Finish slots that are half-way,
  *     its own and those that somebody has left so ({@link LeftOpen}).</li>
@@ -54,7 +55,7 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>Properties: a pure function; each step is decided from a fresh view alone, so it may be cut and repeated anywhere; every
- * disruptive step (7, 8) asks all gates again for the view after it; a refusal before step 3 has changed nothing.
+ * disruptive step (8, 9) asks all gates again for the view after it; a refusal before step 3 has changed nothing.
  */
 public final class EnterPlanner {
     private static final int SIDE_CARS_TOLD = 5;
@@ -72,8 +73,9 @@ public final class EnterPlanner {
     public static Decision decide(Situation situation, Request request) {
         EnterPlanner planner = new EnterPlanner(situation, request);
         return Stream.<Supplier<Optional<Decision>>>of(
-                        planner::find, planner::admit, planner::snapshot, planner::close, planner::reunite, planner::mend,
-                        planner::finishHalfWay, planner::giveUpSlots, planner::gatherReplicas, planner::moveReplicaDuty)
+                        planner::find, planner::admit, planner::snapshot, planner::close, planner::unreadable, planner::reunite,
+                        planner::mend, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots, planner::gatherReplicas,
+                        planner::moveReplicaDuty)
                 .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
     }
 
@@ -98,7 +100,7 @@ public final class EnterPlanner {
                     + "with skipShardsRestore: true"));
         }
         if (s.trouble().isPresent()) {
-            return s.trouble().map(Trouble::beforeBeginning);
+            return DownMember.admit(s, s.trouble().get());
         }
         if (s.target().filter(t -> !t.reachable()).isPresent()) {
             // seen a moment apart from the others of its machine
@@ -157,7 +159,7 @@ public final class EnterPlanner {
                     Reason.Closing, "labelling pod " + request.podName() + " as in maintenance"));
         }
         boolean reverted = s.remembered().reverted().settings().contains(Setting.ALLOW_REPLICA_MIGRATION);
-        return s.target().filter(t -> t.reachable() && !reverted)
+        return s.target().filter(t -> t.reachable() && !reverted && !DownMember.atStart(s))
                 .flatMap(t -> differing(t, Setting.ALLOW_REPLICA_MIGRATION, Setting.given(Setting.ALLOW_REPLICA_MIGRATION)));
     }
 
@@ -171,6 +173,11 @@ public final class EnterPlanner {
                         "setting " + name + " to " + wanted + " on " + node.name()));
     }
 
+    private Optional<Decision> unreadable() {
+        return s.trouble().filter(cause -> s.view().blind()).map(cause -> Decisions.refuse(cause.reason(), cause.message()
+                + ". No server of the cluster can be read, so the operator cannot tell whether the machine may be shut down"));
+    }
+
     private Optional<Decision> reunite() {
         return Reunion.next(s);
     }
@@ -181,6 +188,10 @@ public final class EnterPlanner {
                 .or(() -> s.loans().stream().flatMap(l -> Membership.mend(s, l.spare()).stream()).findFirst());
     }
 
+    private Optional<Decision> lastCopy() {
+        return DownMember.atStart(s) ? DownMember.lastCopy(s) : Optional.empty();
+    }
+
     private Optional<Decision> finishHalfWay() {
         boolean failedOver = s.slots().moving() && s.target().filter(Member::voter).isEmpty();
         return LeftOpen.finishOurs(s, Reason.MovingSlots).or(() -> LeftOpen.finish(s, departure.steps(), departure.touched()))
@@ -189,7 +200,8 @@ public final class EnterPlanner {
 
     private Optional<Decision> giveUpSlots() {
         return s.target().filter(Member::voter)
-                .flatMap(voter -> RefusingServer.refuses(s).or(() -> new DemotionPlanner(s, request, voter, departure).next()));
+                .flatMap(voter -> RefusingServer.refuses(s).or(() -> new DemotionPlanner(s, request, voter, departure).next()))
+                .map(next -> DownMember.withoutSlotMove(s, next));
     }
 
     private Optional<Decision> gatherReplicas() {
@@ -199,7 +211,7 @@ public final class EnterPlanner {
     private Optional<Decision> moveReplicaDuty() {
         // a pod that moves takes its duty with it
         Optional<Member> replica = s.target().filter(m -> m.role() == Role.REPLICA && request.evictHaReplica()
-                && request.relief() != Relief.NEVER && request.scope() != Scope.MOVE
+                && request.relief() != Relief.NEVER && request.scope() != Scope.MOVE && !DownMember.atStart(s)
                 // told to let go, it would end
                 && !diskSeemsFull(m));
         // a primary without slots has no data that a copy would be of
@@ -229,8 +241,10 @@ public final class EnterPlanner {
         NodeId node = s.recorded().orElseThrow().placement().node();
         Set<NodeId> touched = new TreeSet<>(request.scope() == Scope.MOVE ? Set.of() : s.machineOfTarget());
         touched.add(node);
-        s.view().ownersOf(s.recorded().get().placement().shardSlots(node)).forEach(owner -> touched.add(owner.id()));
-        List<Verdict> verdicts = Decisions.ask(s, s.view(), departure.release(), touched);
+        if (!DownMember.still(s)) {
+            s.view().ownersOf(s.recorded().get().placement().shardSlots(node)).forEach(owner -> touched.add(owner.id()));
+        }
+        List<Verdict> verdicts = Decisions.ask(s, s.view(), departure.release(), AssumedOutages.withoutDown(s, touched));
         List<Verdict> safety = Moment.IN_MAINTENANCE.heard(verdicts);
         Optional<Decision> blocked = Decisions.blocked(Moment.IN_MAINTENANCE, verdicts, Reason.NoLongerSafe);
         return switch (request.scope()) {
@@ -248,7 +262,8 @@ public final class EnterPlanner {
         String overridden = safety.stream().filter(v -> v.answer() == Verdict.Answer.Overridden).map(v -> v.gate() + " is "
                 + v.message()).collect(Collectors.joining("; "));
         return new Decision.Done(Reason.InMaintenance, overridden.isEmpty()
-                ? "pod " + request.podName() + " owns no slot and every shard has an in-sync copy elsewhere; " + machine() + " may be serviced" + serving(node)
+                ? "pod " + request.podName() + (DownMember.still(s) ? " is down," : "")
+                        + " owns no slot and every shard has an in-sync copy elsewhere; " + machine() + " may be serviced" + serving(node)
                 + (s.target().filter(EnterPlanner::diskSeemsFull).isPresent()
                         ? "; the disk of the pod may be full, because its server cannot write to it" : "")
                 : "pod " + request.podName() + " owns no slot, but not all safety checks passed. Whoever overrode them decided that the "

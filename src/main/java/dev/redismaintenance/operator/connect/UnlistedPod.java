@@ -1,0 +1,37 @@
+package dev.redismaintenance.operator.connect;
+
+import dev.redismaintenance.kubernetes.pod.PodReader;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Trouble;
+
+/** Explains a pod on a worker whose server cannot be read and that no known cluster lists, such as a queue with its own password. */
+public final class UnlistedPod {
+    private static final String LEAVE_OUT =
+            "If it is not a cluster node, give the pod the annotation " + PodReader.IGNORE + ": \"true\"";
+
+    private UnlistedPod() {}
+
+    /** No cluster of the namespace can be read, so the connection settings are the likely cause. */
+    public static Trouble alone(Trouble cause) {
+        return new Trouble(cause.reason(), cause.message() + ". No known cluster lists this pod. " + LEAVE_OUT);
+    }
+
+    /** The usual advice for a password would replace the login of the cluster that can be read. */
+    public static Trouble besideCluster(Trouble cause) {
+        if (cause.reason() != Reason.AuthenticationFailed) {
+            return alone(cause);
+        }
+        return new Trouble(
+                cause.reason(),
+                "no known cluster lists this pod, and its server requires a password that the operator does not have. " + LEAVE_OUT
+                        + ". If it belongs to another cluster, name the Secret of each cluster in the annotation " + PodReader.CONNECTION
+                        + " of its pods or StatefulSet, because spec.connection applies to all pods");
+    }
+
+    public static Trouble notIgnored(Trouble cause) {
+        return new Trouble(
+                cause.reason(),
+                cause.message() + ". The annotation " + PodReader.IGNORE
+                        + " does not count, because other pods of its controller cannot be read either and do not have it");
+    }
+}

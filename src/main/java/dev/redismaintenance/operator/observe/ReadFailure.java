@@ -1,0 +1,122 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.PodText;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Probe;
+import dev.redismaintenance.kubernetes.PodHints;
+import dev.redismaintenance.operator.connect.ConnectionChoice;
+import dev.redismaintenance.operator.connect.ConnectionDiagnosis;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.server.ServerException;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Explains why the server of a pod, or every server of its cluster, cannot be read.
+ *
+ * @param name  the name of the pod
+ * @param pod   empty if it does not exist
+ * @param hints returns the hints of a pod by its name
+ */
+record ReadFailure(
+        String namespace,
+        String name,
+        Optional<PodFacts> pod,
+        Survey survey,
+        ConnectionChoice chosen,
+        Function<String, PodHints> hints) {
+
+    /** Returns why the pod's own server cannot be read. */
+    Optional<Trouble> ofPod(ClusterView view, Optional<NodeId> node) {
+        if (pod.isEmpty()) {
+            return Optional.of(new Trouble(
+                    Reason.PodNotFound,
+                    "there is no pod " + name + " in namespace " + namespace
+                            + ", the namespace of this NodeMaintenance. The maintenance starts when the pod exists"));
+        }
+        if (!runs(pod.get())) {
+            return Optional.of(ConnectionDiagnosis.notRunning(name, hints.apply(name)));
+        }
+        if (survey.report(name).filter(ReadFailure::belongsNowhere).isPresent()) {
+            return Optional.of(new Trouble(
+                    Reason.NotAClusterMember,
+                    "the server in pod " + name
+                            + " knows no other node, so it is not a member of a cluster. The maintenance starts when it has joined one"));
+        }
+        return survey.error(name).map(e -> {
+            Trouble trouble = ConnectionDiagnosis.of(e, chosen, hints.apply(name));
+            return node.flatMap(view::member)
+                    .filter(m -> trouble.reason() == Reason.NodeUnreachable)
+                    .flatMap(m -> silence(view, m, e))
+                    .orElse(trouble);
+        });
+    }
+
+    private static boolean belongsNowhere(NodeReport report) {
+        return report.alone() && report.own().slots().isEmpty();
+    }
+
+    /** The other nodes have answered with the same connection settings, so port and password are not the cause. */
+    private Optional<Trouble> silence(ClusterView view, Member node, ServerException e) {
+        if (view.suspected(node)) {
+            return Optional.of(new Trouble(
+                    Reason.NodeUnreachable,
+                    "pod " + name + " does not answer, and other nodes have lost contact with it too"));
+        }
+        return node.address().port() != chosen.port() || e.turnedAway()
+                ? Optional.empty()
+                : Optional.of(new Trouble(
+                        Reason.NodeUnreachable,
+                        PodText.about(name, e.getMessage())
+                                + ". The other nodes answer, and do not report it as failed. If its machine has just failed, they will "
+                                + "after cluster-node-timeout. Otherwise check the NetworkPolicies between the operator and this pod"));
+    }
+
+    /**
+     * Returns why no server can be read after the maintenance has begun. The pod itself may be away because its machine is serviced, so the
+     * most telling cause among all pods counts: the error of a server, then a running pod that is silent, then a pod that does not run.
+     */
+    Trouble ofCluster() {
+        return survey.probes().stream()
+                .filter(probe -> probe.report().isEmpty())
+                .map(Probe::pod)
+                .min(Comparator.comparing((PodFacts p) -> !runs(p))
+                        .thenComparing(survey::isSilent)
+                        .thenComparing(p -> !p.name().equals(name))
+                        .thenComparing(PodFacts::name))
+                .map(this::of)
+                .orElseGet(this::gone);
+    }
+
+    private Trouble of(PodFacts silent) {
+        PodHints known = hints.apply(silent.name());
+        Trouble trouble = survey.error(silent.name())
+                .map(e -> ConnectionDiagnosis.of(e, chosen, known))
+                .orElseGet(() -> ConnectionDiagnosis.notRunning(silent.name(), known));
+        return new Trouble(trouble.reason(), PodText.about(silent.name(), trouble.message()));
+    }
+
+    private Trouble gone() {
+        if (survey.probes().stream().anyMatch(p -> !p.pod().name().equals(name))) {
+            return new Trouble(
+                    Reason.NotAClusterMember,
+                    "the servers in the pods of the cluster know no other node. Bring the pods back with their volumes. If the cluster was "
+                            + "replaced, set mode: Off with skipShardsRestore: true");
+        }
+        return new Trouble(
+                Reason.PodNotFound,
+                (pod.isEmpty() ? "pod " + name + " and the other pods" : "the other pods") + " of its cluster no longer exist in namespace "
+                        + namespace + ". Create them again with their volumes. If they will not return, set mode: Off with "
+                        + "skipShardsRestore: true");
+    }
+
+    private static boolean runs(PodFacts pod) {
+        return pod.running() && pod.ip().isPresent();
+    }
+}

@@ -1,0 +1,134 @@
+package dev.redismaintenance.plan.pod;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Recorded;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.Trouble;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Decides about a node that is down when its maintenance begins, such as a crashing replica or a server on a worker without power.
+ *
+ * <p>Such a node serves nothing, so it is released once the cluster has marked it as failed and it owns no slot. Its volume counts as the
+ * last copy while no other node of its shard is alive. Its settings cannot be recorded, so they are not changed if it returns, and no spare
+ * replaces it. The maintenance can therefore end while the node is still down.
+ */
+public final class DownMember {
+    private DownMember() {}
+
+    /** Returns whether the node was down when the snapshot of this maintenance was taken. */
+    public static boolean atStart(Situation s) {
+        return s.recorded().filter(r -> r.placement().wasDown()).isPresent();
+    }
+
+    /** Returns why the maintenance of a pod whose server cannot be read does not begin, or empty if the node is released. */
+    static Optional<Decision> admit(Situation s, Trouble trouble) {
+        ClusterView view = s.view();
+        Optional<Member> silent = s.target().filter(t -> trouble.noAnswer() && view.suspected(t));
+        if (silent.isEmpty()) {
+            return Optional.of(trouble.beforeBeginning());
+        }
+        Member node = silent.get();
+        if (!view.down(node)) {
+            return lastCopy(s)
+                    .or(() -> Optional.of(Decisions.wait(
+                            Reason.WaitingForFailover,
+                            trouble.message() + ". The maintenance starts when a majority of the primaries has marked it as failed"
+                                    + (node.voter() ? ", and " + takeover(view, node) : ""))));
+        }
+        return lastCopy(s)
+                .or(() -> silent.filter(Member::voter)
+                        .map(voter -> Decisions.wait(
+                                Reason.WaitingForFailover,
+                                trouble.message() + ". The maintenance starts when " + takeover(view, voter))));
+    }
+
+    private static String takeover(ClusterView view, Member primary) {
+        String replicas = view.replicasOf(primary.id()).stream()
+                .filter(DownMember::alive)
+                .map(Member::name)
+                .sorted()
+                .collect(Collectors.joining(" or "));
+        return (replicas.isEmpty() ? "a replica" : replicas) + " has taken over its slots " + primary.slots();
+    }
+
+    /** Returns the refusal for a failed node whose shard has no living copy. */
+    static Optional<Decision> lastCopy(Situation s) {
+        ClusterView view = s.view();
+        return s.target().filter(node -> !alive(node)).flatMap(node -> possibleShards(view, node).stream()
+                .filter(primary -> view.shardOf(primary.id()).noneMatch(DownMember::alive))
+                .findFirst()
+                .map(primary -> Decisions.refuse(
+                        Reason.LastCopy,
+                        "pod " + node.name() + " is down, and no other copy of the slots " + primary.slots()
+                                + " is alive. Its volume may hold the last copy, so keep it and its machine. Bring back "
+                                + (primary.id().equals(node.id()) ? "" : primary.name() + " or ") + "this server")));
+    }
+
+    /** The other nodes remember a primary that failed over as a primary without slots, so it may have the data of any shard. */
+    private static List<Member> possibleShards(ClusterView view, Member node) {
+        return view.primaryOf(node.id())
+                .filter(Member::voter)
+                .map(List::of)
+                .orElseGet(() -> view.voters().toList());
+    }
+
+    private static boolean alive(Member node) {
+        return node.reachable() || !node.failing();
+    }
+
+    /** Returns whether the node was down at the start and is still down. */
+    static boolean still(Situation s) {
+        return atStart(s) && s.target().filter(s.view()::down).isPresent();
+    }
+
+    /** Refuses to move the slots of a node that has returned and was promoted: without its settings, they could not be brought back. */
+    static Decision withoutSlotMove(Situation s, Decision next) {
+        boolean moves = next instanceof Decision.Act act
+                && (act.step() instanceof Step.CountSlots || act.step() instanceof Step.RecordTransfers);
+        if (!atStart(s) || !moves) {
+            return next;
+        }
+        return Decisions.refuse(
+                Reason.NoEligibleReplica,
+                "pod " + s.target().orElseThrow().name() + " was down when its maintenance began, and now owns slots that no replica "
+                        + "can take over. Bring a replica back. To move the slots instead, delete this NodeMaintenance and create it "
+                        + "again");
+    }
+
+    /**
+     * Returns whether the maintenance ends without a step on the node. A former primary that has returned follows its successor by itself,
+     * and must not become the empty primary as which it was recorded.
+     */
+    public static boolean needsNoRestore(Situation s) {
+        return atStart(s)
+                && s.loans().isEmpty()
+                && s.transfers().isEmpty()
+                && (s.target().filter(Member::reachable).isEmpty() || returnedAsFormerPrimary(s));
+    }
+
+    private static boolean returnedAsFormerPrimary(Situation s) {
+        Recorded recorded = s.recorded().orElseThrow();
+        Optional<NodeId> same = s.node().filter(recorded.placement().node()::equals);
+        return same.isPresent()
+                && recorded.predecessors().isEmpty()
+                && recorded.placement().own().role() == Role.PRIMARY;
+    }
+
+    /** Returns what remains to be told at the end, if {@link #needsNoRestore} holds. */
+    public static List<String> remarks(Situation s) {
+        return s.target().filter(Member::reachable).isPresent()
+                ? List.of()
+                : List.of(s.recorded().orElseThrow().placement().podName()
+                        + " does not answer; it was down when its maintenance began, so nothing was changed on its server");
+    }
+}
