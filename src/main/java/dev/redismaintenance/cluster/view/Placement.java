@@ -151,6 +151,9 @@ public record Placement(NodeId node, String podName, String activation, String t
         List<Placement> newestFirst = going.stream().filter(o -> home.containsKey(o.node())).sorted(Comparator.comparing(Placement::currentEpoch).reversed()).toList();
         newestFirst.forEach(o -> giveBack(home, o.asOf(slots(home)).own()));
         newestFirst.forEach(o -> follow(home, o.node(), o.asOf(slots(home))));
+        // a drain may have moved pods since; the maintenance that ends last compares with the workers from before the first
+        newestFirst.forEach(o -> home.replaceAll((id, p) -> id.equals(node) ? p
+                : p.onMachineOf(Optional.ofNullable(o.afterwards.getOrDefault(id, o.positions.get(id))))));
         Map<NodeId, Position> changed = sparesHome(home, lentByOthers, others);
         changed.values().removeAll(positions.values());
         return with(positions, changed);

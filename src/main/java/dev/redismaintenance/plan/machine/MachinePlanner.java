@@ -115,10 +115,6 @@ public final class MachinePlanner {
                 handingOn(p), List.of()));
     }
 
-    private List<Part> lastFirst() {
-        return MachineReturn.lastFirst(s.parts());
-    }
-
     private Optional<Decision> exists() {
         return s.cordon().isPresent() ? Optional.empty() : Optional.of(Decisions.refuse(Reason.KubernetesNodeNotFound,
                 "there is no Kubernetes Node " + s.kubernetesNode() + (s.begun() ? " any more. If it will not return, delete this "
@@ -314,15 +310,7 @@ public final class MachinePlanner {
     }
 
     private Optional<Decision> comeBack() {
-        List<Part> left = lastFirst();
-        Optional<Decision> wait = left.stream().filter(p -> p.state() == State.ENDING).findFirst()
-                .map(p -> Decisions.wait(Reason.LeavingNodes, "pod " + p.pod() + ": " + p.message()));
-        Optional<Decision> next = left.stream().filter(p -> !p.state().ending()).findFirst()
-                .map(p -> new EvictionPlanner(s).evictToReturn(p)
-                .orElseGet(() -> Decisions.act(new Step.EndPod(p.pod()), Reason.LeavingNodes,
-                "pod " + p.pod() + " returns to service; " + Plural.of(left.size(), "pod") + " left")));
-        return wait.or(() -> next).or(() -> left.stream().findFirst()
-                .map(p -> Decisions.refuse(p.reason().orElse(Reason.CannotRestore), "pod " + p.pod() + ": " + p.message())));
+        return ReturnPlanner.next(s);
     }
 
     private Decision out(boolean restore) {
