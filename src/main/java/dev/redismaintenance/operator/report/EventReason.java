@@ -42,6 +42,8 @@ public enum EventReason {
     BigKeys(Type.Warning, "Big keys will block a server noticeably while they migrate. Reported once, before anything moves."),
     GateOverridden(Type.Warning, "The maintenance continues although this check fails or waits, because spec.overrideGates names it. The "
             + "message has the result of the check and the program that set the field."),
+    PlacementAtRisk(Type.Warning, "Pods have returned to other workers, and the cluster can no longer lose every single worker. Failovers "
+            + "cannot change that. The event is on the pod's StatefulSet or other controller, and names the pods to move."),
     MissingPermission(Type.Warning, "The operator lacks a permission that it needs to start, to write the status, or to uncordon a "
             + "Kubernetes Node. The message has the verb and the resource. Other missing permissions are a reason of Ready."),
     StatusRefused(Type.Warning, "The API server refuses the new status, so the status is out of date. The message has the cause. Ending a "

@@ -83,8 +83,9 @@ final class Risks {
         List<Member> alone = takers.stream().filter(m -> staying(m) == 0).toList();
         return Optional.of(new Risk(
                 Finding.SlotsOnOthers,
-                "The slots of " + recorded.podName() + " are on " + names(takers) + ": a failure there affects these slots too"
-                        + (alone.isEmpty() ? "" : ", and no replica has a copy of those on " + names(alone))));
+                "The slots of " + recorded.podName() + " are on " + names(takers) + ": a failure there affects these slots too, "
+                        + "and can lose keys and writes that have just moved"
+                        + (alone.isEmpty() ? "" : "; no replica has a copy of those on " + names(alone))));
     }
 
     /** Only the shards of this maintenance count: those on its machine, and those that have lent it a replica. */

@@ -238,7 +238,7 @@ public final class StatusReport {
         if (verdict.isPresent()) {
             boolean passed = verdict.get().isPassed();
             conditions.add(ConditionType.QuorumVerified, passed ? True : False, passed ? Finding.MajorityStays : Finding.MajorityLost, verdict.get().message());
-        } else if (entering && !s.view().members().isEmpty() && conditions.before(ConditionType.QuorumVerified).isPresent()) {
+        } else if (entering && !s.view().blind() && conditions.before(ConditionType.QuorumVerified).isPresent()) {
             conditions.keep(conditions.before(ConditionType.QuorumVerified).get());
         } else {
             conditions.add(ConditionType.QuorumVerified, Unknown, Finding.NotAsked, Finding.NotAsked.sentence());
@@ -425,7 +425,7 @@ public final class StatusReport {
             return asked + " The snapshot no longer exists: the shards and the changed settings stay as they are.";
         }
         List<String> left = LeftBehind.of(s);
-        List<String> differences = s.view().members().isEmpty() ? List.of("the shards are unknown, because no server could be asked")
+        List<String> differences = s.view().blind() ? List.of("the shards are unknown, because no server could be asked")
                 : Differences.of(s);
         return asked + (left.isEmpty() ? "" : " Not restored: " + String.join("; ", left) + ".")
                 + (differences.isEmpty() ? "" : " Left in place: " + String.join("; ", differences) + ".");

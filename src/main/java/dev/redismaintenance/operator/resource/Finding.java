@@ -45,7 +45,7 @@ public enum Finding {
     Promoted(
             "The node in maintenance was promoted, and owns the slots of its shard.",
             "Do not shut its machine down until Ready is True again. If the former primary has failed, bring it back."),
-    NodeUnknown("The cluster does not know the node."),
+    NodeUnknown("No server that the operator can read lists the node."),
     // ReplicasEvicted
     HoldsNoReplica("The node is no replica: it holds no copy of a shard."),
     NoSpare("No spare node is available, so the replica stays here. Every shard has an in-sync copy elsewhere."),
