@@ -2,6 +2,7 @@ package dev.redismaintenance.app;
 
 import static io.quarkiverse.operatorsdk.runtime.Constants.QOSDK_USE_BUILDTIME_NAMESPACES;
 
+import dev.redismaintenance.kubernetes.ExtraMetadata;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
@@ -68,8 +69,14 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    Kubernetes kubernetes(KubernetesClient client, Informers informers) {
-        return new Fabric8Kubernetes(client, informers);
+    ExtraMetadata extraMetadata(OperatorConfig config) {
+        return ExtraMetadata.parse(config.createdLabels(), config.createdAnnotations());
+    }
+
+    @Produces
+    @Singleton
+    Kubernetes kubernetes(KubernetesClient client, Informers informers, ExtraMetadata extra) {
+        return new Fabric8Kubernetes(client, informers, extra);
     }
 
     @Produces
@@ -98,8 +105,8 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    InformerSource informerSource(KubernetesClient client, Informers informers) {
-        return new InformerSource(informers, new InServiceKeeper(Fabric8Kubernetes.alwaysFresh(client, informers)));
+    InformerSource informerSource(KubernetesClient client, Informers informers, ExtraMetadata extra) {
+        return new InformerSource(informers, new InServiceKeeper(Fabric8Kubernetes.alwaysFresh(client, informers, extra)));
     }
 
     @Produces
@@ -144,8 +151,8 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    Metrics sdkMetrics(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop) {
-        return new SdkMetrics(metrics, new MissingPermissions(new Fabric8Kubernetes(client), loop.memory()), loop::gone);
+    Metrics sdkMetrics(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop, ExtraMetadata extra) {
+        return new SdkMetrics(metrics, new MissingPermissions(new Fabric8Kubernetes(client, extra), loop.memory()), loop::gone);
     }
 
     /** In place of the extension's own, for {@link WithoutMaxInterval}. */

@@ -34,6 +34,11 @@ public interface OperatorConfig {
     @WithDefault("5")
     int automaticCordonSeconds();
 
+    /** A map in YAML or JSON, for everything that the operator creates. */
+    Optional<String> createdLabels();
+
+    Optional<String> createdAnnotations();
+
     Rest rest();
 
     /** The REST API runs only if clusters are named. An empty value means the default. */

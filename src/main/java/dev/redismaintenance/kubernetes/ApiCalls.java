@@ -1,16 +1,13 @@
 package dev.redismaintenance.kubernetes;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.StatusCause;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Gettable;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.net.HttpURLConnection;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -19,20 +16,21 @@ public final class ApiCalls {
     /** The operator's name in {@code managedFields}. */
     public static final String FIELD_MANAGER = "redis-maintenance-operator";
 
-    private static final PatchContext MERGE = new PatchContext.Builder()
-            .withPatchType(PatchType.JSON_MERGE)
-            .withFieldManager(FIELD_MANAGER)
-            .build();
+    private static final Set<String> READS = Set.of("get", "list", "watch");
     private static final int UNPROCESSABLE = 422;
 
     private ApiCalls() {}
 
     /** Returns whether a patch failed because the pod was deleted or replaced. A changed uid gives 422 (seen on Kubernetes 1.34). */
     public static boolean podIsGone(KubernetesClientException e) {
-        return e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
-                || e.getCode() == HttpURLConnection.HTTP_CONFLICT
-                || (e.getCode() == UNPROCESSABLE
-                        && String.valueOf(e.getMessage()).contains("metadata.uid"));
+        return failedWith(e, HttpURLConnection.HTTP_NOT_FOUND)
+                || failedWith(e, HttpURLConnection.HTTP_CONFLICT)
+                || (e.getCode() == UNPROCESSABLE && StatusText.whole(e).contains("is invalid: metadata.uid"));
+    }
+
+    /** Returns whether a write failed with this status code in its usual meaning. A webhook can deny with 404 or 409 too. */
+    public static boolean failedWith(KubernetesClientException e, int code) {
+        return e.getCode() == code && Refusal.of(e).isEmpty();
     }
 
     /** Returns the object, or empty if it does not exist. */
@@ -40,29 +38,11 @@ public final class ApiCalls {
         return Optional.ofNullable(call("get", resource, object::get));
     }
 
-    /** Creates the object, unless one with its name exists. */
-    public static void createIfAbsent(KubernetesClient client, HasMetadata object) throws KubernetesException {
-        try {
-            client.resource(object).create();
-        } catch (KubernetesClientException e) {
-            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
-                throw failure("create", object.getPlural(), e);
-            }
-        }
-    }
-
-    /** Sends a merge patch of the given fields. A null label or annotation is removed, and a resourceVersion is a precondition. */
-    public static void patch(KubernetesClient client, HasMetadata fields, ObjectMetaBuilder metadata)
-            throws KubernetesException {
-        fields.setMetadata(metadata.build());
-        var kind = client.resources(fields.getClass());
-        String namespace = fields.getMetadata().getNamespace();
-        var target = (namespace == null ? kind : kind.inNamespace(namespace))
-                .withName(fields.getMetadata().getName());
-        // with a text, fabric8 7.5.2 reads the object first; the overload for objects does not, which would change the
-        // permissions in use
-        String json = client.getKubernetesSerialization().asJson(fields);
-        call("patch", fields.getPlural(), () -> target.patch(MERGE, json));
+    /** Sends a merge patch of a pod's metadata. */
+    public static void patch(io.fabric8.kubernetes.client.KubernetesClient client, io.fabric8.kubernetes.api.model.Pod pod,
+            ObjectMetaBuilder metadata) throws KubernetesException {
+        pod.setMetadata(metadata.build());
+        call("patch", "pods", () -> client.resource(pod).patch());
     }
 
     public static ObjectMetaBuilder named(String namespace, String name) {
@@ -90,19 +70,22 @@ public final class ApiCalls {
     }
 
     public static KubernetesException failure(String verb, String resource, KubernetesClientException e) {
+        String call = verb + " " + resource;
+        String sentence = StatusText.of(e);
         if (namespaceEnds(e)) {
             return KubernetesException.inEndingNamespace(
-                    "the namespace is being deleted, and nothing can be created in it any more ("
-                            + verb + " " + resource + "): "
-                            + e.getMessage(),
+                    "the namespace is being deleted, and nothing can be created in it any more (" + call + "): "
+                            + sentence,
                     e);
         }
+        Optional<Refusal> refusal = READS.contains(verb) ? Optional.empty() : Refusal.of(e);
+        if (refusal.isPresent()) {
+            String advice = refusal.get().advice(sentence, verb.equals("create") && !resource.contains("/"));
+            return KubernetesException.ofRefusal(
+                    "the API server refuses to " + call + ": " + sentence + (sentence.endsWith(".") ? " " : ". ") + advice, e);
+        }
         Optional<String> forbidden = ForbiddenText.of(e, verb, resource);
-        String message = forbidden.orElse("could not " + verb + " " + resource + ": " + e.getMessage());
-        // an admission policy answers 422, and a webhook that sets no code 400
-        boolean invalid = e.getCode() == UNPROCESSABLE || e.getCode() == HttpURLConnection.HTTP_BAD_REQUEST;
-        return invalid
-                ? KubernetesException.ofInvalid(message, e)
-                : new KubernetesException(message, forbidden.isPresent(), e);
+        return new KubernetesException(
+                forbidden.orElse("could not " + call + ": " + sentence), forbidden.isPresent(), e);
     }
 }

@@ -13,6 +13,7 @@ import dev.redismaintenance.snapshot.Snapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What maintenance reads from and writes to Kubernetes. What is listed may be what was listed before, while informers tell of no change.
@@ -116,6 +117,23 @@ public interface Kubernetes extends Machines {
 
     /** A second event with the same content and occasion is not a second event. In a namespace that is being deleted there is none. */
     void event(NodeMaintenance about, Event event) throws KubernetesException;
+
+    /** Publishes the event on the pod's controller, or on the pod if it has none. Does nothing if the pod does not exist. */
+    void controllerEvent(String namespace, String pod, Event event) throws KubernetesException;
+
+    /** Sets or removes the label which says that the pod's cluster cannot lose the pod's Kubernetes Node. */
+    void sayAtRisk(String namespace, String pod, boolean atRisk) throws KubernetesException;
+
+    /** Returns the names of the pods with that label, by namespace. It asks only the informers, and is empty without them. */
+    default Map<String, Set<String>> podsAtRisk() {
+        return Map.of();
+    }
+
+    /** Sends the write as a server-side dry run: it fails as the real one would, and changes nothing. */
+    void tryWrite(String namespace, PlannedWrite write) throws KubernetesException;
+
+    /** Returns the limits of the namespace's ResourceQuotas. */
+    List<Quota> quotas(String namespace) throws KubernetesException;
 
     /**
      * @param warning  a person should look

@@ -4,7 +4,7 @@ package dev.redismaintenance.kubernetes;
 public final class KubernetesException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private enum Kind { FORBIDDEN, NAMESPACE_ENDS, INVALID, OTHER }
+    private enum Kind { FORBIDDEN, NAMESPACE_ENDS, REFUSED, OTHER }
 
     private final Kind kind;
 
@@ -23,9 +23,9 @@ public final class KubernetesException extends Exception {
         return new KubernetesException(message, Kind.NAMESPACE_ENDS, cause);
     }
 
-    /** What was to be written is against the schema, or a policy: tried again it is refused again. */
-    public static KubernetesException ofInvalid(String message, Throwable cause) {
-        return new KubernetesException(message, Kind.INVALID, cause);
+    /** A write is refused although the operator has the permission ({@link Refusal}): tried again it is refused again. */
+    public static KubernetesException ofRefusal(String message, Throwable cause) {
+        return new KubernetesException(message, Kind.REFUSED, cause);
     }
 
     /** It is forbidden to everybody, since the namespace is being deleted; no permission would help. */
@@ -33,8 +33,9 @@ public final class KubernetesException extends Exception {
         return kind == Kind.NAMESPACE_ENDS;
     }
 
+    /** The API server does not allow the call until something changes: for lack of a permission, or for another cause. */
     public boolean forbidden() {
-        return kind == Kind.FORBIDDEN || namespaceEnds();
+        return kind != Kind.OTHER;
     }
 
     /** For who can go on without the permission. */
@@ -44,7 +45,12 @@ public final class KubernetesException extends Exception {
         }
     }
 
+    /** It is forbidden by a quota, a policy, a webhook or the schema. Only writes are. */
+    public boolean refused() {
+        return kind == Kind.REFUSED;
+    }
+
     public boolean invalid() {
-        return kind == Kind.INVALID;
+        return kind == Kind.REFUSED;
     }
 }

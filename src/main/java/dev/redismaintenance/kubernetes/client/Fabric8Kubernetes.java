@@ -10,15 +10,21 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.ApiWrites;
+import dev.redismaintenance.kubernetes.ExtraMetadata;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
 import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.PagedList;
+import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.kubernetes.Quota;
 import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.node.SharedNodes;
+import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
+import dev.redismaintenance.kubernetes.pod.ControllerReference;
 import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.pod.PodHintsReader;
 import dev.redismaintenance.kubernetes.pod.PodReader;
@@ -34,6 +40,9 @@ import dev.redismaintenance.snapshot.TransfersText;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -57,16 +66,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** {@link Kubernetes} with the fabric8 client. */
 public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernetes {
     /** The name under which the API server knows our fields. */
     public static final String FIELD_MANAGER = ApiCalls.FIELD_MANAGER;
-    private static final PatchContext STRATEGIC = new PatchContext.Builder().withPatchType(PatchType.STRATEGIC_MERGE)
-            .withFieldManager(FIELD_MANAGER).build();
-    private static final PatchContext APPLY = new PatchContext.Builder().withPatchType(PatchType.SERVER_SIDE_APPLY)
-            .withFieldManager(FIELD_MANAGER).withForce(true).build();
 
     /** Of a Lease that does not say how long it is held. */
     private static final int LEASE_SECONDS = 15;
@@ -77,16 +83,25 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     /** Everything is read anew each time, with all pods of the namespace. */
     public Fabric8Kubernetes(KubernetesClient client) {
-        this(client, Optional.empty(), new RecentReads(Optional.empty()));
+        this(client, ExtraMetadata.NONE);
+    }
+
+    /** @param extra is put on everything that is created */
+    public Fabric8Kubernetes(KubernetesClient client, ExtraMetadata extra) {
+        this(new ApiWrites(client, extra, false), Optional.empty(), new RecentReads(Optional.empty()));
     }
 
     /** @param informers what is read is good until they tell of a change */
     public Fabric8Kubernetes(KubernetesClient client, Informers informers) {
-        this(client, Optional.of(informers), new RecentReads(Optional.of(informers)));
+        this(client, informers, ExtraMetadata.NONE);
     }
 
-    private Fabric8Kubernetes(KubernetesClient client, Optional<Informers> informers, RecentReads reads) {
-        super(client, informers);
+    public Fabric8Kubernetes(KubernetesClient client, Informers informers, ExtraMetadata extra) {
+        this(new ApiWrites(client, extra, false), Optional.of(informers), new RecentReads(Optional.of(informers)));
+    }
+
+    private Fabric8Kubernetes(ApiWrites writes, Optional<Informers> informers, RecentReads reads) {
+        super(writes, informers);
         this.reads = reads;
         this.podSource = new PodSource(client, informers, reads);
         this.sharedNodes = new SharedNodes(new ListedNodes(new NodeReader(client), informers, reads), System::nanoTime);
@@ -94,7 +109,11 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     /** Returns one that needs no {@link #refresh}: it keeps no read, and takes from the informers only what a query does not ask for. */
     public static Fabric8Kubernetes alwaysFresh(KubernetesClient client, Informers informers) {
-        return new Fabric8Kubernetes(client, Optional.of(informers), new RecentReads(Optional.empty()));
+        return alwaysFresh(client, informers, ExtraMetadata.NONE);
+    }
+
+    public static Fabric8Kubernetes alwaysFresh(KubernetesClient client, Informers informers, ExtraMetadata extra) {
+        return new Fabric8Kubernetes(new ApiWrites(client, extra, false), Optional.of(informers), new RecentReads(Optional.empty()));
     }
 
     @Override
@@ -165,8 +184,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
                         : "the pod's node is in maintenance or not yet restored")
                 .endCondition().endStatus().build();
         try {
-            client.pods().inNamespace(namespace).withName(pod.name()).subresource("status")
-                    .patch(STRATEGIC, client.getKubernetesSerialization().asJson(patch));
+            writes.send(c -> c.pods().inNamespace(namespace).withName(pod.name()).subresource("status")
+                    .patch(writes.options(PatchType.STRATEGIC_MERGE).build(), client.getKubernetesSerialization().asJson(patch)));
         } catch (KubernetesClientException e) {
             if (!ApiCalls.podIsGone(e)) {
                 throw ApiCalls.failure("patch", "pods/status", e);
@@ -193,14 +212,14 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public void sayDrainable(String namespace, String podName, boolean drainable) throws KubernetesException {
         Map<String, String> label = Collections.singletonMap(MarkText.DRAINABLE, drainable ? "true" : null);
-        ApiCalls.patch(client, new Pod(), ApiCalls.named(namespace, podName).withLabels(label));
+        writes.patch(new Pod(), ApiCalls.named(namespace, podName).withLabels(label));
     }
 
     private void patchPod(String namespace, String podName, String label, String annotation) throws KubernetesException {
         Map<String, String> labels = new HashMap<>();
         labels.put(MarkText.LABEL, label);
         labels.put(MarkText.DRAINABLE, null);
-        ApiCalls.patch(client, new Pod(), ApiCalls.named(namespace, podName).withLabels(labels)
+        writes.patch(new Pod(), ApiCalls.named(namespace, podName).withLabels(labels)
                 .withAnnotations(Collections.singletonMap(MarkText.ANNOTATION, annotation)));
     }
 
@@ -225,7 +244,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public void createSnapshot(String namespace, String name, String kind, Placement placement) throws KubernetesException {
-        ApiCalls.createIfAbsent(client, SnapshotMap.of(namespace, name, kind, placement));
+        writes.createIfAbsent(SnapshotMap.of(namespace, name, kind, placement));
     }
 
     @Override
@@ -244,12 +263,13 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     private void annotate(String namespace, String snapshotName, String annotation, String text) throws KubernetesException {
-        ApiCalls.patch(client, new ConfigMap(), ApiCalls.named(namespace, snapshotName).addToAnnotations(annotation, text));
+        // the snapshot may be older than the policy that demands the extra metadata
+        writes.patch(new ConfigMap(), writes.extra().addedTo(ApiCalls.named(namespace, snapshotName)).addToAnnotations(annotation, text));
     }
 
     @Override
     public void deleteSnapshot(String namespace, String name) throws KubernetesException {
-        ApiCalls.call("delete", "configmaps", () -> client.configMaps().inNamespace(namespace).withName(name).delete());
+        writes.delete(ConfigMap.class, namespace, name);
     }
 
     @Override
@@ -287,14 +307,17 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
                 .withNewSpec().withHolderIdentity(state.holder()).withLeaseDurationSeconds((int) state.duration().toSeconds())
                 .withAcquireTime(state.since().isEmpty() ? now : ZonedDateTime.parse(state.since())).withRenewTime(now).endSpec().build();
         try {
-            var resource = client.leases().inNamespace(namespace).resource(lease);
-            Lease written = create ? resource.create() : resource.update();
-            return written != null;
+            if (create) {
+                writes.create(lease);
+            } else {
+                writes.update(lease);
+            }
+            return true;
         } catch (KubernetesClientException e) {
-            if (create && e.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+            if (create && ApiCalls.failedWith(e, HttpURLConnection.HTTP_NOT_FOUND)) {
                 throw KubernetesException.inEndingNamespace("namespace " + namespace + " no longer exists", e);
             }
-            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT && e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+            if (!ApiCalls.failedWith(e, HttpURLConnection.HTTP_CONFLICT) && !ApiCalls.failedWith(e, HttpURLConnection.HTTP_NOT_FOUND)) {
                 throw ApiCalls.failure(create ? "create" : "update", "leases.coordination.k8s.io", e);
             }
             return false;
@@ -307,25 +330,51 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
         NodeMaintenance fresh = new NodeMaintenance();
         fresh.setMetadata(ApiCalls.named(resource.getMetadata().getNamespace(), resource.getMetadata().getName()).build());
         fresh.setStatus(status);
-        ApiCalls.call("patch", "nodemaintenances/status", () -> client.resource(fresh).subresource("status").patch(APPLY));
+        PatchContext apply = writes.options(PatchType.SERVER_SIDE_APPLY).withForce(true).build();
+        writes.call("patch", "nodemaintenances/status", c -> c.resource(fresh).subresource("status").patch(apply));
     }
 
-    /** The name is made from the content, so that a retry after a cut does not tell it twice. */
     @Override
     public void event(NodeMaintenance about, Event event) throws KubernetesException {
         var meta = about.getMetadata();
+        publish(new ObjectReferenceBuilder().withApiVersion(about.getApiVersion()).withKind(about.getKind())
+                .withNamespace(meta.getNamespace()).withName(meta.getName()).withUid(meta.getUid()).build(), event);
+    }
+
+    @Override
+    public void controllerEvent(String namespace, String pod, Event event) throws KubernetesException {
+        Optional<Pod> found = wholePod(namespace, pod);
+        if (found.isPresent()) {
+            publish(ControllerReference.of(found.get()), event);
+        }
+    }
+
+    @Override
+    public void sayAtRisk(String namespace, String pod, boolean atRisk) throws KubernetesException {
+        if (wholePod(namespace, pod).isPresent()) {
+            Map<String, String> label = Collections.singletonMap(AtRiskLabel.NAME, atRisk ? "true" : null);
+            writes.patch(new Pod(), ApiCalls.named(namespace, pod).withLabels(label));
+        }
+    }
+
+    @Override
+    public Map<String, Set<String>> podsAtRisk() {
+        return informers.map(all -> all.pods().atRisk()).orElse(Map.of());
+    }
+
+    /** The name is made from the content, so that a retry after a cut does not tell it twice. */
+    private void publish(ObjectReference about, Event event) throws KubernetesException {
         String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        String hash = Integer.toHexString((meta.getUid() + event.reason() + event.occasion() + event.message()).hashCode());
+        String hash = Integer.toHexString((about.getUid() + event.reason() + event.occasion() + event.message()).hashCode());
         var object = new EventBuilder()
-                .withNewMetadata().withNamespace(meta.getNamespace()).withName(cut(meta.getName(), 200) + "." + hash).endMetadata()
-                .withNewInvolvedObject().withApiVersion(about.getApiVersion()).withKind(about.getKind()).withNamespace(meta.getNamespace())
-                .withName(meta.getName()).withUid(meta.getUid()).endInvolvedObject()
+                .withNewMetadata().withNamespace(about.getNamespace()).withName(cut(about.getName(), 200) + "." + hash).endMetadata()
+                .withInvolvedObject(about)
                 .withType(event.warning() ? "Warning" : "Normal").withReason(event.reason()).withMessage(cut(event.message(), 1000))
                 .withFirstTimestamp(now).withLastTimestamp(now).withCount(1)
                 .withNewSource().withComponent(FIELD_MANAGER).endSource().withReportingComponent(FIELD_MANAGER)
                 .build();
         try {
-            ApiCalls.createIfAbsent(client, object);
+            writes.createIfAbsent(object);
         } catch (KubernetesException e) {
             if (!e.namespaceEnds()) {
                 throw e;
@@ -336,18 +385,36 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     /** By an event that would be created, but is not: to read a Namespace needs a permission of its own, to create events is granted anyway. */
     @Override
     public boolean ends(String namespace) throws KubernetesException {
-        var probe = new EventBuilder().withNewMetadata().withNamespace(namespace).withName("redis-maintenance-probe").endMetadata()
-                .withNewInvolvedObject().withKind("Namespace").withNamespace(namespace).withName(namespace).endInvolvedObject()
-                .withType("Normal").withReason("Probe").withReportingComponent(FIELD_MANAGER).build();
         try {
-            client.v1().events().inNamespace(namespace).resource(probe).dryRun().create();
+            writes.asDryRun().create(probe(namespace));
             return false;
         } catch (KubernetesClientException e) {
-            if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN && e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
-                throw ApiCalls.failure("create", "events", e);
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                ApiCalls.failure("create", "events", e).unlessForbidden();
             }
             return ApiCalls.namespaceEnds(e);
         }
+    }
+
+    private static HasMetadata probe(String namespace) {
+        return new EventBuilder().withNewMetadata().withNamespace(namespace).withName("redis-maintenance-probe").endMetadata()
+                .withNewInvolvedObject().withKind("Namespace").withNamespace(namespace).withName(namespace).endInvolvedObject()
+                .withType("Normal").withReason("Probe").withReportingComponent(FIELD_MANAGER).build();
+    }
+
+    @Override
+    public void tryWrite(String namespace, PlannedWrite write) throws KubernetesException {
+        if (write instanceof PlannedWrite.CreateEvent) {
+            writes.asDryRun().createIfAbsent(probe(namespace));
+            return;
+        }
+        DryRunWrites.send(new Fabric8Kubernetes(writes.asDryRun(), Optional.empty(), new RecentReads(Optional.empty())), namespace, write);
+    }
+
+    @Override
+    public List<Quota> quotas(String namespace) throws KubernetesException {
+        return PagedList.list("resourcequotas", client.resourceQuotas().inNamespace(namespace), q -> Optional.of(QuotaReader.read(q)))
+                .stream().flatMap(List::stream).toList();
     }
 
     private static String cut(String text, int max) {

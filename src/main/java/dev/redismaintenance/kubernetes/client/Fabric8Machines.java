@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.ApiWrites;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machines;
 import dev.redismaintenance.kubernetes.PagedList;
@@ -40,10 +41,12 @@ import java.util.stream.Collectors;
 class Fabric8Machines implements Machines {
 
     final KubernetesClient client;
+    final ApiWrites writes;
     final Optional<Informers> informers;
 
-    Fabric8Machines(KubernetesClient client, Optional<Informers> informers) {
-        this.client = client;
+    Fabric8Machines(ApiWrites writes, Optional<Informers> informers) {
+        this.client = writes.client();
+        this.writes = writes;
         this.informers = informers;
     }
 
@@ -83,7 +86,7 @@ class Fabric8Machines implements Machines {
         if (wanted.unschedulable() != seen.unschedulable()) {
             patch.setSpec(new NodeSpecBuilder().withUnschedulable(wanted.unschedulable()).build());
         }
-        ApiCalls.patch(client, patch, annotated(node.get(), CORDONED_FOR, wanted.holders()));
+        writes.patch(patch, annotated(node.get(), CORDONED_FOR, wanted.holders()));
     }
 
     /** Returns metadata that sets the annotation to these words, or removes it. The patch fails if the Node has changed since its read. */
@@ -99,7 +102,7 @@ class Fabric8Machines implements Machines {
         boolean news = declined ? namespaces.add(namespace) : namespaces.remove(namespace);
         if (node.isPresent() && news) {
             // another namespace's may be noted at the same time
-            ApiCalls.patch(client, new Node(), annotated(node.get(), DECLINED, namespaces));
+            writes.patch(new Node(), annotated(node.get(), DECLINED, namespaces));
         }
     }
 
@@ -131,14 +134,14 @@ class Fabric8Machines implements Machines {
 
     @Override
     public void createMaintenance(NodeMaintenance maintenance) throws KubernetesException {
-        ApiCalls.createIfAbsent(client, maintenance);
+        writes.createIfAbsent(maintenance);
     }
 
     /** The spec as a whole: what is not in it any more goes. */
     @Override
     public void changeMaintenance(NodeMaintenance maintenance) throws KubernetesException {
         var meta = maintenance.getMetadata();
-        ApiCalls.call("patch", "nodemaintenances", () -> client.resources(NodeMaintenance.class).inNamespace(meta.getNamespace())
+        writes.call("patch", "nodemaintenances", c -> c.resources(NodeMaintenance.class).inNamespace(meta.getNamespace())
                 .withName(meta.getName())
                 .edit(m -> {
                     m.setSpec(maintenance.getSpec());
@@ -150,12 +153,12 @@ class Fabric8Machines implements Machines {
     @Override
     public void annotateMaintenance(NodeMaintenance maintenance, String name, String value) throws KubernetesException {
         var meta = maintenance.getMetadata();
-        ApiCalls.patch(client, new NodeMaintenance(), ApiCalls.named(meta.getNamespace(), meta.getName()).addToAnnotations(name, value));
+        writes.patch(new NodeMaintenance(), ApiCalls.named(meta.getNamespace(), meta.getName()).addToAnnotations(name, value));
     }
 
     @Override
     public void deleteMaintenance(NodeMaintenance maintenance) throws KubernetesException {
-        ApiCalls.call("delete", "nodemaintenances", () -> client.resource(maintenance).delete());
+        writes.delete(NodeMaintenance.class, maintenance.getMetadata().getNamespace(), maintenance.getMetadata().getName());
     }
 
     @Override
@@ -189,12 +192,12 @@ class Fabric8Machines implements Machines {
 
     @Override
     public EvictionResult evict(String namespace, String pod, String uid) throws KubernetesException {
-        return new EvictionClient(client).evict(namespace, pod, uid);
+        return new EvictionClient(writes).evict(namespace, pod, uid);
     }
 
     @Override
     public void deletePod(String namespace, String pod, String uid) throws KubernetesException {
-        new EvictionClient(client).delete(namespace, pod, uid);
+        new EvictionClient(writes).delete(namespace, pod, uid);
     }
 
     @Override

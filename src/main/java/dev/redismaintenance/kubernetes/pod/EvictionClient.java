@@ -3,18 +3,15 @@ package dev.redismaintenance.kubernetes.pod;
 import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.EvictionResult.Answer;
 import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.ApiWrites;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import io.fabric8.kubernetes.api.model.DeleteOptions;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.StatusCause;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
-import io.fabric8.kubernetes.client.Client;
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.RequestConfig;
-import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import java.net.HttpURLConnection;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,9 +28,11 @@ public final class EvictionClient {
     private static final String SEVERAL_BUDGETS = "more than one PodDisruptionBudget";
 
     private final KubernetesClient client;
+    private final ApiWrites writes;
 
-    public EvictionClient(KubernetesClient client) {
-        this.client = client;
+    public EvictionClient(ApiWrites writes) {
+        this.client = writes.client();
+        this.writes = writes;
     }
 
     public EvictionResult evict(String namespace, String pod, String uid) throws KubernetesException {
@@ -42,7 +41,8 @@ public final class EvictionClient {
                 .withDeleteOptions(ifUid(uid))
                 .build();
         try {
-            withoutRetries().raw(path(namespace, pod) + "/eviction", "POST", eviction);
+            // the usual client repeats a 429 for many seconds, but here 429 means that a budget refuses
+            ApiWrites.withoutRetries(client).raw(path(namespace, pod) + "/eviction", "POST", eviction);
             return new EvictionResult(Answer.EVICTED, "pod " + pod + " is evicted");
         } catch (KubernetesClientException e) {
             Optional<String> refusal = refusal(e);
@@ -59,7 +59,7 @@ public final class EvictionClient {
 
     public void delete(String namespace, String pod, String uid) throws KubernetesException {
         try {
-            client.raw(path(namespace, pod), "DELETE", ifUid(uid));
+            writes.send(c -> c.raw(path(namespace, pod), "DELETE", ifUid(uid)));
         } catch (KubernetesClientException e) {
             if (!isGone(namespace, pod, uid, e)) {
                 throw ApiCalls.failure("delete", "pods", e);
@@ -73,19 +73,6 @@ public final class EvictionClient {
 
     private static DeleteOptions ifUid(String uid) {
         return new DeleteOptionsBuilder().withNewPreconditions(null, uid).build();
-    }
-
-    /** Returns a client without retries. The usual one repeats a 429 for many seconds, but here 429 means that a budget refuses. */
-    private Client withoutRetries() {
-        Config config = client.getConfiguration();
-        RequestConfig once = new RequestConfigBuilder(config.getRequestConfig())
-                .withRequestRetryBackoffLimit(0)
-                .build();
-        // the builder does not copy the impersonation
-        once.setImpersonateUsername(config.getImpersonateUsername());
-        once.setImpersonateGroups(config.getImpersonateGroups());
-        once.setImpersonateExtras(config.getImpersonateExtras());
-        return client.newClient(once);
     }
 
     /** Returns why a PodDisruptionBudget prevents the eviction. The API server also refuses a pod that has several budgets. */

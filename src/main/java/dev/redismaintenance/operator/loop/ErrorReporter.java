@@ -32,7 +32,10 @@ record ErrorReporter(Kubernetes kubernetes) {
             Set.of(ConditionType.Ready.name(), ConditionType.Stalled.name(), ConditionType.Reconciling.name());
 
     static Trouble forbidden(KubernetesException e) {
-        return new Trouble(e.namespaceEnds() ? Reason.NamespaceTerminating : Reason.MissingPermission, e.getMessage());
+        if (e.namespaceEnds()) {
+            return new Trouble(Reason.NamespaceTerminating, e.getMessage());
+        }
+        return new Trouble(e.refused() ? Reason.ApiServerRefuses : Reason.MissingPermission, e.getMessage());
     }
 
     void report(Reconciliation r, Exception why, Instant now) {

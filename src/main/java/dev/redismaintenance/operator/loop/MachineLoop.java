@@ -40,7 +40,8 @@ record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepR
             r.lease().renew();
             seen = observer.look(r.resource(), r.all(), cordon(r.resource()), r.now());
             r.memory().pods().retainAll(seen.situation().parts().stream().map(Part::pod).toList());
-            return carryOut(r, seen, decide(r.resource(), seen.situation()));
+            Decision decided = decide(r.resource(), seen.situation());
+            return carryOut(r, seen, new WriteCheck(kubernetes).ofMachine(r, seen, decided));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return report(r, seen, ErrorReporter.forbidden(e).refusal());

@@ -7,8 +7,8 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.Ahead;
 import dev.redismaintenance.operator.observe.MachineObservation;
 import dev.redismaintenance.operator.observe.Observer;
-import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
@@ -37,7 +37,7 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
                     outcome instanceof Decision.Refuse ? endInPlace(r, act, seen, outcome.message()) : outcome);
         } catch (KubernetesException e) {
             // a step that the API server refuses must not keep pods from serving again
-            boolean refusedAtEnd = !Intent.wants(r.resource()) && (e.forbidden() || e.invalid());
+            boolean refusedAtEnd = !Intent.wants(r.resource()) && e.forbidden();
             if (refusedAtEnd && act.step() instanceof Step.UncordonNode) {
                 warnOfRemainingCordon(r.resource(), e);
                 return Optional.empty();
@@ -46,11 +46,7 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
                 LOG.warn("pod {} stays where it is: {}", evict.pod(), e.getMessage());
                 return Optional.of(endInPlace(r, act, seen, e.getMessage()));
             }
-            if (!e.invalid()) {
-                throw e;
-            }
-            String message = act.message() + ". The last attempt failed: " + e.getMessage();
-            return Optional.of(new Decision.Refuse(act.reason(), message, act.gates()));
+            throw e;
         }
     }
 
@@ -77,7 +73,7 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
         } else if (step instanceof Step.TellPod tell) {
             kubernetes.changeMaintenance(Children.told(Children.ofPod(tell.pod(), seen.children()), resource));
         } else if (step instanceof Step.EndPod end) {
-            kubernetes.deleteMaintenance(Children.ofPod(end.pod(), seen.children()));
+            end(Children.ofPod(end.pod(), seen.children()), resource);
         } else if (step instanceof Step.GiveUp g) {
             String notes = EvictionNotes.with(resource, g.pod(), g.uid(), EvictionRecord.Purpose.GIVEN_UP, r.now());
             kubernetes.annotateMaintenance(resource, EvictionNotes.ANNOTATION, notes);
@@ -87,6 +83,14 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
             countSlots(r, step, seen);
         }
         return act;
+    }
+
+    private void end(NodeMaintenance child, NodeMaintenance owner) throws KubernetesException {
+        Optional<NodeMaintenance> turn = CascadingDeletion.turnOf(child, owner);
+        if (turn.isPresent()) {
+            kubernetes.changeMaintenance(turn.get());
+        }
+        kubernetes.deleteMaintenance(child);
     }
 
     private void changeCordon(MachineSituation s, BiFunction<Cordon, String, Cordon> change)
@@ -121,7 +125,8 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
                 + " and kubectl annotate node " + machine + " " + Kubernetes.CORDONED_FOR + "-; " + why.getMessage();
         LOG.warn("{}", message);
         try {
-            kubernetes.event(resource, EventReason.MissingPermission.event(message, ""));
+            String reason = ErrorReporter.forbidden(why).reason().name();
+            kubernetes.event(resource, new Kubernetes.Event(true, reason, message, ""));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             LOG.warn("nor can an event say so: {}", e.getMessage());

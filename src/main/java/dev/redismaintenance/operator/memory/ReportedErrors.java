@@ -39,9 +39,10 @@ public final class ReportedErrors {
         return statusForbidden;
     }
 
-    public void statusRefused(NodeMaintenanceStatus status, KubernetesException why) {
-        statusForbidden |= why.forbidden();
-        invalidStatus = why.invalid() ? Optional.of(status) : invalidStatus;
+    /** @param entering a maintenance that ends goes on without a refused status, so its events are still published */
+    public void statusRefused(NodeMaintenanceStatus status, KubernetesException why, boolean entering) {
+        statusForbidden = why.refused() ? entering : statusForbidden || why.forbidden();
+        invalidStatus = why.refused() ? Optional.of(status) : invalidStatus;
     }
 
     public void statusWritten() {

@@ -40,6 +40,6 @@ final class MissedSnapshot {
     private static boolean undecided(NodeMaintenance self) {
         Optional<String> reason = ConditionList.find(self, ConditionType.Ready).map(Condition::getReason);
         return reason.filter(Reason.SnapshotMissing.name()::equals).isPresent() || Intent.wants(self)
-                && reason.filter(Reason.MissingPermission.name()::equals).isPresent();
+                && reason.filter(r -> r.equals(Reason.MissingPermission.name()) || r.equals(Reason.ApiServerRefuses.name())).isPresent();
     }
 }

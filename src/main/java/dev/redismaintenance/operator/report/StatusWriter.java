@@ -12,12 +12,14 @@ import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Reason;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes a status, with the events that its change makes, when it differs from the one that stands. */
 public record StatusWriter(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(StatusWriter.class);
+    private static final Set<String> REFUSALS = Set.of(Reason.MissingPermission.name(), Reason.ApiServerRefuses.name());
 
     /** @return whether it stands; one that is against the schema is told by an event, and who leaves goes on without it */
     public boolean write(NodeMaintenance resource, NodeMaintenanceStatus status, ReportedErrors errors) throws KubernetesException {
@@ -35,8 +37,8 @@ public record StatusWriter(Kubernetes kubernetes) {
             kubernetes.writeStatus(resource, status);
         } catch (KubernetesException e) {
             boolean first = errors.invalidStatus().isEmpty();
-            errors.statusRefused(status, e);
-            if (!e.invalid()) {
+            errors.statusRefused(status, e, Intent.wants(resource));
+            if (!e.refused()) {
                 throw e;
             }
             tellInvalid(resource, e, first);
@@ -54,7 +56,7 @@ public record StatusWriter(Kubernetes kubernetes) {
         if (first) {
             tell(resource, EventReason.StatusRefused.event("the API server refuses the new status, so the old one stays. Fix what the API "
                     + "server reports. Ending the maintenance continues anyway. "
-                    + e.getMessage(), "" + resource.getMetadata().getGeneration()));
+                    + e.getMessage(), "" + resource.getMetadata().getGeneration()), true);
         }
         if (Intent.wants(resource)) {
             throw e;
@@ -77,20 +79,27 @@ public record StatusWriter(Kubernetes kubernetes) {
         ConditionList.find(status.getConditions(), ConditionType.Ready).filter(now -> then.filter(c -> c.getReason().equals(now.getReason())
                 && c.getStatus() == now.getStatus() && !c.getMessage().equals(now.getMessage())).isPresent())
                 .ifPresent(now -> LOG.info("{}: {}", now.getReason(), now.getMessage()));
+        boolean refusalInStatus = ConditionList.find(status.getConditions(), ConditionType.Ready)
+                .filter(now -> REFUSALS.contains(now.getReason())).isPresent();
         for (Kubernetes.Event event : Transitions.between(before, status)) {
             LOG.info("{}: {}", event.reason(), event.message());
-            tell(resource, event);
+            tell(resource, event, refusalInStatus);
         }
     }
 
-    /** That a permission is missing must be readable in the status even where it is the one to tell it by an event. */
-    private void tell(NodeMaintenance resource, Kubernetes.Event event) throws KubernetesException {
+    /**
+     * Publishes the event. An event that the API server refuses keeps no pod from returning to service.
+     *
+     * @param dispensable the status, or the log, has to name a refusal even if events are what is refused
+     */
+    private void tell(NodeMaintenance resource, Kubernetes.Event event, boolean dispensable) throws KubernetesException {
         try {
             kubernetes.event(resource, event);
         } catch (KubernetesException e) {
-            if (!e.forbidden() || !event.reason().equals(Reason.MissingPermission.name())) {
+            if (!(e.forbidden() && dispensable) && !(e.refused() && !Intent.wants(resource))) {
                 throw e;
             }
+            LOG.warn("the event {} is not published: {}", event.reason(), e.getMessage());
         }
     }
 }

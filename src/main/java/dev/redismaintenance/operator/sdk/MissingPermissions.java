@@ -1,12 +1,12 @@
 package dev.redismaintenance.operator.sdk;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.kubernetes.ForbiddenText;
+import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
-import dev.redismaintenance.operator.report.EventReason;
+import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Optional;
@@ -24,25 +24,28 @@ public record MissingPermissions(Kubernetes kubernetes, OperatorMemory memory) {
 
     /** A reconciliation of the resource has failed, and will be tried again. */
     public void failed(HasMetadata resource, Exception failure) {
-        Optional<String> missing = Stream.iterate((Throwable) failure, cause -> cause != null, Throwable::getCause).map(MissingPermissions::refusal)
+        Optional<KubernetesException> missing = Stream.iterate((Throwable) failure, cause -> cause != null, Throwable::getCause).map(MissingPermissions::refusal)
                 .flatMap(Optional::stream).findFirst();
         if (missing.isPresent()) {
             String who = resource.getMetadata().getNamespace() + "/" + resource.getMetadata().getName();
-            LOG.warn("{}: {}", who, missing.get());
+            LOG.warn("{}: {}", who, missing.get().getMessage());
             if (resource instanceof NodeMaintenance maintenance) {
                 tell(maintenance, who, missing.get());
             }
         }
     }
 
-    private void tell(NodeMaintenance maintenance, String who, String missing) {
+    private void tell(NodeMaintenance maintenance, String who, KubernetesException refusal) {
+        String missing = refusal.getMessage();
+        Reason reason = refusal.refused() ? Reason.ApiServerRefuses : Reason.MissingPermission;
         // the failed call may have had an old copy, which must not replace the memory of a new resource of this name
         NamespaceMemory namespace = memory.of(maintenance.getMetadata().getNamespace());
         Set<String> told = namespace.find(maintenance.getMetadata().getName()).orElseGet(() -> namespace.of(maintenance))
                 .errors().missingPermissions();
         try {
             if (!told.contains(maintenance.getMetadata().getUid() + missing)) {
-                kubernetes.event(maintenance, EventReason.MissingPermission.event(missing, "" + maintenance.getMetadata().getGeneration()));
+                String generation = "" + maintenance.getMetadata().getGeneration();
+                kubernetes.event(maintenance, new Kubernetes.Event(true, reason.name(), missing, generation));
                 told.add(maintenance.getMetadata().getUid() + missing);
             }
         } catch (KubernetesException e) {
@@ -50,11 +53,12 @@ public record MissingPermissions(Kubernetes kubernetes, OperatorMemory memory) {
         }
     }
 
-    /** What one of the causes says that may not be done. */
-    private static Optional<String> refusal(Throwable cause) {
-        if (cause instanceof KubernetesException e && e.forbidden()) {
-            return Optional.of(e.getMessage());
+    /** What one of the causes says that may not be done. The only write of the SDK is the patch of the finalizer. */
+    private static Optional<KubernetesException> refusal(Throwable cause) {
+        if (cause instanceof KubernetesException e) {
+            return Optional.of(e).filter(KubernetesException::forbidden);
         }
-        return cause instanceof KubernetesClientException e ? ForbiddenText.of(e) : Optional.empty();
+        return cause instanceof KubernetesClientException e
+                ? Optional.of(ApiCalls.failure("patch", "nodemaintenances", e)).filter(KubernetesException::forbidden) : Optional.empty();
     }
 }

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class Fabric8KubernetesTest {
     @ParameterizedTest
-    @CsvSource({"422, true", "400, true", "403, false", "409, false", "500, false"})
+    @CsvSource({"422, true", "400, true", "403, true", "409, false", "500, false"})
     void what_the_schema_a_policy_or_a_webhook_rejects_is_told_from_what_may_succeed_later(int code, boolean invalid) {
-        assertEquals(invalid, ApiCalls.failure("patch", "pods", new KubernetesClientException("no", code, null)).invalid());
+        assertEquals(invalid, ApiCalls.failure("patch", "pods", new KubernetesClientException("no", code, null)).refused());
     }
 
     @ParameterizedTest

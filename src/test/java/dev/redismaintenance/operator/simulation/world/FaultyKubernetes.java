@@ -22,7 +22,7 @@ public final class FaultyKubernetes {
                 throw new KubernetesException("may not " + method.getName(), fault == Fault.FORBIDDEN, new IllegalStateException(fault.name()));
             }
             if (fault == Fault.INVALID) {
-                throw KubernetesException.ofInvalid("invalid: " + method.getName(), new IllegalStateException(fault.name()));
+                throw KubernetesException.ofRefusal("invalid: " + method.getName(), new IllegalStateException(fault.name()));
             }
             try {
                 Object answer = method.invoke(kubernetes, args);

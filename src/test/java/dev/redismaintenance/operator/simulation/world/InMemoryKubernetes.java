@@ -15,7 +15,9 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
+import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.kubernetes.Quota;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.operator.gitops.Kstatus;
 import dev.redismaintenance.snapshot.Snapshot;
@@ -51,6 +53,10 @@ public final class InMemoryKubernetes implements Kubernetes {
     private final Map<String, Set<String>> declined = new HashMap<>();
     private Set<String> unasked = Set.of();
     private final List<Event> events = new ArrayList<>();
+    /** The UIDs of the pods with the label, by name: a recreated pod does not have it. */
+    private final Map<String, String> atRisk = new TreeMap<>();
+    private final Map<Event, String> controllerEvents = new LinkedHashMap<>();
+    private Optional<Integer> configMapLimit = Optional.empty();
     private Optional<LeaseState> lease = Optional.empty();
     private boolean ending;
     private int writes;
@@ -270,7 +276,7 @@ public final class InMemoryKubernetes implements Kubernetes {
 
     @Override
     public synchronized void createSnapshot(String namespace, String name, String kind, Placement placement) throws KubernetesException {
-        created();
+        admitConfigMap();
         writes++;
         maps.putIfAbsent(name, SnapshotMap.of(namespace, name, kind, placement));
     }
@@ -440,6 +446,59 @@ public final class InMemoryKubernetes implements Kubernetes {
         writes++;
         copies.remove(resource.getMetadata().getName());
         Optional.ofNullable(resources.get(resource.getMetadata().getName())).ifPresent(m -> m.setStatus(Serialization.clone(status)));
+    }
+
+    @Override
+    public synchronized void controllerEvent(String namespace, String pod, Event event) {
+        writes++;
+        controllerEvents.putIfAbsent(event, pod);
+    }
+
+    /** Returns the events on controllers, each with the pod whose controller has it. */
+    public synchronized Map<Event, String> controllerEvents() {
+        return Map.copyOf(controllerEvents);
+    }
+
+    @Override
+    public synchronized void sayAtRisk(String namespace, String pod, boolean isSo) {
+        writes++;
+        atRisk.compute(pod, (name, uid) -> pods.find(name).filter(p -> isSo).map(PodFacts::uid).orElse(null));
+    }
+
+    @Override
+    public synchronized Map<String, Set<String>> podsAtRisk() {
+        List<String> names = pods.all().stream().filter(p -> p.uid().equals(atRisk.get(p.name()))).map(PodFacts::name).toList();
+        return names.isEmpty() ? Map.of() : Map.of(NAMESPACE, Set.copyOf(names));
+    }
+
+    /** As the garbage collector does for a deletion with the policy Orphan. */
+    public synchronized void orphan(String name) {
+        copies.remove(name);
+        resources.get(name).getMetadata().setOwnerReferences(List.of());
+    }
+
+    /** A ResourceQuota allows so many ConfigMaps from now on. */
+    public synchronized void limitConfigMaps(int limit) {
+        configMapLimit = Optional.of(limit);
+    }
+
+    private void admitConfigMap() throws KubernetesException {
+        created();
+        if (configMapLimit.filter(limit -> maps.size() >= limit).isPresent()) {
+            throw KubernetesException.ofRefusal("exceeded quota: objects", new IllegalStateException());
+        }
+    }
+
+    @Override
+    public synchronized List<Quota> quotas(String namespace) {
+        return configMapLimit.map(limit -> new Quota("objects", "configmaps", maps.size(), limit)).stream().toList();
+    }
+
+    @Override
+    public synchronized void tryWrite(String namespace, PlannedWrite write) throws KubernetesException {
+        if (write instanceof PlannedWrite.CreateSnapshot) {
+            admitConfigMap();
+        }
     }
 
     @Override

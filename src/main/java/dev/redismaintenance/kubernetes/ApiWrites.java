@@ -1,0 +1,142 @@
+package dev.redismaintenance.kubernetes;
+
+import io.fabric8.kubernetes.api.model.DeleteOptions;
+import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.RequestConfig;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Sends writes to the API server.
+ *
+ * @param extra what the user wants on each object that is created
+ * @param dryRun the API server checks creations, updates and patches as usual, but stores nothing
+ */
+public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dryRun) {
+    private static final int TOO_MANY_REQUESTS = 429;
+    /** The client and a webhook both have 10 s by default. The client has to wait longer to learn which webhook has not answered. */
+    private static final int EXTRA_MILLIS = 2000;
+
+    public ApiWrites asDryRun() {
+        return new ApiWrites(client, extra, true);
+    }
+
+    /** Creates the object, unless one with its name exists. */
+    public void createIfAbsent(HasMetadata object) throws KubernetesException {
+        try {
+            create(object);
+        } catch (KubernetesClientException e) {
+            if (!ApiCalls.failedWith(e, HttpURLConnection.HTTP_CONFLICT)) {
+                throw ApiCalls.failure("create", object.getPlural(), e);
+            }
+        }
+    }
+
+    /** @throws KubernetesClientException for the caller to interpret */
+    public void create(HasMetadata object) {
+        HasMetadata whole = withExtra(object);
+        send(c -> c.resource(whole).dryRun(dryRun).create());
+    }
+
+    /**
+     * Replaces an object that the operator has created.
+     *
+     * @throws KubernetesClientException for the caller to interpret
+     */
+    public void update(HasMetadata object) {
+        HasMetadata whole = withExtra(object);
+        send(c -> c.resource(whole).dryRun(dryRun).update());
+    }
+
+    private HasMetadata withExtra(HasMetadata object) {
+        HasMetadata copy = client.getKubernetesSerialization().clone(object);
+        copy.setMetadata(extra.addedTo(new ObjectMetaBuilder(object.getMetadata())).build());
+        return copy;
+    }
+
+    /** Sends a merge patch of the given fields. A null label or annotation is removed, and a resourceVersion is a precondition. */
+    public void patch(HasMetadata fields, ObjectMetaBuilder metadata) throws KubernetesException {
+        fields.setMetadata(metadata.build());
+        String namespace = fields.getMetadata().getNamespace();
+        // with a text, fabric8 7.5.2 reads the object first; the overload for objects does not, which would change the
+        // permissions in use
+        String json = client.getKubernetesSerialization().asJson(fields);
+        call("patch", fields.getPlural(), c -> {
+            var kind = c.resources(fields.getClass());
+            return (namespace == null ? kind : kind.inNamespace(namespace))
+                    .withName(fields.getMetadata().getName())
+                    .patch(options(PatchType.JSON_MERGE).build(), json);
+        });
+    }
+
+    public PatchContext.Builder options(PatchType type) {
+        return new PatchContext.Builder()
+                .withPatchType(type)
+                .withFieldManager(ApiCalls.FIELD_MANAGER)
+                .withDryRun(dryRun ? List.of("All") : null);
+    }
+
+    /** Deletes the object if it exists. The request is raw, because the typed call takes a webhook's denial with 404 for success. */
+    public void delete(Class<? extends HasMetadata> kind, String namespace, String name) throws KubernetesException {
+        String api = HasMetadata.getApiVersion(kind);
+        String resource = HasMetadata.getPlural(kind);
+        String path = (api.contains("/") ? "/apis/" : "/api/") + api + "/namespaces/" + namespace + "/" + resource + "/" + name;
+        DeleteOptions options = new DeleteOptionsBuilder()
+                .withPropagationPolicy("Background")
+                .withDryRun(dryRun ? List.of("All") : List.of())
+                .build();
+        try {
+            send(c -> c.raw(path, "DELETE", options));
+        } catch (KubernetesClientException e) {
+            if (!ApiCalls.failedWith(e, HttpURLConnection.HTTP_NOT_FOUND)) {
+                throw ApiCalls.failure("delete", resource, e);
+            }
+        }
+    }
+
+    public void call(String verb, String resource, Function<KubernetesClient, ?> write) throws KubernetesException {
+        ApiCalls.call(verb, resource, () -> send(write));
+    }
+
+    /**
+     * Sends the write once, and with the client's retries only if the failure may pass. The client repeats every 429 and 5xx for about 20
+     * s, and so a webhook that is down would make the Lease expire before the status can name it.
+     *
+     * @throws KubernetesClientException for the caller to interpret
+     */
+    public <T> T send(Function<KubernetesClient, T> write) {
+        try {
+            return write.apply(withoutRetries(client));
+        } catch (KubernetesClientException e) {
+            boolean unanswered = e.getStatus() == null && e.getCode() <= 0;
+            boolean busy = e.getCode() == TOO_MANY_REQUESTS || e.getCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR;
+            if (!(unanswered || busy) || Refusal.of(e).isPresent()) {
+                throw e;
+            }
+            return write.apply(client);
+        }
+    }
+
+    public static KubernetesClient withoutRetries(KubernetesClient client) {
+        Config config = client.getConfiguration();
+        int timeout = config.getRequestTimeout();
+        RequestConfig once = new RequestConfigBuilder(config.getRequestConfig())
+                .withRequestRetryBackoffLimit(0)
+                .withRequestTimeout(timeout > 0 ? timeout + EXTRA_MILLIS : timeout)
+                .build();
+        // the builder does not copy the impersonation
+        once.setImpersonateUsername(config.getImpersonateUsername());
+        once.setImpersonateGroups(config.getImpersonateGroups());
+        once.setImpersonateExtras(config.getImpersonateExtras());
+        return client.newClient(once).adapt(KubernetesClient.class);
+    }
+}

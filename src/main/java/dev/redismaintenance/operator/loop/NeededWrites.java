@@ -1,0 +1,126 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.kubernetes.PlannedWrite;
+import dev.redismaintenance.kubernetes.Quota;
+import dev.redismaintenance.kubernetes.Refusal;
+import dev.redismaintenance.operator.observe.Ahead;
+import dev.redismaintenance.operator.observe.MachineObservation;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.underway.NamespaceLease;
+import dev.redismaintenance.plan.Request;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.machine.MachinePlanner;
+import dev.redismaintenance.plan.machine.MachineRehearsal;
+import dev.redismaintenance.plan.machine.MachineSituation;
+import dev.redismaintenance.snapshot.SnapshotMap;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The writes that a maintenance needs to begin. It is a pure function of the observation.
+ *
+ * @param snapshots how many more ConfigMaps exist at the same time, at most
+ * @param maintenances the same for NodeMaintenances
+ */
+record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances) {
+    private static final Set<String> SNAPSHOT_KEYS = Set.of("configmaps", "count/configmaps");
+    private static final String MAINTENANCE_KEY = "count/nodemaintenances.redis-maintenance.dev";
+
+    static NeededWrites ofPod(NodeMaintenance resource, PodPlan plan, Instant now) {
+        Request request = plan.seen().orElseThrow().request(resource, now);
+        List<PlannedWrite> writes = new ArrayList<>(toClose(plan.situation(), request));
+        writes.addAll(lease(resource));
+        return new NeededWrites(writes, 1, 0);
+    }
+
+    static NeededWrites ofMachine(NodeMaintenance resource, MachineObservation seen, Instant now) {
+        MachineSituation s = seen.situation();
+        Set<String> moving = s.ahead().stream()
+                .flatMap(rehearsal -> rehearsal.parts().stream())
+                .filter(MachineRehearsal.One::moves)
+                .map(MachineRehearsal.One::pod)
+                .collect(Collectors.toSet());
+        List<PlannedWrite> writes = new ArrayList<>();
+        long snapshots = 0;
+        long maintenances = 0;
+        for (String pod : seen.ahead().keySet()) {
+            Ahead.Look look = seen.ahead().get(pod);
+            Situation situation = look.observation().situation();
+            writes.addAll(toClose(situation, Reported.request(look.maintenance(), now)));
+            writes.add(new PlannedWrite.CreateMaintenance(Children.make(resource, pod, moving.contains(pod), seen.all())));
+            // the maintenance of a pod that moves to another Kubernetes Node has ended before the next one begins
+            if (!moving.contains(pod)) {
+                maintenances++;
+                snapshots += situation.recorded().isEmpty() && situation.target().isPresent() ? 1 : 0;
+            }
+        }
+        if (!Intent.dryRun(resource)) {
+            // the first step of a Kubernetes Node comes before its first status
+            writes.add(new PlannedWrite.WriteStatus(resource));
+            writes.add(new PlannedWrite.CreateEvent());
+        } else if (MachinePlanner.foreseen(s, true).stream().anyMatch(one -> one.step() instanceof Step.CordonNode)) {
+            s.cordon().ifPresent(cordon -> writes.add(new PlannedWrite.ChangeCordon(s.kubernetesNode(), cordon, cordon.with(s.self()))));
+        }
+        writes.addAll(lease(resource));
+        return new NeededWrites(writes, snapshots, maintenances);
+    }
+
+    static boolean holdsCordon(MachineSituation s) {
+        return s.cordon().filter(cordon -> cordon.heldFor(s.self())).isPresent();
+    }
+
+    /** A real run takes the Lease before its first change anyway. */
+    private static List<PlannedWrite> lease(NodeMaintenance resource) {
+        return Intent.dryRun(resource) ? List.of(new PlannedWrite.TakeLease(NamespaceLease.NAME)) : List.of();
+    }
+
+    private static List<PlannedWrite> toClose(Situation s, Request request) {
+        List<PlannedWrite> writes = new ArrayList<>();
+        String name = SnapshotMap.name(request.podName(), request.uid());
+        boolean kept = s.recorded().filter(old -> old.thisActivation() || !request.overwriteSnapshot()).isPresent();
+        if (s.target().isPresent() && !kept) {
+            Placement placement = Placement.of(
+                    s.view(), s.node().orElseThrow(), request.podName(), request.uid(), request.name(), request.now(), request.reason());
+            writes.add(new PlannedWrite.CreateSnapshot(name, placement));
+        }
+        s.pod().filter(pod -> pod.mark().isEmpty()).ifPresent(pod -> {
+            writes.add(new PlannedWrite.MarkPod(pod.name(), new Mark(request.name(), request.reason(), request.since(), name, false)));
+            if (pod.inService().declared()) {
+                writes.add(new PlannedWrite.CloseReadinessGate(pod));
+            }
+        });
+        return writes;
+    }
+
+    boolean hasSeveralOfAKind() {
+        return snapshots > 1 || maintenances > 1;
+    }
+
+    /** Returns the message about the first quota that has too little room. */
+    Optional<String> exceeded(List<Quota> quotas) {
+        return quotas.stream()
+                .filter(quota -> count(quota) > 0 && count(quota) > quota.limit() - quota.used())
+                .findFirst()
+                .map(quota -> "ResourceQuota " + quota.name() + " has too little room for the "
+                        + (quota.resource().equals(MAINTENANCE_KEY) ? "NodeMaintenances" : "snapshots")
+                        + " of the pods: it limits " + quota.resource() + " to " + quota.limit() + ", with " + quota.used()
+                        + " in use, and this maintenance needs " + count(quota) + " more. " + Refusal.QUOTA.advice());
+    }
+
+    private long count(Quota quota) {
+        if (SNAPSHOT_KEYS.contains(quota.resource())) {
+            return snapshots;
+        }
+        return quota.resource().equals(MAINTENANCE_KEY) ? maintenances : 0;
+    }
+}

@@ -1,0 +1,82 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PlannedWrite;
+import dev.redismaintenance.kubernetes.Quota;
+import dev.redismaintenance.operator.observe.MachineObservation;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.Trouble;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Refuses a maintenance before its first change if the API server would refuse a write that it needs. A dry run gets the same answer.
+ * Each write is sent as a server-side dry run. That uses up no quota, so for several objects of a kind the ResourceQuotas are read too.
+ */
+record WriteCheck(Kubernetes kubernetes) {
+    private static final Logger LOG = LoggerFactory.getLogger(WriteCheck.class);
+
+    /** Returns the plan, or the same plan with a refusal. */
+    PodPlan ofPod(Reconciliation r, PodPlan plan) throws KubernetesException {
+        boolean begins = plan.decision() instanceof Decision.Act act && act.step() instanceof Step.TakeSnapshot;
+        if (!begins && !plansToEnter(r.resource(), plan.decision())) {
+            return plan;
+        }
+        return plan.with(checked(r, NeededWrites.ofPod(r.resource(), plan, r.now()), plan.decision()));
+    }
+
+    /** Returns the decision, or a refusal. Once the first pod has begun, each pod checks for itself. */
+    Decision ofMachine(Reconciliation r, MachineObservation seen, Decision decided) throws KubernetesException {
+        boolean begins = decided instanceof Decision.Act act
+                && (act.step() instanceof Step.CordonNode || act.step() instanceof Step.BeginPod)
+                && seen.children().isEmpty()
+                && !NeededWrites.holdsCordon(seen.situation());
+        if (!begins && !plansToEnter(r.resource(), decided)) {
+            return decided;
+        }
+        return checked(r, NeededWrites.ofMachine(r.resource(), seen, r.now()), decided);
+    }
+
+    private static boolean plansToEnter(NodeMaintenance resource, Decision decided) {
+        return decided instanceof Decision.Planned && Intent.wants(resource);
+    }
+
+    private Decision checked(Reconciliation r, NeededWrites needed, Decision decided) throws KubernetesException {
+        String prefix = Intent.dryRun(r.resource()) ? "dry run: it would be refused: " : "";
+        return obstacle(r.namespace().name(), needed)
+                .<Decision>map(trouble -> new Decision.Refuse(trouble.reason(), prefix + trouble.message(), decided.gates()))
+                .orElse(decided);
+    }
+
+    private Optional<Trouble> obstacle(String namespace, NeededWrites needed) throws KubernetesException {
+        try {
+            for (PlannedWrite write : needed.writes()) {
+                kubernetes.tryWrite(namespace, write);
+            }
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            return Optional.of(ErrorReporter.forbidden(e));
+        }
+        return needed.hasSeveralOfAKind()
+                ? needed.exceeded(quotas(namespace)).map(message -> new Trouble(Reason.ApiServerRefuses, message))
+                : Optional.empty();
+    }
+
+    /** The permission is optional. Without it, a quota that has room for only some of the objects shows when it is used up. */
+    private List<Quota> quotas(String namespace) throws KubernetesException {
+        try {
+            return kubernetes.quotas(namespace);
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            LOG.debug("the room in the ResourceQuotas is not known: {}", e.getMessage());
+            return List.of();
+        }
+    }
+}
