@@ -42,6 +42,14 @@ spec:
           annotations:
             summary: "The drain of {{ $labels.target }} has waited for ten minutes until pods of namespace {{ $labels.namespace }} may leave. Drain tools have time limits."
             runbook: docs/troubleshooting.md#drainwaiting
+        - alert: PlacementAtRisk
+          # the next maintenance of a round often ends the risk
+          expr: max by (namespace, target) (redis_maintenance_placement_at_risk) == 1
+          for: 10m
+          labels: { severity: warning }
+          annotations:
+            summary: "Since a maintenance, a cluster in namespace {{ $labels.namespace }} would not survive the loss of {{ $labels.target }}."
+            runbook: docs/troubleshooting.md#placementatrisk
         - alert: ReconcileErrors
           # still failing: nobody has to be told of an outage that is over
           expr: sum(increase(redis_maintenance_reconciliations_total{outcome="Failed"}[10m])) > 5 and sum(increase(redis_maintenance_reconciliations_total{outcome="Failed"}[2m])) > 0

@@ -135,3 +135,19 @@ tests:
             exp_annotations:
               summary: "No process of redis-maintenance-operator is seen: no maintenance begins, and none ends."
               runbook: docs/troubleshooting.md#operatordown
+
+  - name: a placement at risk is told after ten minutes, once for two processes, and until it is safe again
+    interval: 1m
+    input_series:
+      - { series: 'redis_maintenance_placement_at_risk{namespace="cache", target="node/worker-1", pod="a"}', values: '1x20 stale' }
+      - { series: 'redis_maintenance_placement_at_risk{namespace="cache", target="node/worker-1", pod="b"}', values: '1x20 stale' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: PlacementAtRisk, exp_alerts: [] }
+      - eval_time: 11m
+        alertname: PlacementAtRisk
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: cache, target: node/worker-1 }
+            exp_annotations:
+              summary: "Since a maintenance, a cluster in namespace cache would not survive the loss of node/worker-1."
+              runbook: docs/troubleshooting.md#placementatrisk
+      - { eval_time: 22m, alertname: PlacementAtRisk, exp_alerts: [] }

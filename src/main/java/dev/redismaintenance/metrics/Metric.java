@@ -25,6 +25,9 @@ public enum Metric {
     DRAIN_WAITING("redis_maintenance_drain_waiting_seconds", Type.GAUGE, Unit.SECONDS,
             "Automatic maintenance: how long a Kubernetes node has been about to go while a pod there still serves data and cannot be "
                     + "evicted. Absent for all other Kubernetes nodes.", NAMESPACE, TARGET),
+    PLACEMENT_AT_RISK("redis_maintenance_placement_at_risk", Type.GAUGE, Unit.NONE,
+            "1 for each Kubernetes node that a cluster can no longer lose since a maintenance. It outlives the "
+                    + "NodeMaintenance and restarts of the operator. Absent for all other Kubernetes nodes.", NAMESPACE, TARGET),
     // of this process, since it started
     MOVED_BYTES("redis_maintenance_moved_bytes_total", Type.COUNTER, Unit.BYTES, "Data of slots that have migrated, out and back, as estimated for each slot at the start."),
     STEPS("redis_maintenance_steps_total", Type.COUNTER, Unit.NONE, "Steps that were started, including repetitions.", STEP),

@@ -20,6 +20,19 @@ public final class PlacementRisks {
      * @param machines by pod, the Kubernetes Node on which it runs now
      */
     public static Optional<String> worse(Placement recorded, Map<String, String> machines) {
+        return fewerCopies(recorded, machines).or(() -> describe(recorded, machines, PlacementRisks::colocatedPrimaries));
+    }
+
+    /** Describes only the risk that does not depend on roles: copies of the pod's shard share a worker. */
+    public static Optional<String> fewerCopies(Placement recorded, Map<String, String> machines) {
+        return describe(recorded, machines, PlacementRisks::colocatedCopies);
+    }
+
+    private interface Check {
+        Optional<String> risk(Position own, Collection<Position> all, Map<String, String> machines, String machine);
+    }
+
+    private static Optional<String> describe(Placement recorded, Map<String, String> machines, Check check) {
         Optional<Position> own = Optional.ofNullable(recorded.own());
         Optional<String> machine = own.map(Position::podName)
                 .map(machines::get)
@@ -29,8 +42,7 @@ public final class PlacementRisks {
         }
         String prefix = "pod " + own.get().podName() + " now runs on Kubernetes Node " + machine.get()
                 + own.get().kubernetesNode().map(m -> " instead of " + m).orElse("") + ", ";
-        return colocatedCopies(own.get(), recorded.positions().values(), machines, machine.get())
-                .or(() -> colocatedPrimaries(own.get(), recorded.positions().values(), machines, machine.get()))
+        return check.risk(own.get(), recorded.positions().values(), machines, machine.get())
                 .map(why -> prefix + why);
     }
 
@@ -71,7 +83,7 @@ public final class PlacementRisks {
     }
 
     private static boolean losesMajority(long gone, int voters) {
-        return voters - gone < voters / 2 + 1;
+        return gone > WorkerLoss.mostPrimaries(voters);
     }
 
     private static NodeId shard(Position p) {

@@ -88,6 +88,8 @@ public final class MachineReport {
         StatusReport.STEPS.forEach(this::step);
         restored();
         overdue().ifPresent(message -> conditions.add(ConditionType.Overdue, True, Finding.ClosedForLong, message));
+        RiskReport.ofMachine(conditions, seen, entering);
+        LostKeysReport.ofMachine(conditions, seen.children(), entering);
         status.setConditions(conditions.list());
         List<NodeStatus> nodes = nodes();
         status.setNodes(nodes);

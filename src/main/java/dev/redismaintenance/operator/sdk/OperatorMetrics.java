@@ -70,6 +70,12 @@ public final class OperatorMetrics implements LoopListener {
                 "node/" + e.getKey().machine())), e.getValue().toSeconds())).toList());
     }
 
+    /** Shows these Kubernetes Nodes, by namespace, and no others. */
+    public synchronized void placementsAtRisk(Map<String, Set<String>> workers) {
+        show(Metric.PLACEMENT_AT_RISK.text(), workers.entrySet().stream().flatMap(e -> e.getValue().stream().map(machine ->
+                new Sample(new Sample.Series(Metric.PLACEMENT_AT_RISK, List.of(e.getKey(), "node/" + machine)), 1))).toList());
+    }
+
     @Override
     public synchronized void gone(String namespace, String name) {
         show(key(namespace, name), List.of());

@@ -1,6 +1,7 @@
 package dev.redismaintenance.plan.machine;
 
 import dev.redismaintenance.cluster.text.Plural;
+import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -37,6 +38,6 @@ final class ReturnPlanner {
     }
 
     private static String quoted(Part p) {
-        return "pod " + p.pod() + ": " + p.message();
+        return PodText.about(p.pod(), p.message());
     }
 }

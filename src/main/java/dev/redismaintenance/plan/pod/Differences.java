@@ -5,8 +5,11 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.plan.PlacementRisks;
+import dev.redismaintenance.plan.RecordedNodes;
+import dev.redismaintenance.plan.Relocation;
 import dev.redismaintenance.plan.Situation;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,44 +17,74 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * In what does the cluster differ from what was recorded? One clause a node. What other maintenances have taken, they give back: spares they have lent,
  * slots they have told to go, and whoever was in the shard of a node that is in maintenance are not told. That the node's pod runs on
- * another machine is told where the next failure would cost more there ({@link PlacementRisks}).
+ * another machine is told where the next failure would cost more there ({@link PlacementRisks}), or where roles were chosen for
+ * that reason ({@link Relocation}). A new node ID in the same role is no difference.
  */
 public final class Differences {
     private Differences() {
     }
 
     public static List<String> of(Situation s) {
+        if (DownMember.needsNoRestore(s)) {
+            return DownMember.remarks(s);
+        }
+        if (s.recorded().isEmpty()) {
+            return List.of();
+        }
+        if (s.view().blind()) {
+            return List.of("the shards are unknown, because no server could be asked");
+        }
+        List<String> nodes = nodes(s).toList();
+        return Stream.concat(nodes.stream(), workers(s, !nodes.isEmpty())).toList();
+    }
+
+    private static Stream<String> workers(Situation s, boolean rolesDiffer) {
         Map<String, String> machines = new HashMap<>();
         s.view().all().forEach(m -> m.machine().ifPresent(machine -> machines.put(m.name(), machine)));
-        return Stream.concat(nodes(s), s.recorded().flatMap(r -> PlacementRisks.worse(r.placement(), machines)).stream()).toList();
+        Placement recorded = s.recorded().orElseThrow().placement();
+        Optional<Relocation> relocation = Relocation.of(s);
+        if (relocation.isEmpty()) {
+            return PlacementRisks.worse(recorded, machines).stream();
+        }
+        Relocation moved = relocation.get();
+        Optional<String> chosen = moved.avoidedRisk().filter(risk -> rolesDiffer)
+                .map(risk -> "the roles differ so that no Kubernetes Node has too many primaries: " + moved.message()
+                        + ". With the recorded roles, " + risk.message());
+        Optional<String> remaining = moved.warning().or(() -> PlacementRisks.fewerCopies(recorded, machines));
+        return Stream.concat(chosen.stream(), remaining.stream());
     }
 
     private static Stream<String> nodes(Situation s) {
         Set<NodeId> others = s.reservedByOthers();
         others.addAll(s.lent());
-        return s.recorded().map(r -> r.placement().positions().values()).orElse(List.of()).stream()
-                .filter(was -> !others.contains(was.id()) && was.primary().filter(others::contains).isEmpty())
-                .sorted(Comparator.comparing(Position::podName).thenComparing(Position::id)).flatMap(was -> difference(was, s).stream());
+        Placement recorded = s.recorded().orElseThrow().placement();
+        RecordedNodes nodes = new RecordedNodes(recorded, s.view());
+        Predicate<NodeId> taken = id -> others.contains(id) || others.contains(nodes.id(id));
+        return recorded.positions().values().stream()
+                .filter(was -> !taken.test(was.id()) && was.primary().filter(taken).isEmpty())
+                .sorted(Comparator.comparing(Position::podName).thenComparing(Position::id)).flatMap(was -> difference(was, s, nodes).stream());
     }
 
-    private static Optional<String> difference(Position was, Situation s) {
-        Optional<Member> is = s.view().member(was.id());
+    private static Optional<String> difference(Position was, Situation s, RecordedNodes nodes) {
+        Optional<Member> is = nodes.member(was.id());
         if (is.isEmpty()) {
             return Optional.of(name(was, s.view()) + " is no longer a member");
         }
         Position later = s.recorded().orElseThrow().placement().afterwards().getOrDefault(was.id(), was);
-        return stands(is.get(), was, s.guests()) || stands(is.get(), later, s.guests()) ? Optional.empty()
-                : Optional.of(name(was, s.view()) + " was " + text(was.role(), was.primary(), was.slots(), s.view())
+        return stands(is.get(), was, s.guests(), nodes) || stands(is.get(), later, s.guests(), nodes) ? Optional.empty()
+                : Optional.of(name(was, s.view()) + " was " + text(was.role(), was.primary().map(nodes::id), was.slots(), s.view())
                 + " and is " + text(is.get().role(), is.get().primary(), is.get().slots(), s.view()));
     }
 
-    private static boolean stands(Member is, Position was, SlotRanges guests) {
-        return is.role() == was.role() && is.slots().minus(guests).equals(was.slots().minus(guests)) && is.primary().equals(was.primary());
+    private static boolean stands(Member is, Position was, SlotRanges guests, RecordedNodes nodes) {
+        return is.role() == was.role() && is.slots().minus(guests).equals(was.slots().minus(guests))
+                && (is.primary().equals(was.primary()) || is.primary().equals(was.primary().map(nodes::id)));
     }
 
     /** Its pod may have been away when the snapshot was taken, or may be away now. */

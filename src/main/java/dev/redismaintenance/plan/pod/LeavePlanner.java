@@ -46,7 +46,7 @@ import java.util.stream.Stream;
  * <ol>
  * <li>Held by another resource on the same pod: nothing is restored before the last one leaves.</li>
  * <li>The snapshot must be there, be of this node, and be restorable; if not: refused, and the node stays closed.
- *     {@code skipShardsRestore} goes on to step 10.</li>
+ *     {@code skipShardsRestore} goes on to step 11.</li>
  * <li>A node that lost its disk: the empty server takes its place, where that is provable ({@link Succession}).
  *     Bring the node back into the cluster, or make it tell its right address, where it came back changed.
  *     Where it announces a name, that has to lead to its pod, for clients would be sent there; not for longer than DNS may take.</li>
@@ -58,6 +58,7 @@ import java.util.stream.Stream;
  * <li>Replicas of the shard follow whoever is its primary now ({@link ChainedReplicas}).</li>
  * <li>Lent spares go back to where they were, one at a time; one that is a member and silent is waited for, one that is gone is not.
  *     So do replicas that have left their shard by themselves because the node was away ({@link MigratedReplicas}).</li>
+ * <li>If pods run on other workers now, other roles may be chosen, so that the cluster can still lose any one ({@link RolePlanner}).</li>
  * <li>Settings are put back where they still have the value that maintenance gave them.</li>
  * <li>Its own snapshot goes, where another was restored from. The mark goes; the pod is in service again, where it declares the readiness gate; the
  *     shard's other replicas follow; then the snapshot goes: last, since nothing can be put back without it. One that was made ahead stays.</li>
@@ -88,9 +89,12 @@ public final class LeavePlanner {
     }
 
     private Decision putBack() {
+        if (DownMember.needsNoRestore(s)) {
+            return putSettingsBack().or(this::cleanUp).orElseThrow();
+        }
         return Stream.<Supplier<Optional<Decision>>>of(
                         this::reunite, this::stopMoves, this::load, this::mend, this::finishHalfWay, this::awaitName, this::open, this::giveBackSlots, this::giveBackRole,
-                        this::gatherReplicas, this::returnSpares, this::returnMigratedReplicas, this::putSettingsBack, this::cleanUp)
+                        this::gatherReplicas, this::returnSpares, this::returnMigratedReplicas, this::chooseRoles, this::putSettingsBack, this::cleanUp)
                 .flatMap(step -> step.get().stream()).findFirst().orElseThrow();
     }
 
@@ -302,13 +306,31 @@ public final class LeavePlanner {
             // a restart has lost the pin; it is taken off with the other settings, when nothing is under way any more
             return Pin.pin(node, s.recorded()).or(() -> Optional.of(replicate(node, owner)));
         }
-        if (was.role() == Role.PRIMARY) {
-            return Optional.of(Candidates.handOver(s, owner, node, s.awayWithoutTarget(), node.id(), Reason.RestoringShards,
-                    "failing over the shard (slots " + owner.slots() + ") from " + owner.name() + " back to " + node.name()));
+        if (was.role() == Role.PRIMARY && RolePlanner.of(s).filter(roles -> roles.postponesFailback(owner, node)).isEmpty()) {
+            return Optional.of(failBack(owner, node));
         }
         // while a spare stands in for it, it has to be as good as the spare; else it may lag as it may have done before
         return node.inSync() || s.loans().isEmpty() && node.receivesStream() ? Optional.empty()
                 : Optional.of(Decisions.wait(Reason.WaitingForReplica, node.name() + " is not in sync with " + owner.name() + " yet"));
+    }
+
+    private Decision failBack(Member owner, Member node) {
+        return Candidates.handOver(s, owner, node, s.awayWithoutTarget(), node.id(), Reason.RestoringShards,
+                "failing over the shard (slots " + owner.slots() + ") from " + owner.name() + " back to " + node.name());
+    }
+
+    private Optional<Decision> chooseRoles() {
+        return request.skipShardsRestore() ? Optional.empty()
+                : RolePlanner.of(s).flatMap(roles -> roles.next().or(() -> postponedFailback(roles)));
+    }
+
+    private Optional<Decision> postponedFailback(RolePlanner roles) {
+        if (placement().own().slots().isEmpty() || slotsMoved()) {
+            return Optional.empty();
+        }
+        Member node = s.target().orElseThrow();
+        return ownersOf(shard()).stream().filter(owner -> node.replicaOf(owner.id()) && !roles.keeps(owner, node)).findFirst()
+                .map(owner -> failBack(owner, node));
     }
 
     /** A shard without a spare lacks this replica, as after any loss of a disk: that copy is due with or without a maintenance. */

@@ -1,0 +1,49 @@
+package dev.redismaintenance.operator.idle;
+
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.plan.WorkerLoss;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Keeps the label on the pods whose worker a cluster cannot lose. The label is all that is stored about this warning. */
+public record AtRiskPods(Kubernetes kubernetes, String namespace) {
+    /** A few pods are enough to name the workers, and to keep the warning while pods are recreated one by one. */
+    private static final int MOST_RISKS = 10;
+
+    /** Moves the labels of a labelled cluster to its present risks, or removes them. Changes nothing while the view is in doubt. */
+    public void refresh(ClusterView view) throws KubernetesException {
+        boolean certain = view.agreed()
+                && view.voters().findAny().isPresent()
+                && view.voters().allMatch(m -> m.reachable() && m.machine().isPresent());
+        if (certain && !labelledIn(view).isEmpty()) {
+            label(view, WorkerLoss.of(view));
+        }
+    }
+
+    /** Labels the pods of these risks, and no other pod of the cluster. */
+    public void label(ClusterView view, List<WorkerLoss.Risk> risks) throws KubernetesException {
+        Set<String> labelled = labelledIn(view);
+        Set<String> wanted = risks.stream().limit(MOST_RISKS).flatMap(r -> r.pods().stream()).collect(Collectors.toCollection(TreeSet::new));
+        // new labels come first, so that an interruption does not lose the warning
+        for (String pod : wanted) {
+            if (!labelled.contains(pod)) {
+                kubernetes.sayAtRisk(namespace, pod, true);
+            }
+        }
+        for (String pod : labelled) {
+            if (!wanted.contains(pod)) {
+                kubernetes.sayAtRisk(namespace, pod, false);
+            }
+        }
+    }
+
+    private Set<String> labelledIn(ClusterView view) {
+        Set<String> all = kubernetes.podsAtRisk().getOrDefault(namespace, Set.of());
+        return view.all().stream().map(Member::name).filter(all::contains).collect(Collectors.toCollection(TreeSet::new));
+    }
+}

@@ -1,0 +1,70 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.gate.Peer;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.idle.AtRiskPods;
+import dev.redismaintenance.operator.report.EventReason;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Relocation;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.WorkerLoss;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns when a maintenance leaves a cluster unable to lose a worker. The event and the labels outlive the NodeMaintenance. */
+final class PlacementWarning {
+    private static final Logger LOG = LoggerFactory.getLogger(PlacementWarning.class);
+
+    private PlacementWarning() {}
+
+    /** Runs before the status is written and the snapshot is deleted, so that an interrupted warning is repeated. */
+    static void publish(Kubernetes kubernetes, Reconciliation r, Situation s, Decision decision) throws KubernetesException {
+        boolean ends = decision instanceof Decision.Act act
+                ? act.step() instanceof Step.DeleteSnapshot && act.reason() == Reason.CleaningUp
+                : decision.reason() == Reason.Restored && !Reported.settled(r.resource());
+        if (!ends || Intent.dryRun(r.resource()) || Intent.endsWithNamespace(r.resource()) || s.peers().stream().anyMatch(Peer::begun)) {
+            return;
+        }
+        AtRiskPods labels = new AtRiskPods(kubernetes, r.namespace().name());
+        Optional<Relocation> relocation = Relocation.of(s.toRestore()).filter(moved -> !moved.risks().isEmpty());
+        if (relocation.isEmpty()) {
+            attempt(() -> labels.refresh(s.view()));
+            return;
+        }
+        String message = "NodeMaintenance " + r.name() + " has ended, and the cluster can no longer lose every single Kubernetes Node: "
+                + relocation.get().warning().orElseThrow();
+        LOG.warn("{}", message);
+        attempt(() -> labels.label(s.view(), relocation.get().risks()));
+        attempt(() -> kubernetes.controllerEvent(
+                r.namespace().name(),
+                podToMove(relocation.get()),
+                EventReason.PlacementAtRisk.event(message, r.resource().getMetadata().getUid())));
+    }
+
+    /** Some operators have a StatefulSet for each pod. The event belongs to the one whose pod has caused the risk. */
+    private static String podToMove(Relocation relocation) {
+        List<String> atRisk = relocation.risks().stream().map(WorkerLoss.Risk::pods).flatMap(List::stream).toList();
+        return relocation.movedPods().stream().filter(atRisk::contains).findFirst().orElse(atRisk.get(0));
+    }
+
+    private interface Write {
+        void run() throws KubernetesException;
+    }
+
+    /** A write that the API server refuses must not keep the maintenance from ending. */
+    private static void attempt(Write write) throws KubernetesException {
+        try {
+            write.run();
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            LOG.warn("the warning about the placement is incomplete: {}", e.getMessage());
+        }
+    }
+}

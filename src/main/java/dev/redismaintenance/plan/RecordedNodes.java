@@ -1,0 +1,61 @@
+package dev.redismaintenance.plan;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.Position;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/** Finds the nodes of a snapshot in the present cluster. A pod without a volume returns with a new node ID, and perhaps a new name. */
+public final class RecordedNodes {
+    private final Map<NodeId, Member> present = new HashMap<>();
+
+    public RecordedNodes(Placement recorded, ClusterView view) {
+        recorded.positions().keySet().forEach(id -> view.member(id).ifPresent(m -> present.put(id, m)));
+        List<Member> newcomers = new ArrayList<>(view.all().stream()
+                .filter(m -> !recorded.positions().containsKey(m.id()) && m.pod().isPresent() && !m.isolated())
+                .toList());
+        List<Position> missing = new ArrayList<>(recorded.positions().values().stream()
+                .filter(p -> member(p.id()).filter(m -> m.reachable() || m.voter()).isEmpty())
+                .sorted(Comparator.comparing(Position::id))
+                .toList());
+        match(missing, newcomers, (was, is) -> is.name().equals(was.podName()));
+        match(missing, newcomers, (was, is) -> isRenamed(was, is, recorded, view));
+    }
+
+    /** Returns the member with this recorded ID, or the one that has replaced it. */
+    public Optional<Member> member(NodeId recorded) {
+        return Optional.ofNullable(present.get(recorded));
+    }
+
+    /** Returns the ID that the recorded node has now. */
+    public NodeId id(NodeId recorded) {
+        return member(recorded).map(Member::id).orElse(recorded);
+    }
+
+    private void match(List<Position> missing, List<Member> newcomers, BiPredicate<Position, Member> replaces) {
+        for (Position was : List.copyOf(missing)) {
+            newcomers.stream().filter(is -> replaces.test(was, is)).findFirst().ifPresent(is -> {
+                present.put(was.id(), is);
+                newcomers.remove(is);
+                missing.remove(was);
+            });
+        }
+    }
+
+    /** A StatefulSet keeps the names of its pods, so its new replica is another pod. */
+    private static boolean isRenamed(Position was, Member is, Placement recorded, ClusterView view) {
+        return is.role() == Role.REPLICA
+                && is.pod().flatMap(p -> p.reach().controller()).filter(c -> !c.statefulSet()).isPresent()
+                && view.ofPod(was.podName()).isEmpty()
+                && view.primaryOf(is.id()).filter(p -> p.slots().intersects(recorded.shardSlots(was.id()))).isPresent();
+    }
+}

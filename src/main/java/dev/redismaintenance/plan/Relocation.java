@@ -1,0 +1,143 @@
+package dev.redismaintenance.plan;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.gate.Peer;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Pods run on other workers than recorded, in a cluster that could lose any one worker before the maintenance.
+ *
+ * <p>"Before" is the time before the first of overlapping maintenances, which each of their snapshots has
+ * ({@link Placement#afterwards}). The one that ends last answers for the result: only then are all workers and roles final.
+ */
+public final class Relocation {
+    private static final int NAMED = 3;
+
+    private final Situation s;
+    private final List<Position> before;
+    private final RecordedNodes nodes;
+    private final Set<NodeId> reserved;
+
+    private Relocation(Situation s, Placement recorded) {
+        Map<NodeId, Position> positions = new HashMap<>(recorded.positions());
+        positions.putAll(recorded.afterwards());
+        this.s = s;
+        this.before = positions.values().stream().sorted(Comparator.comparing(Position::podName)).toList();
+        this.nodes = new RecordedNodes(recorded, s.view());
+        this.reserved = s.peers().stream().filter(Peer::begun).flatMap(p -> p.node().stream()).collect(Collectors.toSet());
+    }
+
+    /** Returns empty if every pod is on its recorded worker, or if the cluster could not lose every worker before either. */
+    public static Optional<Relocation> of(Situation s) {
+        return s.recorded()
+                .filter(r -> !s.view().blind())
+                .map(r -> new Relocation(s, r.placement()))
+                .filter(r -> !r.moved().isEmpty() && WorkerLoss.of(r.before).isEmpty());
+    }
+
+    /** Returns whether no other maintenance of the cluster has anything left to restore. */
+    public boolean endsLast() {
+        return reserved.isEmpty();
+    }
+
+    /** Returns the workers that the cluster cannot lose now. The list is empty while other maintenances may still change that. */
+    public List<WorkerLoss.Risk> risks() {
+        return endsLast() ? WorkerLoss.of(s.view()) : List.of();
+    }
+
+    /** Describes the {@link #risks} and their remedy, if there are any. */
+    public Optional<String> warning() {
+        List<WorkerLoss.Risk> risks = risks();
+        String more = risks.size() > NAMED ? ". The cluster has " + (risks.size() - NAMED) + " more such risks" : "";
+        return risks.isEmpty()
+                ? Optional.empty()
+                : Optional.of(message() + ". " + risks.stream().limit(NAMED).map(WorkerLoss.Risk::message).collect(Collectors.joining(". "))
+                        + more + ". Move one of these pods to another Kubernetes Node");
+    }
+
+    /** Returns whether a majority of the primaries survives the loss of any worker, if this node is the primary of its shard. */
+    public boolean keepsMajorityWith(Member primary) {
+        return majorityRisksWith(primary).isEmpty();
+    }
+
+    /** The primaries of other maintenances count on their recorded workers, to which they may still be sent. */
+    private List<WorkerLoss.Risk> majorityRisksWith(Member primary) {
+        Optional<NodeId> shard = s.view().primaryOf(primary.id()).map(Member::id);
+        if (endsLast()) {
+            return WorkerLoss.ofMajority(s.view().voters()
+                    .map(v -> voter(v, shard.equals(Optional.of(v.id())) ? primary : v))
+                    .toList());
+        }
+        return WorkerLoss.ofMajority(before.stream()
+                .map(was -> Optional.of(nodes.id(was.id()))
+                        .filter(id -> !reserved.contains(id))
+                        .flatMap(s.view()::primaryOf)
+                        .map(now -> in(was, shard.equals(Optional.of(now.id())) ? primary : now))
+                        .orElse(was))
+                .toList());
+    }
+
+    /** Returns the worker that would have too many primaries with the recorded roles, if the present roles avoid that. */
+    public Optional<WorkerLoss.Risk> avoidedRisk() {
+        Optional<Member> own = s.target();
+        Optional<Member> primary = s.node().flatMap(s.view()::primaryOf);
+        if (primary.filter(this::keepsMajorityWith).isEmpty()) {
+            return Optional.empty();
+        }
+        List<Position> recordedRoles = before.stream()
+                .map(was -> nodes.member(was.id()).filter(m -> !reserved.contains(m.id())).map(m -> in(was, m)).orElse(was))
+                .toList();
+        boolean wasPrimary = s.recorded().filter(r -> !r.placement().own().slots().isEmpty()).isPresent();
+        return WorkerLoss.ofMajority(recordedRoles).stream()
+                .findFirst()
+                .or(() -> own.filter(m -> wasPrimary).flatMap(m -> majorityRisksWith(m).stream().findFirst()));
+    }
+
+    /** Returns whether the node was a primary before. */
+    public boolean wasPrimary(Member node) {
+        return before.stream().anyMatch(was -> !was.slots().isEmpty() && nodes.id(was.id()).equals(node.id()));
+    }
+
+    /** Returns the present names of the pods that run on other workers. */
+    public List<String> movedPods() {
+        return moved().stream().map(was -> nodes.member(was.id()).orElseThrow().name()).toList();
+    }
+
+    /** Says which pods run on other workers. */
+    public String message() {
+        List<Position> moved = moved();
+        return moved.stream().limit(NAMED).map(this::message).collect(Collectors.joining(", "))
+                + (moved.size() > NAMED ? ", and " + (moved.size() - NAMED) + " more pods have moved" : "");
+    }
+
+    private String message(Position was) {
+        Member is = nodes.member(was.id()).orElseThrow();
+        return "pod " + is.name() + " now runs on Kubernetes Node " + is.machine().orElseThrow() + " instead of "
+                + was.kubernetesNode().orElseThrow();
+    }
+
+    private List<Position> moved() {
+        return before.stream()
+                .filter(was -> was.kubernetesNode().isPresent()
+                        && nodes.member(was.id()).flatMap(Member::machine).filter(m -> !m.equals(was.kubernetesNode().get())).isPresent())
+                .toList();
+    }
+
+    private static Position voter(Member owner, Member node) {
+        return new Position(owner.id(), node.name(), node.machine(), node.address(), owner.role(), Optional.empty(), owner.slots(), 0);
+    }
+
+    /** Returns the recorded role in the pod of this node. */
+    private static Position in(Position was, Member node) {
+        return new Position(was.id(), node.name(), node.machine(), node.address(), was.role(), was.primary(), was.slots(), 0);
+    }
+}

@@ -1,0 +1,88 @@
+package dev.redismaintenance.plan;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Position;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the workers that a cluster cannot lose, because a majority of the primaries or a copy of some shard would not remain. Only the
+ * placement counts, not the health of the nodes. A node whose worker is unknown is no copy, and shares a worker with no other primary.
+ */
+public final class WorkerLoss {
+    private static final int NAMED = 5;
+
+    private WorkerLoss() {}
+
+    /**
+     * One reason why the cluster cannot lose a worker.
+     *
+     * @param pods the first few of the pods that share it
+     */
+    public record Risk(String machine, List<String> pods, String message) {}
+
+    public static List<Risk> of(ClusterView view) {
+        return of(positions(view));
+    }
+
+    public static List<Risk> of(Collection<Position> nodes) {
+        return Stream.concat(ofMajority(nodes).stream(), ofCopies(nodes)).toList();
+    }
+
+    public static List<Position> positions(ClusterView view) {
+        return view.all().stream()
+                .map(m -> new Position(m.id(), m.name(), m.machine(), m.address(), m.role(), m.primary(), m.slots(), m.configEpoch()))
+                .toList();
+    }
+
+    /** Returns how many primaries one worker may have, so that more than half of all remain without it. */
+    public static int mostPrimaries(int voters) {
+        return voters - (voters / 2 + 1);
+    }
+
+    /** Returns the workers with too many primaries. */
+    public static List<Risk> ofMajority(Collection<Position> nodes) {
+        List<Position> voters = nodes.stream().filter(p -> !p.slots().isEmpty()).toList();
+        return byMachine(voters).entrySet().stream()
+                .filter(e -> e.getValue().size() > mostPrimaries(voters.size()))
+                .map(e -> risk(e.getKey(), e.getValue(), e.getValue().size() + " of " + voters.size() + " primaries",
+                        "no replica can be promoted"))
+                .toList();
+    }
+
+    private static Stream<Risk> ofCopies(Collection<Position> nodes) {
+        Map<NodeId, List<Position>> shards = nodes.stream().collect(Collectors.groupingBy(p -> p.primary().orElse(p.id())));
+        return nodes.stream()
+                .filter(p -> !p.slots().isEmpty())
+                .sorted(Comparator.comparing(Position::podName))
+                .flatMap(primary -> ofShard(shards.getOrDefault(primary.id(), List.of())).stream());
+    }
+
+    private static Optional<Risk> ofShard(List<Position> shard) {
+        Map<String, List<Position>> machines = byMachine(shard);
+        return machines.entrySet().stream()
+                .filter(e -> machines.size() == 1)
+                .findFirst()
+                .map(e -> risk(e.getKey(), e.getValue(), "all copies of a shard", "no copy of the shard is left"));
+    }
+
+    private static Map<String, List<Position>> byMachine(List<Position> nodes) {
+        return nodes.stream()
+                .filter(p -> p.kubernetesNode().isPresent())
+                .collect(Collectors.groupingBy(p -> p.kubernetesNode().get(), TreeMap::new, Collectors.toList()));
+    }
+
+    private static Risk risk(String machine, List<Position> nodes, String what, String consequence) {
+        List<String> pods = nodes.stream().map(Position::podName).sorted().limit(NAMED).toList();
+        String more = nodes.size() > NAMED ? " and " + (nodes.size() - NAMED) + " more" : "";
+        return new Risk(machine, pods, "Kubernetes Node " + machine + " has " + what + " (" + String.join(", ", pods) + more
+                + "): if that machine fails, " + consequence);
+    }
+}

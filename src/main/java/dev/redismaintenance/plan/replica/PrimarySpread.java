@@ -1,0 +1,113 @@
+package dev.redismaintenance.plan.replica;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.WorkerLoss;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Finds failovers after which no worker has so many primaries that its loss would end the majority.
+ *
+ * <p>This is a bipartite matching of shards and workers, solved with shortest augmenting paths: an overloaded worker passes a shard to
+ * another one, which passes one on if it is full. So a solution is found whenever one exists. The end of a path is taken first, so no step
+ * overloads a worker. Each step lowers the excess or shortens the shortest path, so asking again after every step comes to rest.
+ */
+public final class PrimarySpread {
+    private final int most;
+    private final Function<Member, List<Member>> eligible;
+    private final Map<NodeId, List<Member>> candidates = new HashMap<>();
+    /** By worker, the shards whose primary is planned there, each named by its present primary. */
+    private final Map<String, List<Member>> shards = new TreeMap<>();
+
+    /** @param from the present primary of the shard */
+    public record Failover(Member from, Member to) {}
+
+    private record Edge(String source, Failover failover) {
+        String target() {
+            return failover.to().machine().orElseThrow();
+        }
+    }
+
+    private PrimarySpread(List<Member> voters, Function<Member, List<Member>> eligible) {
+        this.most = WorkerLoss.mostPrimaries(voters.size());
+        this.eligible = eligible;
+        voters.forEach(voter -> voter.machine().ifPresent(machine -> on(machine).add(voter)));
+    }
+
+    /**
+     * Returns the next failover, or empty if none is needed or if no choice of roles is enough.
+     *
+     * @param eligible returns the replicas that may take over from a primary, the preferred one first
+     */
+    public static Optional<Failover> next(List<Member> voters, Function<Member, List<Member>> eligible) {
+        return new PrimarySpread(voters, eligible).solve();
+    }
+
+    private Optional<Failover> solve() {
+        List<Failover> plan = new ArrayList<>();
+        while (!overloaded().isEmpty()) {
+            List<Edge> path = shortestPath();
+            if (path.isEmpty()) {
+                return Optional.empty();
+            }
+            for (Edge edge : path) {
+                on(edge.source()).removeIf(shard -> shard.id().equals(edge.failover().from().id()));
+                on(edge.target()).add(edge.failover().from());
+                plan.add(edge.failover());
+            }
+        }
+        return plan.stream().findFirst();
+    }
+
+    /** Returns the edges from a worker with room back to an overloaded one, or none if there is no such path. */
+    private List<Edge> shortestPath() {
+        Deque<String> open = new ArrayDeque<>(overloaded());
+        Set<String> seen = new HashSet<>(open);
+        Map<String, Edge> reachedBy = new HashMap<>();
+        while (!open.isEmpty()) {
+            for (Edge edge : edgesFrom(open.poll())) {
+                if (seen.add(edge.target())) {
+                    reachedBy.put(edge.target(), edge);
+                    open.add(edge.target());
+                }
+                if (on(edge.target()).size() < most) {
+                    return Stream.iterate(edge, e -> e != null, e -> reachedBy.get(e.source())).toList();
+                }
+            }
+        }
+        return List.of();
+    }
+
+    private List<Edge> edgesFrom(String machine) {
+        return on(machine).stream()
+                .flatMap(primary -> candidates.computeIfAbsent(primary.id(), id -> candidatesOf(primary)).stream()
+                        .map(to -> new Edge(machine, new Failover(primary, to))))
+                .toList();
+    }
+
+    /** The primary is a candidate too, because a later path may undo a planned failover. */
+    private List<Member> candidatesOf(Member primary) {
+        return Stream.concat(eligible.apply(primary).stream(), Stream.of(primary))
+                .filter(m -> m.machine().isPresent())
+                .toList();
+    }
+
+    private List<String> overloaded() {
+        return shards.entrySet().stream().filter(e -> e.getValue().size() > most).map(Map.Entry::getKey).toList();
+    }
+
+    private List<Member> on(String machine) {
+        return shards.computeIfAbsent(machine, m -> new ArrayList<>());
+    }
+}
