@@ -83,10 +83,8 @@ public final class Room {
         if (m.report().isEmpty()) {
             return 0;
         }
-        if (!byMaxmemory && allowed == KeyLoss.NONE) {
-            return inContainer(m, data);
-        }
-        return allowed == KeyLoss.NONE ? own(m, data) : lossy(m, allowed, data);
+        long room = allowed == KeyLoss.NONE ? own(m, data) : lossy(m, allowed, data);
+        return byMaxmemory ? room : Math.max(room, inContainer(m, data));
     }
 
     /** Why the node could not hold the shard as its primary. A replica ignores {@code maxmemory}, and obeys it once it is promoted. */

@@ -57,4 +57,14 @@ class RoomTest {
         long room = room(KeyLoss.EVICTED);
         assertTrue(room > 0 && room < 50 * MIB, "" + room);
     }
+
+    @Test
+    void the_maxmemory_of_a_replica_never_keeps_slots_from_returning() {
+        Simulation replicated = new Simulation(Topology.of(3, 1, 0));
+        replicated.cluster().memory("cache-4", 100 * MIB, 100 * MIB);
+        for (KeyLoss allowed : KeyLoss.values()) {
+            long room = Room.of(replicated.view(), replicated.view().ofPod("cache-1").orElseThrow(), allowed, Room.Data.OWN);
+            assertEquals(Room.UNLIMITED, room, allowed::toString);
+        }
+    }
 }
