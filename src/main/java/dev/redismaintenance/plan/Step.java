@@ -24,6 +24,7 @@ public sealed interface Step {
         RecordLoan("Records in the snapshot that a spare node will become a replica, before it is changed."),
         Replicate("CLUSTER REPLICATE: a node without data becomes a replica."),
         LetGo("A replica stops replicating and becomes an empty primary. It stays a member of the cluster."),
+        CopyFunctions("FUNCTION LOAD of libraries that a node has lost by replicating or by leaving a shard. Never replaces a library."),
         CountSlots("Counts the keys and bytes of slots. Looks at every key if they migrate key by key, or if full servers evict keys. "
                 + "Changes nothing."),
         RecordTransfers("Records in the snapshot where the slots of the node will move, before the first one does."),
@@ -106,6 +107,13 @@ public sealed interface Step {
 
     /** The replica becomes an empty primary that stays a member. */
     record LetGo(NodeId node) implements OfPod {
+    }
+
+    /** {@code FUNCTION LOAD} on {@code to} of these libraries of {@code from}, without {@code REPLACE}. */
+    record CopyFunctions(NodeId from, NodeId to, List<String> libraries) implements OfPod {
+        public CopyFunctions {
+            libraries = List.copyOf(libraries);
+        }
     }
 
     /** Have a worker count what these slots of these nodes hold. */

@@ -11,6 +11,7 @@ import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.observe.Census;
 import dev.redismaintenance.operator.observe.MachineObserver;
 import dev.redismaintenance.operator.observe.Observer;
+import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -90,7 +91,7 @@ public final class MaintenanceLoop {
             if (known.find(name).filter(resource -> resource.idle().isIdle()).isEmpty()) {
                 kubernetes.refresh(namespace);
             }
-            List<NodeMaintenance> all = kubernetes.maintenances(namespace);
+            List<NodeMaintenance> all = CascadingDeletion.ignoredIn(kubernetes.maintenances(namespace));
             Optional<NodeMaintenance> resource = all.stream().filter(m -> m.getMetadata().getName().equals(name)).findFirst();
             if (resource.isPresent()) {
                 return reconcile(resource.get(), all, known);

@@ -55,7 +55,8 @@ record PodLoop(
             Situation situation = withMemory(r, seen);
             PodDecider decider =
                     new PodDecider(r.resource(), seen, situation, managingOperator(r, situation), settings, r.now());
-            return carryOut(r, new PodPlan(Optional.of(seen), situation, decider.decide()));
+            PodPlan plan = new PodPlan(Optional.of(seen), situation, decider.decide());
+            return carryOut(r, new WriteCheck(kubernetes).ofPod(r, plan));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return carryOut(r, PodPlan.refused(ErrorReporter.forbidden(e)));
@@ -181,12 +182,8 @@ record PodLoop(
         } catch (ServerException e) {
             failure = new Failure(e.getMessage(), Optional.empty());
         } catch (KubernetesException e) {
-            if (!e.invalid()) {
-                e.unlessForbidden();
-            }
-            failure = new Failure(
-                    e.getMessage(),
-                    e.forbidden() ? Optional.of(ErrorReporter.forbidden(e).reason()) : Optional.empty());
+            e.unlessForbidden();
+            failure = new Failure(e.getMessage(), Optional.of(ErrorReporter.forbidden(e).reason()));
         }
         LOG.warn("{} did not succeed: {}", act.step(), failure.message());
         r.memory().phases().failed(failure);

@@ -46,6 +46,9 @@ public enum EventReason {
             + "cannot change that. The event is on the pod's StatefulSet or other controller, and names the pods to move."),
     MissingPermission(Type.Warning, "The operator lacks a permission that it needs to start, to write the status, or to uncordon a "
             + "Kubernetes Node. The message has the verb and the resource. Other missing permissions are a reason of Ready."),
+    ApiServerRefuses(Type.Warning, "The API server refuses a write that no status can report: the finalizer, the uncordoning of a "
+            + "Kubernetes Node, a readiness gate, or an automatic NodeMaintenance. The message has its sentence. For the last two, the "
+            + "event is on the StatefulSet."),
     StatusRefused(Type.Warning, "The API server refuses the new status, so the status is out of date. The message has the cause. Ending a "
             + "maintenance continues anyway.");
 
