@@ -1,4 +1,5 @@
 # Every value is described by the comment above it; README.md lists them, values.schema.json refuses what is none.
+# A new value also goes into files/added-values.yaml.
 
 # Namespaces that the operator serves. Empty: all, with a ClusterRole. Otherwise it gets a Role in each of them and no permission in
 # others. Remove a namespace from this list when you delete it, or the operator does not start again.
@@ -6,7 +7,7 @@ watchNamespaces: []
 
 nodeName:
   # Whether `spec.nodeName` may be used, for the maintenance of whole workers. The operator may then get and patch Kubernetes nodes, create
-  # and delete NodeMaintenances, evict and delete pods, and read their volumes.
+  # and delete NodeMaintenances, evict and delete pods, and read their volumes and the ResourceQuotas.
   allowed: false
 
 automatic:
@@ -49,6 +50,13 @@ operator:
   javaOptions: ""
   # More environment variables, as in a container.
   extraEnv: []
+
+createdObjects:
+  # Labels of everything that the operator creates while it runs: snapshots, Leases, NodeMaintenances and events. The prefix
+  # `redis-maintenance.dev/` is reserved.
+  labels: {}
+  # Annotations of the same objects.
+  annotations: {}
 
 # Number of operator pods. One acts at a time in each namespace; the other continues if its worker goes down.
 replicas: 2

@@ -39,6 +39,8 @@ spec:
             - { name: REDIS_MAINTENANCE_AUTOMATIC, value: "false" }
             - { name: REDIS_MAINTENANCE_AUTOMATIC_TRIGGERS, value: "Cordon,Removal" }
             - { name: REDIS_MAINTENANCE_AUTOMATIC_CORDON_SECONDS, value: "5" }
+            - { name: REDIS_MAINTENANCE_CREATED_LABELS, value: "{}" }
+            - { name: REDIS_MAINTENANCE_CREATED_ANNOTATIONS, value: "{}" }
           ports:
             - { name: http, containerPort: 8080 }
           # 15 minutes to start and 3 to answer: on a saturated worker, a restart only begins the same work again

@@ -1,3 +1,38 @@
+{{/*
+Adds the values that are missing after helm upgrade --reuse-values from an older chart. Every template begins with it, because Helm does
+not promise an order of rendering. The values of the first release are left alone, so that null still removes one of those.
+*/}}
+{{- define "rmo.defaults" -}}
+{{- include "rmo.addMissing" (list .Values (.Files.Get "files/added-values.yaml" | fromYaml)) -}}
+{{- end -}}
+
+{{/* The function merge would also replace false and 0. */}}
+{{- define "rmo.addMissing" -}}
+{{- $values := first . -}}
+{{- range $key, $default := last . -}}
+{{- if or (not (hasKey $values $key)) (kindIs "invalid" (index $values $key)) -}}
+{{- $_ := set $values $key $default -}}
+{{- else if kindIs "map" $default -}}
+{{- include "rmo.addMissing" (list (index $values $key) $default) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Labels or annotations as a YAML map on one line. It is in ASCII, which a JVM reads in every locale, and has no dollar sign, which the
+kubelet and Quarkus would take for the start of a variable.
+*/}}
+{{- define "rmo.metadataMap" -}}
+{{- $entries := list -}}
+{{- range $key, $value := . -}}
+{{- if hasPrefix "redis-maintenance.dev/" $key -}}
+{{- fail (printf "createdObjects: %s has the prefix of the operator's own keys. Choose another prefix" $key) -}}
+{{- end -}}
+{{- $entries = append $entries (printf "%+q: %+q" $key $value | replace "$" "\\x24") -}}
+{{- end -}}
+{{- printf "{%s}" (join ", " $entries) -}}
+{{- end -}}
+
 {{- define "rmo.name" -}}
 {{- .Values.nameOverride | default .Chart.Name | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
@@ -86,6 +121,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get]
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list]
 {{- end }}
 {{- end -}}
 

@@ -1,3 +1,4 @@
+{{- include "rmo.defaults" . -}}
 {{- if .Values.crds.create }}
 {{- /* a template and not in crds/, which Helm never upgrades */}}
 {{- $metadata := "\nmetadata:\n" }}

@@ -1,3 +1,4 @@
+{{- include "rmo.defaults" . -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -89,6 +90,10 @@ spec:
               value: {{ join "," $.Values.automatic.triggers | quote }}
             - name: REDIS_MAINTENANCE_AUTOMATIC_CORDON_SECONDS
               value: {{ $.Values.automatic.cordonSeconds | int | quote }}
+            - name: REDIS_MAINTENANCE_CREATED_LABELS
+              value: {{ include "rmo.metadataMap" $.Values.createdObjects.labels | quote }}
+            - name: REDIS_MAINTENANCE_CREATED_ANNOTATIONS
+              value: {{ include "rmo.metadataMap" $.Values.createdObjects.annotations | quote }}
             {{- with .javaOptions }}
             - name: JDK_JAVA_OPTIONS
               value: {{ . | quote }}

@@ -1,3 +1,4 @@
+{{- include "rmo.defaults" . -}}
 {{- range .Values.drainBudgets }}
 ---
 apiVersion: policy/v1

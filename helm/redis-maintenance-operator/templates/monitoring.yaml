@@ -1,3 +1,4 @@
+{{- include "rmo.defaults" . -}}
 {{- define "rmo.monitoring.metadata" -}}
 metadata:
   name: {{ include "rmo.fullname" . }}

@@ -1,3 +1,4 @@
+{{- include "rmo.defaults" . -}}
 {{- if .Values.networkPolicy.create }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

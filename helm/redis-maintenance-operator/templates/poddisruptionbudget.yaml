@@ -1,3 +1,4 @@
+{{- include "rmo.defaults" . -}}
 {{- if .Values.podDisruptionBudget.create }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget

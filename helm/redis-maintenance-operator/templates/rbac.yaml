@@ -1,3 +1,4 @@
+{{- include "rmo.defaults" . -}}
 {{- if .Values.rbac.create }}
 {{- $top := . }}
 {{- range .Values.watchNamespaces }}

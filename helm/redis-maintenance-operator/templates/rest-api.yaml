@@ -1,3 +1,4 @@
+{{- include "rmo.defaults" . -}}
 {{- $top := . }}
 {{- range .Values.restApi.clusters }}
 ---

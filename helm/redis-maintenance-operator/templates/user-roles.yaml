@@ -1,3 +1,4 @@
+{{- include "rmo.defaults" . -}}
 {{- if .Values.userRoles.create }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -9,6 +9,7 @@ patches:
       - { op: add, path: /rules/2/verbs/-, value: delete }
       - { op: add, path: /rules/-, value: { apiGroups: [""], resources: [pods/eviction], verbs: [create] } }
       - { op: add, path: /rules/-, value: { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get] } }
+      - { op: add, path: /rules/-, value: { apiGroups: [""], resources: [resourcequotas], verbs: [list] } }
   - target: { kind: ClusterRole, name: redis-maintenance-operator-nodes }
     patch: |
       - { op: add, path: /rules/0/verbs/-, value: get }

@@ -35,8 +35,10 @@ public interface OperatorConfig {
     int automaticCordonSeconds();
 
     /** A map in YAML or JSON, for everything that the operator creates. */
+    @WithDefault("{}")
     Optional<String> createdLabels();
 
+    @WithDefault("{}")
     Optional<String> createdAnnotations();
 
     Rest rest();

@@ -1,5 +1,6 @@
 package dev.redismaintenance.app;
 
+import dev.redismaintenance.kubernetes.ExtraMetadata;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
@@ -25,7 +26,8 @@ final class RestStarter {
             OperatorConfig config,
             Vertx vertx,
             KubernetesClient client,
-            Informers informers) {
+            Informers informers,
+            ExtraMetadata extra) {
         OperatorConfig.Rest rest = config.rest();
         if (rest.clusters().isPresent()) {
             Kubernetes kubernetes = Fabric8Kubernetes.alwaysFresh(client, informers);
@@ -34,7 +36,7 @@ final class RestStarter {
             int port = Integer.parseInt(rest.port().orElse("9443").strip());
             RestServer.Settings settings = new RestServer.Settings(
                     rest.clusters().get(), certificate, rest.host().orElse("0.0.0.0"), port);
-            server = Optional.of(new RestServer(vertx, client.getConfiguration(), overview, settings));
+            server = Optional.of(new RestServer(vertx, client.getConfiguration(), overview, settings, extra));
         }
     }
 

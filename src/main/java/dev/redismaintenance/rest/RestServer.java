@@ -1,5 +1,6 @@
 package dev.redismaintenance.rest;
 
+import dev.redismaintenance.kubernetes.ExtraMetadata;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.client.Config;
@@ -65,10 +66,15 @@ public final class RestServer implements AutoCloseable {
 
     /** Starts the server and waits until it listens. */
     public RestServer(Vertx vertx, Config kubernetes, ClusterOverview overview, Settings settings) {
+        this(vertx, kubernetes, overview, settings, ExtraMetadata.NONE);
+    }
+
+    /** @param extra is put on each NodeMaintenance that a caller creates */
+    public RestServer(Vertx vertx, Config kubernetes, ClusterOverview overview, Settings settings, ExtraMetadata extra) {
         this(
                 vertx,
                 new Api(
-                        new HttpApiServer(kubernetes),
+                        new LabellingApiServer(new HttpApiServer(kubernetes), extra),
                         cluster -> overview.look(
                                 cluster.namespace(),
                                 pod -> cluster.uid(pod.name()).isPresent()),

@@ -41,6 +41,17 @@ public final class HelmProcess {
         }
     }
 
+    /** As {@code helm upgrade --reuse-values}, with these values on top. */
+    static void upgradeReusingValues(String kubeconfig, String release, String namespace, String values)
+            throws IOException, InterruptedException {
+        Path file = Chart.file(values);
+        try {
+            run(kubeconfig, "reuse", release, namespace, Chart.DIRECTORY.toString(), file.toString());
+        } finally {
+            Files.delete(file);
+        }
+    }
+
     public static void uninstall(String kubeconfig, String release, String namespace) throws IOException, InterruptedException {
         run(kubeconfig, "uninstall", release, namespace);
     }
@@ -66,6 +77,8 @@ public final class HelmProcess {
                     .withKubeConfigContents(kubeconfig).call();
             case "upgrade" -> new Helm(Path.of(arguments[3])).upgrade().withName(release).withNamespace(namespace).resetValues().withValuesFile(Path.of(arguments[4]))
                     .withKubeConfigContents(kubeconfig).call();
+            case "reuse" -> new Helm(Path.of(arguments[3])).upgrade().withName(release).withNamespace(namespace).reuseValues()
+                    .withValuesFile(Path.of(arguments[4])).withKubeConfigContents(kubeconfig).call();
             case "uninstall" -> Helm.uninstall(release).withNamespace(namespace).withKubeConfigContents(kubeconfig).call();
             default -> throw new IllegalArgumentException(arguments[0]);
         }

@@ -34,7 +34,7 @@ class RightsTest {
             "create leases", "get leases redis-maintenance", "update leases redis-maintenance");
     private static final Set<String> WHOLE_NODES =
             Set.of("create nodemaintenances", "delete nodemaintenances", "create pods/eviction", "delete pods",
-            "get persistentvolumeclaims");
+            "get persistentvolumeclaims", "list resourcequotas");
     private static final Set<String> WHOLE_NODES_EVERYWHERE = Set.of("get nodes", "patch nodes", "get persistentvolumes");
 
     @Test

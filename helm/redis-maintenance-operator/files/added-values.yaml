@@ -1,0 +1,14 @@
+# The defaults of all values that the first release did not have. helm upgrade --reuse-values replaces values.yaml by the values of the
+# installed release, so the templates take what is missing from here. UpgradeValuesTest compares this file with values.yaml.
+automatic:
+  enabled: false
+  triggers: [Cordon, Removal]
+  cordonSeconds: 5
+drainBudgets: []
+createdObjects:
+  labels: {}
+  annotations: {}
+restApi:
+  clusters: []
+  certificateSecret: ""
+  ingressFrom: []

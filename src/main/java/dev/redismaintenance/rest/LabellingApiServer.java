@@ -1,0 +1,20 @@
+package dev.redismaintenance.rest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.redismaintenance.kubernetes.ExtraMetadata;
+
+/** Adds the user's labels and annotations to each NodeMaintenance that the REST API creates. Its callers have no way to set any. */
+record LabellingApiServer(ApiServer server, ExtraMetadata extra) implements ApiServer {
+    @Override
+    public JsonNode call(Caller caller, String method, String path, JsonNode body) throws RestException {
+        if (!method.equals("POST") || !body.path("kind").asText().equals("NodeMaintenance")) {
+            return server.call(caller, method, path, body);
+        }
+        ObjectNode resource = body.deepCopy();
+        ObjectNode metadata = resource.withObjectProperty("metadata");
+        extra.labels().forEach((key, value) -> metadata.withObjectProperty("labels").put(key, value));
+        extra.annotations().forEach((key, value) -> metadata.withObjectProperty("annotations").put(key, value));
+        return server.call(caller, method, path, resource);
+    }
+}

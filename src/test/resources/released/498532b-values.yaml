@@ -1,0 +1,180 @@
+# Every value is described by the comment above it; README.md lists them, values.schema.json refuses what is none.
+
+# Namespaces that the operator serves. Empty: all, with a ClusterRole. Otherwise it gets a Role in each of them and no permission in
+# others. Remove a namespace from this list when you delete it, or the operator does not start again.
+watchNamespaces: []
+
+nodeName:
+  # Whether `spec.nodeName` may be used, for the maintenance of whole workers. The operator may then get and patch Kubernetes nodes, create
+  # and delete NodeMaintenances, evict and delete pods, and read their volumes.
+  allowed: false
+
+automatic:
+  # Whether maintenance begins by itself when a Kubernetes Node is drained, for clusters that ask for it with the annotation
+  # `redis-maintenance.dev/automatic: "true"` on their StatefulSet or their pods. It includes the rights of `nodeName.allowed`.
+  enabled: false
+  # What tells that a Kubernetes Node is about to go: `Cordon`, and `Removal`, which is the taint of an autoscaler or the Node's deletion.
+  triggers: [Cordon, Removal]
+  # For how many seconds a cordon has to last.
+  cordonSeconds: 5
+
+# PodDisruptionBudgets that let a pod be evicted only while it serves nothing, each for one cluster, in place of the cluster's own budget:
+# `{name: cache, namespace: cache, matchLabels: {app: cache}}`.
+drainBudgets: []
+
+nodes:
+  # Whether the operator may list Kubernetes nodes, in order to consider zones and cordons. This needs a ClusterRole even with
+  # watchNamespaces.
+  list: true
+
+statefulSets:
+  # Whether the operator may get StatefulSets, for the annotation `redis-maintenance.dev/connection`. Annotations of pods need no
+  # permission.
+  get: true
+
+operator:
+  # Whether `spec.overrideGates` may override safety checks, for users with the verb `override`.
+  overrideGates: false
+  # After this time in maintenance, a node is reported as overdue.
+  overdueAfter: 4h
+  # Whether the operator reconnects the servers of a cluster whose pods have all restarted with new addresses.
+  healRestartedClusters: false
+  # How many snapshots that were created in advance are kept per pod, not counting those that a NodeMaintenance names. 0: all.
+  snapshotsKept: 0
+  # After this time, another operator pod continues the work of one that was killed.
+  leaseDuration: 15s
+  # DEBUG, INFO, WARN or ERROR.
+  logLevel: INFO
+  # JVM options (`JDK_JAVA_OPTIONS`). They replace the defaults of the image; leave empty to keep them.
+  javaOptions: ""
+  # More environment variables, as in a container.
+  extraEnv: []
+
+# Number of operator pods. One acts at a time in each namespace; the other continues if its worker goes down.
+replicas: 2
+
+image:
+  # Image name with its registry.
+  repository: redis-maintenance-operator
+  # Empty: the appVersion of the chart.
+  tag: ""
+  # Such as `sha256:…`. Replaces the tag.
+  digest: ""
+  # Always, IfNotPresent or Never.
+  pullPolicy: IfNotPresent
+
+# Names of Secrets for the registry, as `- name: …`.
+imagePullSecrets: []
+
+# Replaces the chart name in the names of objects.
+nameOverride: ""
+
+# Replaces release and chart name in the names of objects.
+fullnameOverride: ""
+
+crds:
+  # Whether this release installs and upgrades the CRD. Only one release per cluster should.
+  create: true
+  # Whether the CRD stays when the release is uninstalled. Otherwise all NodeMaintenances of the cluster are deleted with it.
+  keep: true
+
+policies:
+  # Whether to install the ValidatingAdmissionPolicies that limit `spec.nodeName` to users who may patch that Kubernetes node, and
+  # `spec.overrideGates` to users with the verb `override`. Only one release per cluster should.
+  create: true
+
+userRoles:
+  # Whether to create ClusterRoles for users: to view NodeMaintenances, to edit them, and to override safety checks. Only one release per
+  # cluster should.
+  create: true
+  # Whether the first two are aggregated to the roles view, edit and admin. The third never is.
+  aggregate: true
+
+serviceAccount:
+  # Whether to create the ServiceAccount.
+  create: true
+  # Its name. Empty: the same as of the other objects.
+  name: ""
+  # Its annotations.
+  annotations: {}
+
+rbac:
+  # Whether to create the Roles of the operator and their bindings.
+  create: true
+
+# CPU and memory of the operator.
+resources:
+  requests: { cpu: 50m, memory: 224Mi }
+  limits: { memory: 256Mi }
+
+# Security context of the pods. On OpenShift set `runAsUser` and `runAsGroup` to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  seccompProfile: { type: RuntimeDefault }
+
+# Security context of the container.
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+
+# At least 30: the operator finishes slot migrations for up to 20 seconds when it is terminated.
+terminationGracePeriodSeconds: 30
+
+# Annotations of the pods.
+podAnnotations: {}
+
+# More labels of the pods.
+podLabels: {}
+
+# More labels of all objects.
+commonLabels: {}
+
+# Priority of the pods.
+priorityClassName: ""
+
+# Kubernetes nodes on which the pods may run.
+nodeSelector: {}
+
+# Taints that the pods tolerate.
+tolerations: []
+
+# Affinity of the pods.
+affinity: {}
+
+# How the pods are spread. `labelSelector` is added.
+topologySpreadConstraints:
+  - { maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway }
+
+podDisruptionBudget:
+  # Whether to create a PodDisruptionBudget that allows one unavailable pod. It never blocks a drain for good.
+  create: true
+
+networkPolicy:
+  # Whether to create a NetworkPolicy that only admits traffic to health and metrics.
+  create: true
+  # Who may reach them, as `from` in a NetworkPolicy. Empty: everyone.
+  ingressFrom: []
+  # What the operator may reach, as `egress` in a NetworkPolicy. Empty: everything. It needs the API server, DNS and the Redis pods.
+  egress: []
+
+restApi:
+  # Clusters that the REST API of Redis Enterprise is served for, as `{ name: cache-api, namespace: cache, statefulSet: cache }`; each gets a Service
+  # of that name beside the operator. Where a cluster has several StatefulSets, `statefulSets` lists them. Empty: there is no such API, and no port for it.
+  clusters: []
+  # Name of a Secret of type `kubernetes.io/tls` with the certificate that callers are shown. Empty: one is made that nobody has signed.
+  certificateSecret: ""
+  # Who may reach it, as `from` of a NetworkPolicy; empty: everyone, who then needs a token.
+  ingressFrom: []
+
+monitoring:
+  # Whether to create a PodMonitor. This and the next value need the CRDs of the Prometheus operator.
+  podMonitor: false
+  # Whether to create a PrometheusRule with the alerts. docs/troubleshooting.md explains each.
+  rules: false
+  # Whether to create a ConfigMap with the dashboard, which the sidecar of Grafana finds by its label.
+  dashboard: false
+  # More labels for these three, for example those by which your Prometheus selects them.
+  labels: {}
