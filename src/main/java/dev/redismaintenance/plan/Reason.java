@@ -78,8 +78,8 @@ public enum Reason {
     WaitingForReplica(
             "A replica is not in sync yet, or not all primaries know it as a replica yet.",
             "Wait until the copy is complete. If the maintenance is stalled, no copy has made progress for a minute: check the "
-                    + "replication link of the replica that the message names. If the maintenance has not started yet, demoteNode: "
-                    + "false lets the slots move instead."),
+                    + "replication link of the replica that the message names. If the link stays down, read its log, and check "
+                    + "masterauth and masteruser. If the maintenance has not started yet, demoteNode: false lets the slots move instead."),
     WaitingForFailedNode(
             "The primary of the shard has failed, and the node in maintenance was promoted. Its machine must not be shut down now.",
             "Bring the failed node back: the operator then hands the shard over again. After 5 minutes it uses a spare node or moves the "
@@ -182,12 +182,15 @@ public enum Reason {
             "The node must hand over its primary role, and no replica or spare node on an available machine can take it.",
             "Add a replica or an empty node on another machine, or remove demoteNode: true so that the slots may move."),
     NoEligibleTaker(
-            "Slots must move, but no other primary can serve them: its version cannot read the keys, or its disk is full.",
-            "Free disk space, upgrade the other primaries first, or add a replica. If this node is the last one to be upgraded, set "
-                    + "demoteNode: false and upgrade it during the maintenance."),
+            "Slots must move, but no other primary can serve them: its version cannot read the keys, it refuses writes, or it lacks a "
+                    + "user or module that is in use.",
+            "Do what the message says for each primary, upgrade the other primaries first, or add a replica. If this node is the last one "
+                    + "to be upgraded, set demoteNode: false and upgrade it during the maintenance."),
     DiskFull(
-            "The node cannot write to its disk, and no replica can take over at once. Nothing was changed.",
-            "Free disk space in the pod that the message names."),
+            "The node cannot write to its disk, or its last background save has failed, and no replica can take over at once. Nothing "
+                    + "was changed.",
+            "Free disk space in the pod that the message names. After a failed save, check its log for a lack of disk space or memory, "
+                    + "repair that, and run BGSAVE."),
     InsufficientCapacity(
             "A node has too little memory to take over a shard or slots, or to send them. The message has the numbers.",
             "Raise maxmemory or the memory limit of the containers, or add a primary, a replica or an empty node. If the node cannot "

@@ -45,6 +45,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     boolean publish(Reconciliation r, Report report) throws KubernetesException {
         PodPlan plan = report.plan();
         DrainableLabeler.update(kubernetes, r, plan.situation(), plan.decision());
+        PlacementWarning.publish(kubernetes, r, plan.situation(), plan.decision());
         StatusWriter writer = new StatusWriter(kubernetes);
         boolean written = writer.write(r.resource(), report.status(), r.memory().errors());
         listener.seen(r.resource(), report.status());
