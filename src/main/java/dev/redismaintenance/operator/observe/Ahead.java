@@ -74,13 +74,14 @@ public final class Ahead {
         List<PodFacts> pods = kubernetes.pods(resource.getMetadata().getNamespace(), PodQuery.on(resource.getSpec().getNodeName()))
                 .stream().filter(p -> !known.contains(p.name())
                 && children.stream().noneMatch(c -> Children.isMarkedBy(c.getMetadata().getName(), p))).toList();
-        Census.Found found = census.on(resource, Automatic.is(resource) ? asking(resource, pods) : pods);
+        SilentAddresses silent = new SilentAddresses();
+        Census.Found found = census.on(resource, Automatic.is(resource) ? asking(resource, pods) : pods, silent);
         Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
         Map<String, Look> looks = new LinkedHashMap<>();
         List<String> ignored = new ArrayList<>(found.ignored());
         for (String pod : Stream.concat(found.nodes().stream(), found.suspects().stream()).toList()) {
             NodeMaintenance child = virtual(resource, pod, all);
-            Look look = new Look(child, observer.look(child, all, true, now));
+            Look look = new Look(child, observer.look(child, all, true, now, silent));
             if (found.suspects().contains(pod) && look.observation().situation().target().isEmpty()) {
                 ignored.add(pod);
             } else {

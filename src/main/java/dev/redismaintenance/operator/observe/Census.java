@@ -123,9 +123,13 @@ public final class Census {
     }
 
     Found on(NodeMaintenance resource, List<PodFacts> pods) throws KubernetesException {
+        return on(resource, pods, new SilentAddresses());
+    }
+
+    Found on(NodeMaintenance resource, List<PodFacts> pods, SilentAddresses addresses) throws KubernetesException {
         String machine = resource.getSpec().getNodeName();
         List<PodFacts> here = pods.stream().filter(p -> p.running() && p.ip().isPresent() && p.kubernetesNode().filter(machine::equals).isPresent()).toList();
-        List<Answer> answers = ask(resource, here);
+        List<Answer> answers = ask(resource, here, addresses);
         List<String> nodes = new ArrayList<>();
         Map<String, Trouble> troubles = new TreeMap<>();
         List<Answer> silent = new ArrayList<>();
@@ -149,9 +153,9 @@ public final class Census {
             return found;
         }
         List<Answer> all = new ArrayList<>(answers);
-        all.addAll(ask(resource, pods.stream().filter(p -> p.running() && p.ip().isPresent() && !here.contains(p)).toList()));
+        all.addAll(ask(resource, pods.stream().filter(p -> p.running() && p.ip().isPresent() && !here.contains(p)).toList(), addresses));
         if (!silent.isEmpty()) {
-            all.addAll(ask(resource, unrecognised(resource, silent, all)));
+            all.addAll(ask(resource, unrecognised(resource, silent, all), addresses));
             judge(silent, all, resource, found);
         }
         stopped.stream().filter(p -> ofKnownCluster(p, all)).forEach(p -> found.suspects().add(p.name()));
@@ -277,19 +281,21 @@ public final class Census {
         return names;
     }
 
-    private List<Answer> ask(NodeMaintenance resource, List<PodFacts> pods) throws KubernetesException {
+    private List<Answer> ask(NodeMaintenance resource, List<PodFacts> pods, SilentAddresses addresses) throws KubernetesException {
         String namespace = resource.getMetadata().getNamespace();
         Optional<ConnectionSpec> requested = Optional.ofNullable(resource.getSpec().getConnection());
-        List<Answer> answers = ask(namespace, requested, pods);
+        List<Answer> answers = ask(namespace, requested, pods, addresses);
         if (requested.map(ConnectionSpec::getPort).isEmpty()) {
             return answers;
         }
-        Map<PodFacts, Answer> others = ask(namespace, Optional.empty(), answers.stream().filter(Answer::closed).map(Answer::pod).toList()).stream()
+        List<PodFacts> closed = answers.stream().filter(Answer::closed).map(Answer::pod).toList();
+        Map<PodFacts, Answer> others = ask(namespace, Optional.empty(), closed, addresses).stream()
                 .collect(Collectors.toMap(Answer::pod, a -> a));
         return answers.stream().map(a -> others.getOrDefault(a.pod(), a)).toList();
     }
 
-    private List<Answer> ask(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods) throws KubernetesException {
+    private List<Answer> ask(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods, SilentAddresses addresses)
+            throws KubernetesException {
         Map<List<Object>, Object> known = new HashMap<>();
         List<CompletableFuture<Answer>> answers = new ArrayList<>();
         for (PodFacts pod : pods) {
@@ -297,7 +303,7 @@ public final class Census {
             if (!known.containsKey(key)) {
                 known.put(key, way(namespace, requested, pod));
             }
-            answers.add(known.get(key) instanceof Way way ? CompletableFuture.supplyAsync(() -> ask(pod, way), executor)
+            answers.add(known.get(key) instanceof Way way ? CompletableFuture.supplyAsync(() -> ask(pod, way, addresses), executor)
                     : CompletableFuture.completedFuture(Answer.of(pod, (Trouble) known.get(key))));
         }
         return answers.stream().map(CompletableFuture::join).toList();
@@ -319,9 +325,9 @@ public final class Census {
         }
     }
 
-    private Answer ask(PodFacts pod, Way way) {
+    private Answer ask(PodFacts pod, Way way, SilentAddresses addresses) {
         try {
-            return Answer.of(pod, ServerIdentifier.of(servers, way.to(pod)));
+            return Answer.of(pod, addresses.ask(way.to(pod), () -> ServerIdentifier.of(servers, way.to(pod))));
         } catch (ServerException e) {
             return unanswered(pod, way, e);
         }

@@ -104,8 +104,13 @@ public final class Observer {
 
     /** @param preflight whether to ask what the account may not run */
     public Observation look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now) throws KubernetesException {
-        Observation seen = new Look(self, all, preflight, now).take();
-        return seen.situation().lost().isEmpty() ? seen : new Look(self, all, preflight, now).take();
+        return look(self, all, preflight, now, new SilentAddresses());
+    }
+
+    Observation look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now, SilentAddresses silent)
+            throws KubernetesException {
+        Observation seen = new Look(self, all, preflight, now, silent).take();
+        return seen.situation().lost().isEmpty() ? seen : new Look(self, all, preflight, now, new SilentAddresses()).take();
     }
 
     private final class Look {
@@ -113,6 +118,7 @@ public final class Observer {
         private final List<NodeMaintenance> all;
         private final boolean preflight;
         private final Instant now;
+        private final SilentAddresses silent;
         private final String namespace;
         /** As the request names it; its pod may have been made anew under another name. */
         private final String podName;
@@ -122,7 +128,8 @@ public final class Observer {
         private ConnectionChoice chosen;
         private Survey survey;
 
-        Look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now) {
+        Look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now, SilentAddresses silent) {
+            this.silent = silent;
             this.self = self;
             this.all = all;
             this.preflight = preflight;
@@ -189,7 +196,7 @@ public final class Observer {
             try {
                 chosen = ConnectionChoice.of(kubernetes, namespace, Optional.ofNullable(self.getSpec().getConnection()),
                         Stream.concat(pod.stream(), podsOfSnapshots()).toList());
-                survey = new Survey(servers, executor, pods.values(), chosen.port(), connections.read(namespace, chosen));
+                survey = new Survey(servers, executor, pods.values(), chosen.port(), connections.read(namespace, chosen), silent);
             } catch (InvalidConnection e) {
                 survey = new Survey(servers, executor, List.of(), 0, ConnectionSettings.PLAIN);
                 return Optional.of(new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage()));
@@ -199,8 +206,11 @@ public final class Observer {
         }
 
         private void ask() {
-            survey.ask(pod.stream().toList());
-            survey.ask(rememberedPods());
+            // a pod that is still down costs a timeout, and so do the others on its worker: they are waited for together
+            boolean down = begun().flatMap(Snapshot::placement).filter(Placement::wasDown).isPresent()
+                    && pod.filter(PodFacts::ready).isEmpty();
+            survey.ask(Stream.concat(pod.stream(), podsOfSnapshots().filter(p -> down)).toList());
+            survey.ask(down ? List.of() : rememberedPods());
             survey.follow();
             survey.askMembers(podsOfSnapshots().toList());
             survey.follow();

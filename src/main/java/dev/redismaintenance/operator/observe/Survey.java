@@ -55,6 +55,7 @@ final class Survey {
     private final Collection<PodFacts> pods;
     private final int port;
     private final ConnectionSettings settings;
+    private final SilentAddresses silentAddresses;
     /** Every node names every other: who is where is looked for once. */
     private final Map<String, List<PodFacts>> places = new HashMap<>();
     private final Map<String, Asked> asked = new LinkedHashMap<>();
@@ -81,6 +82,12 @@ final class Survey {
 
     /** @param port of those of which no other is known */
     Survey(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings) {
+        this(servers, executor, pods, port, settings, new SilentAddresses());
+    }
+
+    Survey(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings,
+            SilentAddresses silentAddresses) {
+        this.silentAddresses = silentAddresses;
         this.servers = servers;
         this.executor = executor;
         this.pods = pods;
@@ -341,7 +348,8 @@ final class Survey {
         Optional<ServerException> error = Optional.empty();
         for (Endpoint place : places) {
             try {
-                NodeReport report = q.stranger() ? ServerIdentifier.of(servers, place) : servers.report(place);
+                NodeReport report = silentAddresses.ask(place,
+                        () -> q.stranger() ? ServerIdentifier.of(servers, place) : servers.report(place));
                 if (place.equals(first) || q.expected().filter(id -> !id.equals(report.id())).isEmpty()) {
                     return new Asked(Probe.answered(q.pod(), report), place, Optional.empty());
                 }
