@@ -119,6 +119,73 @@ class CensusTest {
         assertEquals(List.of("web"), found.ignored());
     }
 
+    @Test
+    void an_unrelated_server_with_a_password_is_refused_with_the_annotation_that_leaves_it_out() throws Exception {
+        pods.addAll(List.of(pod("a-0", "10.0.0.1", "worker-1", "a", RUNS), pod("queue", "10.0.0.4", NODE, "queue", RUNS)));
+        listen("10.0.0.1:6379", row(1, "10.0.0.1", "master"), row(2, "10.0.0.2", "master"));
+        locked.add("10.0.0.4:6379");
+
+        String told = found(null).troubles().get("queue").message();
+        assertTrue(told.startsWith("no known cluster lists this pod") && told.contains("redis-maintenance.dev/ignore: \"true\""), told);
+
+        annotate("queue");
+        assertEquals(new Census.Found(List.of(), Map.of(), List.of("queue")), found(null));
+    }
+
+    @Test
+    void the_annotation_also_leaves_out_a_silent_server_in_a_namespace_without_a_cluster() throws Exception {
+        pods.add(pod("queue", "10.0.0.4", NODE, "queue", RUNS));
+        silent.add("10.0.0.4:6379");
+        assertTrue(found(null).troubles().get("queue").message().contains("redis-maintenance.dev/ignore"));
+
+        annotate("queue");
+        assertEquals(new Census.Found(List.of(), Map.of(), List.of("queue")), found(null));
+    }
+
+    @Test
+    void the_annotation_hides_no_pod_that_answers_as_a_member_or_that_a_cluster_lists() throws Exception {
+        pods.addAll(List.of(pod("a-0", "10.0.0.1", NODE, "a", RUNS), pod("locked", "10.0.0.2", NODE, "b", RUNS),
+                pod("silent", "10.0.0.3", NODE, "c", RUNS)));
+        listen("10.0.0.1:6379", row(1, "10.0.0.1", "master"), row(2, "10.0.0.2", "master"), row(3, "10.0.0.3", "master"));
+        locked.add("10.0.0.2:6379");
+        silent.add("10.0.0.3:6379");
+        List.of("a-0", "locked", "silent").forEach(this::annotate);
+
+        Census.Found found = found(null);
+
+        assertEquals(List.of("a-0", "silent"), found.nodes());
+        assertEquals(Set.of("locked"), found.troubles().keySet());
+    }
+
+    @Test
+    void the_annotation_hides_no_pod_whose_controller_has_a_member_or_another_unreadable_pod_without_it() throws Exception {
+        pods.addAll(List.of(pod("a-0", "10.0.0.1", "worker-1", "a", RUNS), pod("a-1", "10.0.0.2", NODE, "a", RUNS),
+                pod("b-0", "10.0.0.3", "worker-1", "b", RUNS), pod("b-1", "10.0.0.4", NODE, "b", RUNS)));
+        listen("10.0.0.1:6379", row(1, "10.0.0.1", "master"), row(2, "192.0.2.2", "master"));
+        locked.addAll(List.of("10.0.0.2:6379", "10.0.0.3:6379", "10.0.0.4:6379"));
+        List.of("a-1", "b-1").forEach(this::annotate);
+
+        assertEquals(Set.of("a-1", "b-1"), found(null).troubles().keySet());
+    }
+
+    @Test
+    void a_silent_pod_is_refused_with_the_error_of_its_siblings_if_no_server_can_be_read() throws Exception {
+        pods.addAll(List.of(pod("a-0", "10.0.0.1", "worker-1", "a", RUNS), pod("a-1", "10.0.0.2", NODE, "a", RUNS)));
+        locked.add("10.0.0.1:6379");
+        silent.add("10.0.0.2:6379");
+
+        String told = found(null).troubles().get("a-1").message();
+
+        assertTrue(told.contains("In pod a-0: 10.0.0.1:6379 demands a password"), told);
+    }
+
+    private void annotate(String name) {
+        pods.replaceAll(p -> !p.name().equals(name) ? p : new PodFacts(name, p.uid(), p.ip(), p.kubernetesNode(), p.zone(), false, true,
+                true, false, List.of(), Optional.empty(), 0, Optional.empty(), p.inService(), new Reach(List.of(), p.reach().controller(),
+                p.reach().listening(), false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, true),
+                Optional.empty()));
+    }
+
     private Census.Found found(Integer port) throws Exception {
         NodeMaintenance resource = new NodeMaintenance();
         resource.setMetadata(new ObjectMeta());
