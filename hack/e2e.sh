@@ -15,7 +15,7 @@ fi
 hack/cluster/cluster.sh check
 export E2E_OPERATOR_IMAGE=${E2E_OPERATOR_IMAGE:-localhost/redis-maintenance-operator:e2e}
 export E2E_SERVER_IMAGES=${E2E_SERVER_IMAGES:-valkey/valkey:8.1 valkey/valkey:9.1}
-export E2E_STORIES=${E2E_STORIES:-machine rolling} E2E_POWER=$PWD/hack/cluster/node.sh E2E_DISPOSABLE=true CLUSTER_KEEP=${E2E_KEEP:-false}
+export E2E_STORIES=${E2E_STORIES:-machine rolling sick} E2E_POWER=$PWD/hack/cluster/node.sh E2E_DISPOSABLE=true CLUSTER_KEEP=${E2E_KEEP:-false}
 if [ -z "${E2E_IMAGE_TAR:-}" ]; then
   E2E_IMAGE_TAR=target/image.tar
   IMAGE_NAME=$E2E_OPERATOR_IMAGE IMAGE_TAR=$E2E_IMAGE_TAR hack/image.sh

@@ -25,16 +25,19 @@ public final class E2e {
         Options options = Options.fromEnvironment();
         Results results;
         List<String> failures;
+        List<SickResult> sick;
         try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
             results = e2e.told(client, options);
+            sick = e2e.sick(client, options);
             failures = e2e.failures;
             installation.show();
         }
-        Files.writeString(Options.TABLE, results.text());
-        System.out.println("\n" + results.text());
+        String text = results.text() + SickResult.table(sick);
+        Files.writeString(Options.TABLE, text);
+        System.out.println("\n" + text);
         failures.forEach(failure -> System.out.println("failed: " + failure));
-        boolean good = failures.isEmpty() && results.good();
+        boolean good = failures.isEmpty() && results.good() && sick.stream().allMatch(SickResult::good);
         if (good && options.write()) {
             Pages.write(results, options.unrelated());
         }
@@ -48,6 +51,11 @@ public final class E2e {
                 trials.stream().flatMap(trial -> tried(trial,
                 () -> new Story(client, options, trial, "cache-" + (trials.indexOf(trial) + 1)).run()).stream()).toList(),
                 rolls.stream().flatMap(roll -> tried(roll, () -> new RollingScenario(client, options, roll).run()).stream()).toList());
+    }
+
+    private List<SickResult> sick(KubernetesClient client, Options options) {
+        return SickTrial.all(options).stream()
+                .flatMap(trial -> tried(trial, () -> new SickScenario(client, options, trial).run()).stream()).toList();
     }
 
     private <R> Optional<R> tried(Object what, Supplier<R> story) {

@@ -145,7 +145,7 @@ final class RollingScenario {
     }
 
     /** Returns the schedulable Nodes. The client runs on another Node. */
-    private static List<String> machines(KubernetesClient client) {
+    static List<String> machines(KubernetesClient client) {
         List<Node> nodes = client.nodes().list().getItems();
         List<String> machines = nodes.stream()
                 .filter(node -> !Boolean.TRUE.equals(node.getSpec().getUnschedulable())

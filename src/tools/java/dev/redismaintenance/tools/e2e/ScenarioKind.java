@@ -5,5 +5,7 @@ enum ScenarioKind {
     /** Services one worker in each {@link Trial}. */
     MACHINE,
     /** Services every worker in turn in each {@link RollingTrial}. */
-    ROLLING
+    ROLLING,
+    /** Drains a worker on which servers are down in each {@link SickTrial}. */
+    SICK
 }
