@@ -2,6 +2,7 @@ package dev.redismaintenance.server;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Usage;
 import java.util.List;
 
 /**
@@ -28,6 +29,12 @@ public interface Servers {
     /** What this account may not do of what maintenance needs; nothing is run. */
     Denied denied(Endpoint server) throws ServerException;
 
+    /** Returns those of the users and modules that clients use. It lists all clients if a user is asked about, which can take a while. */
+    Usage usage(Endpoint server, Usage asked) throws ServerException;
+
+    /** Copies one function library with {@code FUNCTION LOAD}. A library of that name on the target stays as it is. */
+    void copyLibrary(Endpoint from, Endpoint to, String name) throws ServerException;
+
     /** {@code CLUSTER FAILOVER} on a replica. The reply proves only that the server has begun. */
     void failover(Endpoint replica) throws ServerException;
 
@@ -37,7 +44,7 @@ public interface Servers {
     /**
      * Makes a replica an empty primary that stays a member or can be met again: {@code CLUSTER REPLICATE NO ONE} where the
      * server has it, else {@code CLUSTER RESET SOFT}, which keeps its id. An empty primary is left as it is; one that owns slots
-     * is refused.
+     * is refused. Both commands delete the function libraries with the keys.
      */
     void letGo(Endpoint replica) throws ServerException;
 

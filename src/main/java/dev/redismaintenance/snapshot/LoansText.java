@@ -7,13 +7,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The loans beside a snapshot as one line: {@code <spare>=<former primary or nothing>}, comma-separated; and back. */
+/**
+ * The loans beside a snapshot as one line: {@code <spare>=<former primary or nothing>}, comma-separated; and back. Each function library of
+ * the spare follows as {@code +<name>}. The servers allow only letters, digits and underscores in such a name.
+ */
 public final class LoansText {
     private LoansText() {
     }
 
     public static String write(List<Loan> loans) {
-        return loans.stream().map(l -> l.spare() + "=" + l.former().map(NodeId::value).orElse("")).collect(Collectors.joining(","));
+        return loans.stream().map(l -> l.spare() + "=" + l.former().map(NodeId::value).orElse("")
+                + l.libraries().stream().map(name -> "+" + name).collect(Collectors.joining())).collect(Collectors.joining(","));
     }
 
     public static List<Loan> read(String text) {
@@ -23,8 +27,14 @@ public final class LoansText {
                 if (eq < 0) {
                     throw new IllegalArgumentException(part);
                 }
-                String former = part.substring(eq + 1);
-                return new Loan(new NodeId(part.substring(0, eq)), former.isEmpty() ? Optional.empty() : Optional.of(new NodeId(former)));
+                List<String> words = List.of(part.substring(eq + 1).split("\\+", -1));
+                String former = words.get(0);
+                List<String> libraries = words.subList(1, words.size());
+                if (!libraries.stream().allMatch(name -> name.matches("\\w+"))) {
+                    throw new IllegalArgumentException(part);
+                }
+                return new Loan(new NodeId(part.substring(0, eq)), former.isEmpty() ? Optional.empty() : Optional.of(new NodeId(former)),
+                        libraries);
             }).toList();
         } catch (IllegalArgumentException e) {
             throw new UnreadableSnapshot("not a note of the spares that are lent: " + e.getMessage());

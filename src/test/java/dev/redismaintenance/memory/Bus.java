@@ -251,6 +251,8 @@ final class Bus {
     void follow(MemoryNode node, NodeId primary, boolean fullSync) {
         node.become(Role.REPLICA, Optional.of(primary), SlotRanges.NONE, node.epoch(), now);
         node.openSlots.clear();
+        node.libraries.clear();
+        node(primary).ifPresent(source -> node.libraries.putAll(source.libraries));
         if (fullSync) {
             node.data.clear();
             node.offset = 0;

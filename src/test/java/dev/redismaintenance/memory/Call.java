@@ -10,7 +10,7 @@ public record Call(String what, String host, List<String> arguments) {
 
     /** It asks for a change, whether or not it was granted. */
     public boolean changes() {
-        return !List.of("report", "denied", "keysInSlot", "count", "owned", "way").contains(what);
+        return !List.of("report", "denied", "usage", "keysInSlot", "count", "owned", "way").contains(what);
     }
 
     @Override

@@ -7,9 +7,12 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.node.OptionalPermission;
+import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.node.ReplicaLink;
 import dev.redismaintenance.cluster.node.Replication;
 import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.node.Usage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What one server answers to {@code INFO}, {@code CONFIG GET} and {@code CLUSTER NODES}: the cluster in its own eyes. */
 final class Eyes {
@@ -36,7 +41,16 @@ final class Eyes {
                 node.loading > 0, replication(node), new Memory(node.role() == Role.PRIMARY ? node.slots()
                 .count() * InMemoryCluster.BYTES_PER_SLOT : node.data.size() * 1000L, node.usedMemory, node.memoryLimit,
                         settings.getOrDefault(Setting.MAXMEMORY_POLICY, "").startsWith("allkeys-") ? 1 : 0), settings, rows(node),
-                node.flavour.way(), List.of(), node.persistence);
+                node.flavour.way(), List.of(), node.persistence, profile(node));
+    }
+
+    private static Profile profile(MemoryNode node) {
+        Set<OptionalPermission> denied = node.denied.isEmpty() ? Set.of()
+                : Stream.of(OptionalPermission.values()).filter(p -> node.denied.contains(p.right())).collect(Collectors.toSet());
+        return new Profile(Optional.of(node.users).filter(users -> !denied.contains(OptionalPermission.ACL_USERS)), node.modules,
+                node.connections, node.data.isEmpty() ? 0 : 1, !node.settings.getOrDefault("masterauth", "").isEmpty(),
+                Optional.of(node.libraries).filter(all -> all.isEmpty() || !denied.contains(OptionalPermission.FUNCTION_LIST)), denied,
+                Usage.NONE);
     }
 
     private boolean stateOk(MemoryNode node) {

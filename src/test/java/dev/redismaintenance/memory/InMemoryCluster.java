@@ -4,8 +4,10 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.OptionalPermission;
 import dev.redismaintenance.cluster.node.Persistence;
 import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.node.Usage;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
@@ -19,10 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A Redis or Valkey cluster in memory. Servers are found by the IP of their pod; what they do follows the measurements on real
@@ -96,7 +101,25 @@ public final class InMemoryCluster implements Servers {
 
     @Override
     public synchronized Denied denied(Endpoint server) throws ServerException {
-        return new Denied(List.copyOf(reach("denied", server).denied), List.of());
+        Set<String> needed = new TreeSet<>(reach("denied", server).denied);
+        Stream.of(OptionalPermission.values()).map(OptionalPermission::right).forEach(needed::remove);
+        return new Denied(List.copyOf(needed), List.of());
+    }
+
+    @Override
+    public synchronized Usage usage(Endpoint server, Usage asked) throws ServerException {
+        MemoryNode node = reach("usage", server);
+        return new Usage(asked.users().stream().filter(node.inUse::contains).collect(Collectors.toSet()),
+                asked.modules().stream().filter(node.inUse::contains).collect(Collectors.toSet()));
+    }
+
+    @Override
+    public synchronized void copyLibrary(Endpoint from, Endpoint to, String name) throws ServerException {
+        MemoryNode target = permitted(reach("copyLibrary", to, name), "function|load");
+        if (target.role() != Role.PRIMARY) {
+            throw new ServerException(Kind.Refused, "READONLY You can't write against a read only replica.");
+        }
+        bus.at(from.host()).map(source -> source.libraries.get(name)).ifPresent(code -> target.libraries.putIfAbsent(name, code));
     }
 
     @Override
@@ -142,6 +165,7 @@ public final class InMemoryCluster implements Servers {
             return;
         }
         saveNodes(node, replica);
+        node.libraries.clear();
         node.data.clear();
         node.offset = 0;
         node.syncLeft = 0;
@@ -251,7 +275,7 @@ public final class InMemoryCluster implements Servers {
         MemoryNode node = reach("count", server);
         Map<Integer, Inventory.Content> content = new HashMap<>();
         slots.stream().forEach(slot -> content.put(slot, new Inventory.Content(node.data.containsKey(slot) ? 1 : 0, BYTES_PER_SLOT)));
-        return new Inventory(id, slots, content, true, List.copyOf(node.bigKeys), node.libraries);
+        return new Inventory(id, slots, content, true, List.copyOf(node.bigKeys), node.libraries.keySet());
     }
 
     /** {@code IMPORTING} on the target, {@code MIGRATING} on the source; again is no error. */
@@ -287,6 +311,9 @@ public final class InMemoryCluster implements Servers {
         room(target, slots);
         rules.takesSlots(target, slots.count() * BYTES_PER_SLOT);
         rules.forks(source);
+        if (source.flavour.way().bringsLibraries()) {
+            source.libraries.forEach(target.libraries::putIfAbsent);
+        }
         source.data.keySet().stream().filter(slots::contains).toList().forEach(slot -> target.data.put(slot, source.data.remove(slot)));
         give(source, target, slots);
     }
@@ -551,6 +578,8 @@ public final class InMemoryCluster implements Servers {
         node.syncLeft = 0;
         node.linkCut = false;
         node.lag = 0;
+        node.users.clear();
+        node.inUse.clear();
         node.settings.clear();
         node.settings.putAll(node.config);
         node.pausedUntil = bus.now() + Timing.WRITABLE_DELAY + bus.timing.gossip();
@@ -638,7 +667,46 @@ public final class InMemoryCluster implements Servers {
 
     /** {@code FUNCTION LOAD}. */
     public synchronized void loadLibrary(String pod, String name) {
-        bus.named(pod).libraries.add(name);
+        loadLibrary(pod, name, "code");
+    }
+
+    /** It reaches the replicas too. */
+    public synchronized void loadLibrary(String pod, String name, String code) {
+        bus.named(pod).libraries.put(name, code);
+        replicas.of(bus.named(pod)).forEach(replica -> replica.libraries.put(name, code));
+    }
+
+    public synchronized void deleteLibrary(String pod, String name) {
+        bus.named(pod).libraries.remove(name);
+        replicas.of(bus.named(pod)).forEach(replica -> replica.libraries.remove(name));
+    }
+
+    /** The code of its libraries, by name. */
+    public synchronized Map<String, String> libraries(String pod) {
+        return Map.copyOf(bus.named(pod).libraries);
+    }
+
+    /** {@code ACL SETUSER}. */
+    public synchronized void createUser(String user, String... pods) {
+        Stream.of(pods).forEach(pod -> bus.named(pod).users.add(user));
+    }
+
+    public synchronized void loadModule(String module, String... pods) {
+        Stream.of(pods).forEach(pod -> bus.named(pod).modules.add(module));
+    }
+
+    /** Clients log in with this user, or call commands of this module. */
+    public synchronized void clientsUse(String userOrModule, String... pods) {
+        Stream.of(pods).forEach(pod -> bus.named(pod).inUse.add(userOrModule));
+    }
+
+    public synchronized void connections(String pod, long count) {
+        bus.named(pod).connections = count;
+    }
+
+    /** The child process of its background save was killed. */
+    public synchronized void failSave(String pod) {
+        bus.named(pod).persistence = Persistence.of(Optional.of("err"), Optional.empty(), true);
     }
 
     /** A key that will block for so long is among its data. */

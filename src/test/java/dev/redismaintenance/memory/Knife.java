@@ -2,6 +2,7 @@ package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Usage;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -25,6 +26,16 @@ public final class Knife implements Servers {
     @Override
     public Denied denied(Endpoint server) throws ServerException {
         return cut("denied " + server, () -> servers.denied(server));
+    }
+
+    @Override
+    public Usage usage(Endpoint server, Usage asked) throws ServerException {
+        return cut("usage " + server, () -> servers.usage(server, asked));
+    }
+
+    @Override
+    public void copyLibrary(Endpoint from, Endpoint to, String name) throws ServerException {
+        change("copyLibrary " + to + " " + name, () -> servers.copyLibrary(from, to, name));
     }
 
     @Override

@@ -31,7 +31,14 @@ final class MemoryNode {
     final Map<Integer, Long> data = new HashMap<>();
     final Set<String> openSlots = new TreeSet<>();
     final Set<String> denied = new TreeSet<>();
-    final Set<String> libraries = new TreeSet<>();
+    /** The code of its function libraries, by name. */
+    final Map<String, String> libraries = new TreeMap<>();
+    /** Those that were created at run time; a restart loses them. */
+    final Set<String> users = new TreeSet<>();
+    final Set<String> modules = new TreeSet<>();
+    /** The users and modules that clients use. */
+    final Set<String> inUse = new TreeSet<>();
+    long connections;
     final List<dev.redismaintenance.cluster.slots.BigKey> bigKeys = new ArrayList<>();
 
     NodeId id;

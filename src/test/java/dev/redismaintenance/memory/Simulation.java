@@ -391,6 +391,10 @@ public final class Simulation {
             cluster.replicate(endpoint(replicate.node()), replicate.primary());
         } else if (step instanceof Step.LetGo letGo) {
             cluster.letGo(endpoint(letGo.node()));
+        } else if (step instanceof Step.CopyFunctions copy) {
+            for (String name : copy.libraries()) {
+                cluster.copyLibrary(endpoint(copy.from()), endpoint(copy.to()), name);
+            }
         } else if (step instanceof Step.Meet meet) {
             cluster.meet(endpoint(meet.via()), meet.host(), meet.port(), meet.busPort());
         }

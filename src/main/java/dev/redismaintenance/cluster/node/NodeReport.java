@@ -24,10 +24,11 @@ import java.util.TreeMap;
  * @param way          how it lets slots move
  * @param jobs         atomic migrations that it tells of, ended ones included
  * @param persistence  whether it can write to its disk
+ * @param profile      its users, modules and function libraries
  */
 public record NodeReport(String flavour, String version, String runId, boolean stateOk, long currentEpoch, long keys,
                          boolean loading, Replication replication, Memory memory, Map<String, String> settings,
-                         List<NodeRow> rows, MoveWay way, List<SlotJob> jobs, Persistence persistence) {
+                         List<NodeRow> rows, MoveWay way, List<SlotJob> jobs, Persistence persistence, Profile profile) {
     public NodeReport {
         settings = Map.copyOf(settings);
         rows = Rows.of(rows);
@@ -41,24 +42,36 @@ public record NodeReport(String flavour, String version, String runId, boolean s
                 Persistence.SOUND);
     }
 
+    public NodeReport(String flavour, String version, String runId, boolean stateOk, long currentEpoch, long keys, boolean loading,
+                      Replication replication, Memory memory, Map<String, String> settings, List<NodeRow> rows, MoveWay way,
+                      List<SlotJob> jobs, Persistence persistence) {
+        this(flavour, version, runId, stateOk, currentEpoch, keys, loading, replication, memory, settings, rows, way, jobs, persistence,
+                Profile.PLAIN);
+    }
+
+    public NodeReport with(Profile other) {
+        return new NodeReport(flavour, version, runId, stateOk, currentEpoch, keys, loading, replication, memory, settings, rows, way, jobs,
+                persistence, other);
+    }
+
     /** The same server with another value of a setting. */
     public NodeReport with(String setting, String value) {
         Map<String, String> changed = new TreeMap<>(settings);
         changed.put(setting, value);
         return new NodeReport(flavour, version, runId, stateOk, currentEpoch, keys, loading, replication, memory, changed, rows, way, jobs,
-                persistence);
+                persistence, profile);
     }
 
     /** The same server with so many keys. */
     public NodeReport with(long newKeys) {
         return new NodeReport(flavour, version, runId, stateOk, currentEpoch, newKeys, loading, replication, memory, settings, rows, way,
-                jobs, persistence);
+                jobs, persistence, profile);
     }
 
     /** The same server, of which something else is known about its disk. */
     public NodeReport with(Persistence known) {
         return new NodeReport(flavour, version, runId, stateOk, currentEpoch, keys, loading, replication, memory, settings, rows, way, jobs,
-                known);
+                known, profile);
     }
 
     /** The same server once it has learnt its own address. */
@@ -69,7 +82,7 @@ public record NodeReport(String flavour, String version, String runId, boolean s
     /** The same server once it takes the cluster for in order. */
     public NodeReport inOrder() {
         return new NodeReport(flavour, version, runId, true, currentEpoch, keys, loading, replication, memory, settings, rows, way, jobs,
-                persistence);
+                persistence, profile);
     }
 
     public Rows lines() {
@@ -82,7 +95,7 @@ public record NodeReport(String flavour, String version, String runId, boolean s
 
     public NodeReport with(Replication newReplication, List<NodeRow> newRows) {
         return new NodeReport(flavour, version, runId, stateOk, currentEpoch, keys, loading, newReplication, memory, settings, newRows, way,
-                jobs, persistence);
+                jobs, persistence, profile);
     }
 
     /** Its own line. */

@@ -11,6 +11,7 @@ import java.util.Optional;
 public record Persistence(Optional<String> trouble, boolean ended) {
     public static final Persistence SOUND = new Persistence(Optional.empty(), false);
     private static final String FAILED = "err";
+    private static final String LAST_SAVE = "rdb_last_bgsave_status:";
 
     /**
      * Follows {@code writeCommandsDeniedByDiskError} in the servers' code. A server accepts writes after a failed save if it has no save
@@ -24,11 +25,16 @@ public record Persistence(Optional<String> trouble, boolean ended) {
         if (lastAppend.filter(FAILED::equals).isPresent()) {
             return failed("aof_last_write_status:");
         }
-        return stopsWrites && lastSave.filter(FAILED::equals).isPresent() ? failed("rdb_last_bgsave_status:") : SOUND;
+        return stopsWrites && lastSave.filter(FAILED::equals).isPresent() ? failed(LAST_SAVE) : SOUND;
     }
 
     private static Persistence failed(String field) {
         return new Persistence(Optional.of(field + FAILED), false);
+    }
+
+    /** The status is also {@code err} if the child process was killed, as for lack of memory ({@code backgroundSaveDoneHandlerDisk}). */
+    public boolean saveFailed() {
+        return trouble.filter(field -> field.startsWith(LAST_SAVE)).isPresent();
     }
 
     public Persistence thatEnded() {

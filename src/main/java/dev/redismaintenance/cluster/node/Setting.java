@@ -49,6 +49,21 @@ public final class Setting {
     /** {@code yes}: statistics by slot are kept; see {@code plan.KnownBugs}. */
     public static final String SLOT_STATS = "cluster-slot-stats-enabled";
 
+    public static final String MAX_CLIENTS = "maxclients";
+    public static final String KEYSPACE_EVENTS = "notify-keyspace-events";
+    public static final String APPEND_ONLY = "appendonly";
+    public static final String APPEND_FSYNC = "appendfsync";
+    /** The number of databases in cluster mode; Valkey 9. */
+    public static final String CLUSTER_DATABASES = "cluster-databases";
+    public static final String OUTPUT_BUFFER_LIMIT = "client-output-buffer-limit";
+    /** The user with which a replica logs in at its primary. Valkey also knows it by this older name. */
+    public static final String PRIMARY_USER = "masteruser";
+    /** Limits on clients, as numbers for which 0 means that there is no limit. */
+    public static final List<String> CLIENT_LIMITS = List.of("proto-max-bulk-len", "client-query-buffer-limit", "timeout");
+    /** Other settings that clients notice, whichever way they differ. */
+    public static final List<String> NOTICED = List.of("maxmemory-clients", REQUIRE_FULL_COVERAGE, "cluster-allow-reads-when-down",
+            "cluster-preferred-endpoint-type", "tls-auth-clients", MIN_REPLICAS_TO_WRITE);
+
     /** Those that maintenance may change, hence records and puts back. */
     public static final List<String> CHANGED = List.of(ALLOW_REPLICA_MIGRATION, HANDOVER_BYTES, PAST_MIGRATIONS);
     /** What earlier versions gave, to settings that are no longer changed. Their snapshots say what is to be put back. */
@@ -63,7 +78,9 @@ public final class Setting {
     public static final List<String> READ = Stream.of(PUT_BACK,
             List.of(MIN_REPLICAS_TO_WRITE, ANNOUNCE_IP, MAXMEMORY_POLICY, IO_THREADS, REQUIRE_FULL_COVERAGE, SLOT_STATS, SAVE, STOP_WRITES,
                     FAILOVER_TIMEOUT, TLS_REPLICATION),
-            ANNOUNCE_CLIENT_IPS).flatMap(List::stream).toList();
+            ANNOUNCE_CLIENT_IPS, CLIENT_LIMITS, NOTICED,
+            List.of(MAX_CLIENTS, KEYSPACE_EVENTS, APPEND_ONLY, APPEND_FSYNC, CLUSTER_DATABASES, OUTPUT_BUFFER_LIMIT, PRIMARY_USER))
+            .flatMap(List::stream).distinct().toList();
 
     private Setting() {
     }

@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.GossipState;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import java.util.Optional;
 
@@ -64,6 +65,30 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
     /** By what it shows that it cannot write to its disk. */
     public Optional<String> diskTrouble() {
         return report.flatMap(r -> r.persistence().trouble());
+    }
+
+    /** Returns whether it refuses writes because of a failed background save, which need not be the fault of its disk. */
+    public boolean saveFailed() {
+        return report.filter(r -> r.persistence().saveFailed()).isPresent();
+    }
+
+    /** Returns why it refuses writes, or would as a primary, as a clause that follows its name. */
+    public Optional<String> writeFailure() {
+        return diskTrouble().map(shown -> (saveFailed() ? "failed its last background save" : "cannot write to the disk of pod " + name())
+                + " (" + shown + ")");
+    }
+
+    /** Returns the next step after a {@link #writeFailure}, as a clause that follows a colon. */
+    public String writeRepair() {
+        return saveFailed() ? "check its log for a lack of disk space or memory, repair that, and run BGSAVE on it" : "free space there";
+    }
+
+    public Optional<Profile> profile() {
+        return report.map(NodeReport::profile);
+    }
+
+    public Optional<String> setting(String name) {
+        return report.flatMap(r -> r.setting(name));
     }
 
     /** A replica whose initial copy is over and whose link is up, however far it lags. */

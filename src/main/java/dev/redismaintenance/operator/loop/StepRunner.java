@@ -92,6 +92,8 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             noting(s.node(), seen, known, now, server -> servers.replicate(server, s.primary()));
         } else if (step instanceof Step.LetGo s) {
             noting(s.node(), seen, known, now, servers::letGo);
+        } else if (step instanceof Step.CopyFunctions s) {
+            forEach(s.libraries(), name -> servers.copyLibrary(endpoint(seen, s.from()), endpoint(seen, s.to()), name));
         } else if (step instanceof Step.Meet s) {
             meet(s, seen);
         } else {

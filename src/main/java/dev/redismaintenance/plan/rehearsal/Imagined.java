@@ -3,6 +3,7 @@ package dev.redismaintenance.plan.rehearsal;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
@@ -74,6 +75,8 @@ final class Imagined {
             return changed(s.view().afterReplicate(r.node(), Optional.of(r.primary())), r.node());
         } else if (step instanceof Step.LetGo l) {
             return letGo(l.node());
+        } else if (step instanceof Step.CopyFunctions c) {
+            return s.with(s.view().withReport(c.to(), r -> withLibraries(r, c)));
         } else if (step instanceof Step.MoveSlots m) {
             return moved(m.transfers());
         } else if (step instanceof Step.Adopt a) {
@@ -103,9 +106,17 @@ final class Imagined {
 
     /** A server that migrates slots by itself can let go as a member (Valkey 9, REPLICATE NO ONE); all others forget the cluster. */
     private Situation letGo(NodeId node) {
-        ClusterView empty = s.view().afterReplicate(node, Optional.empty()).withReport(node, r -> r.with(0));
+        ClusterView empty = s.view().afterReplicate(node, Optional.empty()).withReport(node, r -> r.with(0))
+                .withReport(node, r -> r.with(r.profile().withLibraries(Optional.of(Map.of()))));
         boolean stays = s.view().member(node).flatMap(Member::report).filter(NodeReport::letsGoAsMember).isPresent();
         return s.with(Redescribed.of(s.view(), stays ? empty.settled(node) : empty.isolated(node)));
+    }
+
+    private NodeReport withLibraries(NodeReport target, Step.CopyFunctions copy) {
+        Map<String, String> source = s.view().member(copy.from()).flatMap(Member::profile).flatMap(Profile::libraries).orElseThrow();
+        Map<String, String> libraries = new HashMap<>(target.profile().libraries().orElseThrow());
+        copy.libraries().forEach(name -> libraries.put(name, source.get(name)));
+        return target.with(target.profile().withLibraries(Optional.of(libraries)));
     }
 
     private Situation changed(ClusterView after, NodeId node) {

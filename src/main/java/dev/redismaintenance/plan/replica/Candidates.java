@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
  * Which replica should take over from this primary?
  *
  * <p>Eligible is a replica of it on an available node that is counted on, and that could serve the shard ({@link TakeoverChecks},
- * {@link Room}). Among those: in sync first, then one whose machine is neither cordoned nor asked for, another machine, the same version,
+ * {@link Room}, {@link Mismatches}). Among those: in sync first, then one that has the users, modules and settings of the primary, then
+ * one whose machine is neither cordoned nor asked for, another machine, the same version,
  * another zone, the least lag, and by id so that the answer is always the same. A spare that another maintenance has lent comes last: it
  * has to go home.
  */
@@ -55,6 +56,7 @@ public final class Candidates {
                 .min(Comparator.comparing((Member m) -> !m.inSync())
                         .thenComparing(m -> !wished.test(m))
                         .thenComparing(m -> lent.contains(m.id()))
+                        .thenComparing(m -> Mismatches.exist(primary, m))
                         .thenComparing(m -> avoided.contains(m.id()))
                         .thenComparing(m -> m.onMachineOf(primary))
                         .thenComparing(m -> !TakeoverChecks.version(m).equals(TakeoverChecks.version(primary)))
@@ -111,7 +113,8 @@ public final class Candidates {
         if (TakeoverChecks.promotionDisabled(m, primary)) {
             return Optional.of("must not be promoted (" + Setting.REPLICA_NO_FAILOVER + " is yes)");
         }
-        return TakeoverChecks.cannotWrite(m).or(() -> Room.cannotServe(m, primary))
+        return TakeoverChecks.cannotWrite(m).map(why -> why + ": " + m.writeRepair())
+                .or(() -> Room.cannotServe(m, primary)).or(() -> Mismatches.obstacle(primary, m))
                 .or(() -> view.shardOf(primary.id()).filter(other -> !forGood && !TakeoverChecks.canReplicate(other, m)).findFirst()
                 .map(older -> "runs " + TakeoverChecks.version(m) + ", and " + older.name() + " with " + TakeoverChecks.version(older)
                         + " cannot load its data: update that one first, or set demoteNode: true if it returns updated"));
@@ -126,7 +129,7 @@ public final class Candidates {
             String message) {
         return notReady(s.view(), from, to).map(why -> Decisions.wait(Reason.WaitingForReplica, why))
                 .orElseGet(() -> Decisions.gated(s, s.view().afterHandover(from.id(), to.id()), away, Set.of(touched),
-                        new Step.Handover(from.id(), to.id()), reason, message));
+                        new Step.Handover(from.id(), to.id()), reason, message + TakeoverNotes.remarks(from, to)));
     }
 
     /**
@@ -145,7 +148,7 @@ public final class Candidates {
         if (!to.report().get().stateOk()) {
             return Optional.of(to.name() + " does not report a healthy cluster yet and would answer CLUSTERDOWN");
         }
-        Optional<String> lag = TakeoverChecks.cannotWrite(to)
+        Optional<String> lag = TakeoverChecks.cannotWrite(to).map(why -> why + ": " + to.writeRepair())
                 .or(() -> InSync.lacks(to.report().get(), from.report().get()).map(l -> l + cause(from, to)));
         if (lag.isPresent()) {
             return lag.map(l -> to.name() + " is not ready to take over: " + l);
@@ -172,7 +175,8 @@ public final class Candidates {
         if (!TakeoverChecks.canReplicate(to, from)) {
             return "; it runs " + TakeoverChecks.version(to) + " and cannot load a copy of " + TakeoverChecks.version(from) + ": update it";
         }
-        return TakeoverChecks.cannotWrite(from).map(why -> "; " + from.name() + " " + why + ": free space there").orElse("");
+        return TakeoverChecks.cannotWrite(from).map(why -> "; " + from.name() + " " + why + ": " + from.writeRepair())
+                .orElseGet(() -> PrimaryLogin.adviceIfDown(to, from));
     }
 
     /** The primary's list may name other addresses than anybody else does: then all that are alive have to be online for one to be. */

@@ -23,7 +23,8 @@ import java.util.Set;
  * replicas to leave their shards ({@code cluster-allow-replica-migration}). It can serve the shard,
  * and the primary could follow it ({@link TakeoverChecks}). It has room for the shard, and the primary has room to fork for the copy; so has the
  * primary to which it returns ({@link Room}). What another maintenance has lent is not lent again: it goes home when that one ends.
- * Empty primaries first, then one whose machine is neither cordoned nor asked for, another machine than the primary's, another zone, then
+ * It loses no function library by the copy ({@link SpareLibraries}), and lacks nothing that the shard needs ({@link Mismatches}).
+ * Those without any mismatch first, then empty primaries, then one whose machine is neither cordoned nor asked for, another machine than the primary's, another zone, then
  * by id.
  */
 final class Spares {
@@ -33,8 +34,11 @@ final class Spares {
     private final Set<NodeId> lent;
     private final Set<NodeId> avoided;
     private final Optional<Recorded> recorded;
+    private final boolean takesOver;
 
-    Spares(Situation s, Member primary, Set<NodeId> gone) {
+    /** @param takesOver the spare is to become the primary, not only a replica */
+    Spares(Situation s, Member primary, Set<NodeId> gone, boolean takesOver) {
+        this.takesOver = takesOver;
         this.view = s.view();
         this.primary = primary;
         this.gone = gone;
@@ -46,20 +50,43 @@ final class Spares {
     /** The spare, as the loan to be recorded. */
     Optional<Loan> best() {
         return view.all().stream().filter(this::fits)
-                .min(Comparator.comparing((Member m) -> m.role() == Role.REPLICA)
+                .min(Comparator.comparing((Member m) -> Mismatches.exist(primary, m))
+                        .thenComparing(m -> m.role() == Role.REPLICA)
                         .thenComparing(m -> avoided.contains(m.id()))
                         .thenComparing(m -> m.onMachineOf(primary))
                         .thenComparing(m -> m.pod().flatMap(PodFacts::zone).equals(primary.pod().flatMap(PodFacts::zone)))
                         .thenComparing(Member::id))
-                .map(m -> new Loan(m.id(), m.primary()));
+                .map(m -> new Loan(m.id(), m.primary(), SpareLibraries.toRestore(m)));
     }
 
     /** May a node that was lent before serve this primary: does it already, or could it still be chosen? */
     boolean serves(Member m) {
-        return m.replicaOf(primary.id()) ? m.available() && !gone.contains(m.id()) && able(m) : fits(m);
+        return m.replicaOf(primary.id()) ? m.available() && !gone.contains(m.id()) && able(m) && obstacle(m).isEmpty() : fits(m);
+    }
+
+    /** Returns the nodes that are no spare only because of what they have of their own, each with the reason and the next step. */
+    List<String> passedOver() {
+        return view.all().stream().filter(this::isFree).flatMap(m -> objection(m).map(why -> m.name() + " " + why).stream()).toList();
     }
 
     private boolean fits(Member m) {
+        return isFree(m) && objection(m).isEmpty();
+    }
+
+    /** A server cannot load a copy with keys of a module that it lacks, and no command tells whether there are such keys. */
+    private Optional<String> objection(Member m) {
+        Set<String> modules = primary.profile().flatMap(own -> m.profile().map(own::modulesMissingOn)).orElse(Set.of());
+        if (!modules.isEmpty()) {
+            return Optional.of("lacks " + Mismatches.named("module", modules) + " of " + primary.name() + ": load what is missing");
+        }
+        return SpareLibraries.atRisk(m, primary).or(() -> PrimaryLogin.doubt(m, primary)).or(() -> obstacle(m));
+    }
+
+    private Optional<String> obstacle(Member m) {
+        return takesOver ? Mismatches.obstacle(primary, m) : Optional.empty();
+    }
+
+    private boolean isFree(Member m) {
         if (!m.available() || gone.contains(m.id()) || lent.contains(m.id()) || m.id().equals(primary.id()) || m.replicaOf(primary.id())
                 || Room.cannotFork(primary).isPresent() || !able(m)) {
             return false;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What is still to be done until a spare is an in-sync replica of this primary, in place of (or beside) the node that goes?
@@ -24,6 +25,8 @@ import java.util.TreeSet;
  * </ol>
  */
 public final class StandIn {
+    private static final int MOST_TOLD = 3;
+
     private final Situation s;
     private final Member source;
     private final NodeId going;
@@ -43,7 +46,7 @@ public final class StandIn {
         this.going = going;
         this.away = away;
         this.gone = away.leaving();
-        this.spares = new Spares(s, source, gone);
+        this.spares = new Spares(s, source, gone, going.equals(source.id()));
         this.duty = duty;
     }
 
@@ -76,6 +79,11 @@ public final class StandIn {
         return lent().or(() -> spares.best().flatMap(l -> s.view().member(l.spare())));
     }
 
+    /** Returns why nodes without data were not chosen, as the end of a message; nothing if there are none. */
+    public String passedOver() {
+        return spares.passedOver().stream().limit(MOST_TOLD).map(why -> ". " + why).collect(Collectors.joining());
+    }
+
     /** The next step or wait; empty when a spare is in place, and also when there is none ({@link #lent()} tells which). */
     public Optional<Decision> next() {
         Optional<Member> lent = lent();
@@ -98,7 +106,8 @@ public final class StandIn {
                     spare.name() + " becomes a replica of " + source.name()));
         }
         return spare.inSync() ? Optional.empty()
-                : Optional.of(Decisions.wait(Reason.WaitingForReplica, spare.name() + " is not in sync with " + source.name() + " yet"));
+                : Optional.of(Decisions.wait(Reason.WaitingForReplica, spare.name() + " is not in sync with " + source.name() + " yet"
+                        + PrimaryLogin.adviceIfDown(spare, source)));
     }
 
     private Set<NodeId> touched(NodeId spare) {

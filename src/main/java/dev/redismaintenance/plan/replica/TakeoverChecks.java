@@ -17,7 +17,7 @@ public final class TakeoverChecks {
 
     /** Returns why the server refuses writes, or would as a primary. */
     public static Optional<String> cannotWrite(Member m) {
-        return m.diskTrouble().map(shown -> "cannot write to the disk of pod " + m.name() + " (" + shown + ")");
+        return m.writeFailure();
     }
 
     /** Returns whether promotion is disabled on the replica but not on its primary, as is usual for replicas at a second site. */
@@ -57,6 +57,8 @@ public final class TakeoverChecks {
             return Optional.of("runs " + version(taker) + ", which cannot read the keys of " + version(giver));
         }
         return cannotWrite(taker)
+                .map(why -> why + ": " + taker.writeRepair())
+                .or(() -> Mismatches.obstacle(giver, taker))
                 .or(() -> allowOneWay || readsSlotsOf(giver, taker)
                         ? Optional.empty()
                         : Optional.of("runs " + version(taker) + ", and " + giver.name() + " with " + version(giver)

@@ -20,7 +20,9 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotPlan;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.replica.Candidates;
+import dev.redismaintenance.plan.replica.Mismatches;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
+import dev.redismaintenance.plan.replica.TakeoverNotes;
 import dev.redismaintenance.plan.settings.MoveSetting;
 import dev.redismaintenance.plan.settings.Pin;
 import java.util.ArrayList;
@@ -123,19 +125,41 @@ public final class SlotsBack {
                     + ", which is not healthy").collect(Collectors.joining("; "))
                     + ". Fix this, name another snapshot in snapshotName, or set skipShardsRestore: true"));
         }
-        return unfit(missing).or(() -> count(missing)).or(() -> blocked(missing));
+        return unfit(missing).or(() -> mismatched(missing)).or(() -> count(missing)).or(() -> blocked(missing));
     }
 
     /** Before the first slot is opened: one that the node turns out not to be able to take would stay half-way. */
     private Optional<Decision> unfit(SlotRanges missing) {
         Member node = s.target().orElseThrow();
-        List<String> why = Stream.concat(TakeoverChecks.cannotWrite(node).stream().map(w -> node.name() + " " + w + ": free space there"),
+        List<String> why = Stream.concat(TakeoverChecks.cannotWrite(node).stream().map(w -> node.name() + " " + w + ": " + node.writeRepair()),
                 s.view().ownersOf(missing).stream().filter(m -> !TakeoverChecks.readsSlotsOf(node, m))
                         .map(m -> "slots " + m.slots().common(missing) + " are on " + m.name()
                         + ", which runs " + TakeoverChecks.version(m) + ", and " + node.name() + " with " + TakeoverChecks.version(node)
                                 + " cannot read its keys: update it")).toList();
         return why.isEmpty() ? Optional.empty()
                 : Optional.of(Decisions.refuse(Reason.CannotRestore, String.join("; ", why) + ", or set skipShardsRestore: true"));
+    }
+
+    /** The application would break, or the node would lose its functions for good. */
+    private Optional<Decision> mismatched(SlotRanges missing) {
+        Member node = s.target().orElseThrow();
+        return s.view().ownersOf(missing).stream().flatMap(giver -> obstacle(giver, node).stream()).findFirst()
+                .map(why -> node.name() + " " + why)
+                .or(() -> node.role() == Role.REPLICA && standIn(node).isEmpty() ? FunctionsBack.wouldBeLost(node) : Optional.empty())
+                .map(why -> Decisions.refuse(Reason.CannotRestore, why + ". Fix this, or set skipShardsRestore: true"));
+    }
+
+    private Optional<String> obstacle(Member giver, Member node) {
+        return hasOnlyOurs(giver) ? Mismatches.obstacle(giver, node) : Mismatches.obstacleBesideOwnSlots(s.view(), giver, node);
+    }
+
+    private boolean hasOnlyOurs(Member primary) {
+        return primary.voter() && primary.slots().minus(shard()).minus(s.guests()).isEmpty();
+    }
+
+    /** The node's primary, if a failover gives the node nothing but its own slots. */
+    private Optional<Member> standIn(Member node) {
+        return node.primary().flatMap(s.view()::member).filter(this::hasOnlyOurs);
     }
 
     /** After opening. Empty: the node has its slots again. */
@@ -169,7 +193,8 @@ public final class SlotsBack {
         List<String> movedOn = movedOn(transfers);
         return Optional.of(new Decision.Act(new Step.MoveSlots(transfers), Reason.TakingSlotsBack, "moving slots back: "
                 + LeftOpen.text(s, transfers)
-                + (movedOn.isEmpty() ? "" : "; someone else had moved these on: " + String.join(", ", movedOn)),
+                + (movedOn.isEmpty() ? "" : "; someone else had moved these on: " + String.join(", ", movedOn))
+                + TakeoverNotes.remarks(s.view(), transfers),
                 Decisions.askForSlots(s, plan(transfers), s.awayWithoutTarget(), Set.of(node.id()))));
     }
 
@@ -189,9 +214,8 @@ public final class SlotsBack {
     }
 
     private Decision primaryAgain(Member node) {
-        Optional<Member> primary = node.primary().flatMap(s.view()::member);
-        boolean onlyOurs = primary.filter(p -> p.voter() && p.slots().minus(shard()).minus(s.guests()).isEmpty()).isPresent();
-        if (onlyOurs) {
+        Optional<Member> primary = standIn(node);
+        if (primary.isPresent()) {
             Member p = primary.get();
             return Candidates.handOver(s, p, node, s.awayWithoutTarget(), node.id(), Reason.TakingSlotsBack,
                     "failing over the slots " + p.slots() + " from " + p.name() + " back to " + node.name());

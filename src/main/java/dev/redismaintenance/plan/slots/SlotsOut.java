@@ -24,7 +24,9 @@ import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotPlan;
 import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.replica.Mismatches;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
+import dev.redismaintenance.plan.replica.TakeoverNotes;
 import dev.redismaintenance.plan.settings.MoveSetting;
 import dev.redismaintenance.plan.settings.Pin;
 import java.time.Duration;
@@ -168,8 +170,13 @@ public final class SlotsOut {
         }
         boolean onlyForGood = !forGood && unable(true).size() < unable.size();
         return Optional.of(Decisions.refuse(Reason.NoEligibleTaker, "no other primary can take the slots of " + target.name() + ": "
-                + String.join("; ", unable.values()) + ". Update the older primaries first, or free disk space"
+                + String.join("; ", unable.values()) + (versionsDiffer(unable.keySet()) ? ". Update the older primaries first" : "")
                 + (onlyForGood ? ". If " + target.name() + " returns updated, set demoteNode: false" : "")));
+    }
+
+    private boolean versionsDiffer(Set<NodeId> takers) {
+        return takers.stream().map(s.view().members()::get)
+                .anyMatch(m -> !TakeoverChecks.readsSlotsOf(m, target) || !TakeoverChecks.readsSlotsOf(target, m));
     }
 
     /** Beside the room that the others have. */
@@ -212,7 +219,7 @@ public final class SlotsOut {
 
     /**
      * Those on machines that are cordoned, or asked for, take only what has no other place, or was told to go there before. Keys are lost
-     * only where they would have no place there either.
+     * only where they would have no place there either. Of the others, those without {@link Mismatches} take first.
      */
     private SlotPlan plan(SlotRanges slots) {
         List<Transfer> told = s.recorded().filter(Recorded::thisActivation).map(Recorded::transfers).orElse(List.of());
@@ -221,13 +228,17 @@ public final class SlotsOut {
         noTakers.addAll(unable(forGood).keySet());
         Set<NodeId> lastChoice = s.avoided();
         lastChoice.addAll(unable(false).keySet());
-        told.forEach(t -> lastChoice.remove(t.to()));
-        s.view().openSlots().forEach(o -> lastChoice.remove(o.target()));
-        lastChoice.addAll(noTakers);
+        Set<NodeId> laterChoice = new TreeSet<>(lastChoice);
+        s.view().all().stream().filter(m -> Mismatches.exist(target, m)).forEach(m -> laterChoice.add(m.id()));
         Inventory inventory = s.slots().counted().get(target.id());
-        SlotPlan plan = Destinations.of(s.view(), target, slots, inventory, lastChoice, told, KeyLoss.NONE);
-        if (complete(plan)) {
-            return plan;
+        for (Set<NodeId> without : Stream.of(laterChoice, lastChoice).distinct().toList()) {
+            told.forEach(t -> without.remove(t.to()));
+            s.view().openSlots().forEach(o -> without.remove(o.target()));
+            without.addAll(noTakers);
+            SlotPlan plan = Destinations.of(s.view(), target, slots, inventory, without, told, KeyLoss.NONE);
+            if (complete(plan)) {
+                return plan;
+            }
         }
         SlotPlan wider = Destinations.of(s.view(), target, slots, inventory, noTakers, told, KeyLoss.NONE);
         KeyLoss allowed = s.rights().keyLoss();
@@ -285,7 +296,7 @@ public final class SlotsOut {
         }
         return MoveSetting.before(s, now).or(() -> Optional.of(new Decision.Act(new Step.MoveSlots(now), Reason.MovingSlots,
                 "moving the slots of " + target.name() + ": " + now.stream().map(t -> t.slots() + " to " + s.view().nameOf(t.to()))
-                        .collect(Collectors.joining(", ")) + unpinned(), verdicts)));
+                        .collect(Collectors.joining(", ")) + unpinned() + TakeoverNotes.remarks(s.view(), now), verdicts)));
     }
 
     /** Slots that are half-way are not left lying for another maintenance's sake. */

@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.node.Usage;
 import dev.redismaintenance.cluster.slots.SlotJob;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
@@ -14,6 +15,7 @@ import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.server.keybykey.ForeignKeys;
 import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.NeededCommand;
+import dev.redismaintenance.server.reply.ProfileQuestions;
 import dev.redismaintenance.server.reply.Refusals;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.reply.ReportQuestions;
@@ -56,7 +58,8 @@ public final class JedisServers implements Servers {
 
     @Override
     public NodeReport report(Endpoint server) throws ServerException {
-        List<Reply> replies = exchange.with(server, ReportQuestions.COMMANDS);
+        List<Reply> replies = exchange.with(server, ProfileQuestions.first(server.settings().user().orElse("default")),
+                first -> new ProfileQuestions(first).second());
         if (ReportQuestions.ofSentinel(replies)) {
             throw new ServerException(Kind.Sentinel, server + " is a sentinel, which has no data to move: name the pod of a server in "
                     + "cluster mode. Servers that a sentinel manages are not in that mode: fail them over with SENTINEL FAILOVER");
@@ -76,7 +79,7 @@ public final class JedisServers implements Servers {
             }
         }
         try {
-            return ReportQuestions.report(replies, exchange.nodesParser());
+            return ReportQuestions.report(replies, exchange.nodesParser()).with(new ProfileQuestions(replies).profile());
         } catch (IllegalArgumentException e) {
             throw ServerException.unreadable(server, e);
         }
@@ -137,6 +140,20 @@ public final class JedisServers implements Servers {
         }
         denied.add(NeededCommand.ACL_WHOAMI.right());
         return server.settings().user().orElse("default");
+    }
+
+    @Override
+    public Usage usage(Endpoint server, Usage asked) throws ServerException {
+        try (Line line = exchange.open(server)) {
+            return UsageReader.read(line, asked);
+        }
+    }
+
+    @Override
+    public void copyLibrary(Endpoint from, Endpoint to, String name) throws ServerException {
+        try (Line source = exchange.open(from); Line target = exchange.open(to)) {
+            LibraryCopy.copy(source, target, name);
+        }
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.redismaintenance.server.atomic.ValkeyJobs;
 import dev.redismaintenance.server.keybykey.KeyByKeyMove;
 import dev.redismaintenance.server.slots.Databases;
 import dev.redismaintenance.server.slots.KeyCount;
+import dev.redismaintenance.server.slots.Libraries;
 import dev.redismaintenance.server.slots.Owners;
 import dev.redismaintenance.server.slots.SlotCount;
 import dev.redismaintenance.server.wire.Exchange;
@@ -67,8 +68,8 @@ public final class JedisSlotWork implements SlotWork {
         NodeReport source = servers.report(order.source());
         NodeReport target = servers.report(order.target());
         MoveWay way = order.mayFork() && source.way() == target.way() ? source.way() : MoveWay.KEY_BY_KEY;
-        if (way == MoveWay.KEY_BY_KEY) {
-            move(order, way, listener);
+        if (way == MoveWay.KEY_BY_KEY || replacesLibrary(order, source, target)) {
+            move(order, MoveWay.KEY_BY_KEY, listener);
             return;
         }
         SlotRanges first = Owners.openSlots(source.own()).plus(Owners.openSlots(target.own())).common(order.transfer().slots());
@@ -81,6 +82,16 @@ public final class JedisSlotWork implements SlotWork {
         SlotRanges rest = order.transfer().slots().minus(first);
         if (!rest.isEmpty() && !listener.stopped()) {
             moveWhole(part(order, rest), way, listener);
+        }
+    }
+
+    /** A task that is under way has brought its libraries already, so it meets no conflict when it is taken up again. */
+    private boolean replacesLibrary(Order order, NodeReport source, NodeReport target) throws ServerException {
+        if (!source.way().bringsLibraries() || !source.profile().hasLibraries() || !target.profile().hasLibraries()) {
+            return false;
+        }
+        try (Line from = exchange.open(order.source()); Line to = exchange.open(order.target())) {
+            return Libraries.conflict(from, to);
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class ReportQuestions {
     /** Servers cut off who has not logged in and sends more than this, before they tell him to log in (measured, all four). */
     static final int WORDS = 10;
-    private static final int INFO = 2;
+    static final int INFO = 2;
     private static final int SETTINGS = 3;
     /** CONFIG GET with several names: Redis 7.0 and later, all Valkeys; so INFO with several sections. */
     private static final List<Command> OF_SETTINGS = configGet(Setting.READ, WORDS - 2);

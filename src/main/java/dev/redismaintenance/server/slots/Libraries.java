@@ -3,9 +3,13 @@ package dev.redismaintenance.server.slots;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
+import dev.redismaintenance.server.reply.LibrariesText;
+import dev.redismaintenance.server.reply.Reply;
+import dev.redismaintenance.server.wire.Answers;
 import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +23,18 @@ import java.util.TreeSet;
  */
 public final class Libraries {
     private Libraries() {
+    }
+
+    /** Returns whether the target has a library of the source's name with other code. An atomic migration of Redis would replace it. */
+    public static boolean conflict(Line source, Line target) throws ServerException {
+        Map<String, String> own = digests(target);
+        return !own.isEmpty() && digests(source).entrySet().stream()
+                .anyMatch(library -> !own.getOrDefault(library.getKey(), library.getValue()).equals(library.getValue()));
+    }
+
+    private static Map<String, String> digests(Line line) throws ServerException {
+        Reply reply = Answers.reply(line, LibrariesText.WITH_CODE);
+        return LibrariesText.digests(reply).orElseThrow(() -> Answers.unexpected(line, LibrariesText.WITH_CODE, reply));
     }
 
     /**

@@ -5,8 +5,8 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.Inventory.Content;
 import dev.redismaintenance.server.ServerException;
-import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.InfoText;
+import dev.redismaintenance.server.reply.LibrariesText;
 import dev.redismaintenance.server.reply.Reply;
 import dev.redismaintenance.server.wire.Answers;
 import dev.redismaintenance.server.wire.Line;
@@ -22,8 +22,6 @@ import java.util.TreeSet;
  * truth for a half of a server (measured), but blind to a slot of few big keys.
  */
 public final class SlotCount {
-    private static final Command LIBRARIES = Command.of("FUNCTION", "LIST");
-
     private SlotCount() {
     }
 
@@ -42,23 +40,7 @@ public final class SlotCount {
 
     /** The names of the function libraries. */
     static Set<String> libraries(Line line) throws ServerException {
-        Object answer = line.ask(Line.words(LIBRARIES.words().toArray(String[]::new)));
-        Set<String> names = new TreeSet<>();
-        Reply reply = Reply.of(answer);
-        if (reply instanceof Reply.Nested nested) {
-            nested.items().forEach(library -> name(library, names));
-        } else if (!(reply instanceof Reply.Items none && none.items().isEmpty())) {
-            throw Answers.unexpected(line, LIBRARIES, answer);
-        }
-        return names;
-    }
-
-    private static void name(Reply library, Set<String> names) {
-        List<Reply> parts = library instanceof Reply.Nested nested ? nested.items() : List.of();
-        for (int i = 0; i + 1 < parts.size(); i += 2) {
-            if (parts.get(i).equals(new Reply.Text("library_name")) && parts.get(i + 1) instanceof Reply.Text name) {
-                names.add(name.text());
-            }
-        }
+        Reply reply = Answers.reply(line, LibrariesText.NAMES);
+        return new TreeSet<>(LibrariesText.digests(reply).orElseThrow(() -> Answers.unexpected(line, LibrariesText.NAMES, reply)).keySet());
     }
 }

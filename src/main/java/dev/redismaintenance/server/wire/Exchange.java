@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -61,6 +62,12 @@ public final class Exchange {
 
     /** One reply for each command, in their order. */
     public List<Reply> with(Endpoint server, List<Command> commands) throws ServerException {
+        return with(server, commands, replies -> List.of());
+    }
+
+    /** Also sends, on the same connection, the commands that {@code then} makes of the first replies. Their replies follow. */
+    public List<Reply> with(Endpoint server, List<Command> first, Function<List<Reply>, List<Command>> then) throws ServerException {
+        List<Command> commands = new ArrayList<>(first);
         List<Reply> replies = new ArrayList<>();
         try (Transport transport = Transport.open(server, connectTimeout, readTimeout);
                 Deadline deadline = transport.deadline(readTimeout.multipliedBy(2))) {
@@ -69,6 +76,9 @@ public final class Exchange {
                 Connection connection = new Connection(transport::socket, Line.NOTHING_OF_ITS_OWN);
                 logIn(server, connection);
                 ask(connection, commands.stream().map(Command::words).toList(), replies);
+                List<Command> second = then.apply(replies);
+                commands.addAll(second);
+                ask(connection, second.stream().map(Command::words).toList(), replies);
                 return replies;
             } catch (JedisConnectionException e) {
                 throw ended(server, transport, deadline.passed(), commands, replies, e);

@@ -1,0 +1,36 @@
+package dev.redismaintenance.cluster.node;
+
+import java.util.List;
+
+/** The commands without which a maintenance still works, but checks or restores less. */
+public enum OptionalPermission {
+    ACL_USERS("acl|users", "Compares the names of the users before a node takes over.", "ACL", "USERS"),
+    CLIENT_LIST("client|list", "Finds out whether clients use a user that another node lacks. Runs only then.", "CLIENT", "LIST"),
+    COMMAND_LIST("command|list", "Finds the commands of a module that another node lacks. Runs only then.", "COMMAND", "LIST"),
+    FUNCTION_LIST("function|list", "Reads the function libraries of a server that has some.", "FUNCTION", "LIST"),
+    FUNCTION_LOAD("function|load", "Restores the function libraries that a node loses when it leaves a shard.", "FUNCTION", "LOAD", "code");
+
+    private final String right;
+    private final String sentence;
+    private final List<String> example;
+
+    OptionalPermission(String right, String sentence, String... example) {
+        this.right = right;
+        this.sentence = sentence;
+        this.example = List.of(example);
+    }
+
+    /** Returns the name that ACL rules use. */
+    public String right() {
+        return right;
+    }
+
+    public String sentence() {
+        return sentence;
+    }
+
+    /** Returns a complete command for {@code ACL DRYRUN}, which also checks the number of arguments. */
+    public List<String> example() {
+        return example;
+    }
+}

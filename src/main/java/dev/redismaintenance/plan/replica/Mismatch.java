@@ -1,0 +1,28 @@
+package dev.redismaintenance.plan.replica;
+
+import java.util.Optional;
+
+/**
+ * One difference between a primary and a node that is to take over from it.
+ *
+ * @param subject what differs, such as a user or a setting; equal for the same difference on several nodes
+ * @param difference a clause that follows the name of the node that takes over
+ * @param breakage the rest of that clause if the application would surely break: why, and the next step
+ */
+record Mismatch(String subject, String difference, Optional<String> breakage) {
+    static Mismatch of(String subject, String difference) {
+        return new Mismatch(subject, difference, Optional.empty());
+    }
+
+    Mismatch breakingIf(boolean breaks, String why) {
+        return breaks ? new Mismatch(subject, difference, Optional.of(why)) : this;
+    }
+
+    boolean breaks() {
+        return breakage.isPresent();
+    }
+
+    String text() {
+        return difference + breakage.map(why -> ", " + why).orElse("");
+    }
+}

@@ -1,0 +1,96 @@
+package dev.redismaintenance.plan.replica;
+
+import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Compares what does not replicate before a node takes over a shard or slots: users, modules and {@linkplain SettingMismatches settings}.
+ * A difference is an obstacle only if the application would surely break. Any other makes the node a worse choice, and is {@linkplain
+ * TakeoverNotes reported}.
+ */
+public final class Mismatches {
+    private static final int MOST_NAMES = 5;
+    private static final int LONGEST_NAME = 64;
+
+    private Mismatches() {}
+
+    /** Returns whether the taker lacks something that the source has, as far as both answer. */
+    public static boolean exist(Member source, Member taker) {
+        return of(source, taker).findAny().isPresent();
+    }
+
+    /** Returns why the taker must not take over, with the next step, as a clause that follows its name. */
+    public static Optional<String> obstacle(Member source, Member taker) {
+        return join(of(source, taker).filter(Mismatch::breaks));
+    }
+
+    /**
+     * Returns why a node must not take its slots back from a primary that has slots of its own too. The clients of that primary may be
+     * there for its own slots. If a third primary differs in the same way, they cannot be clients of the whole cluster.
+     */
+    public static Optional<String> obstacleBesideOwnSlots(ClusterView view, Member giver, Member node) {
+        Predicate<Mismatch> onlyThere = mismatch -> view.voters()
+                .filter(third -> !third.id().equals(node.id()))
+                .flatMap(third -> of(giver, third))
+                .noneMatch(other -> other.breaks() && other.subject().equals(mismatch.subject()));
+        return join(of(giver, node).filter(Mismatch::breaks).filter(onlyThere));
+    }
+
+    private static Optional<String> join(Stream<Mismatch> obstacles) {
+        List<String> texts = obstacles.map(Mismatch::text).toList();
+        return texts.isEmpty()
+                ? Optional.empty()
+                : Optional.of(texts.stream().limit(MOST_NAMES).collect(Collectors.joining("; it ")));
+    }
+
+    static Stream<Mismatch> of(Member source, Member taker) {
+        if (!source.reachable() || !taker.reachable()) {
+            return Stream.empty();
+        }
+        Profile from = source.profile().orElseThrow();
+        Profile to = taker.profile().orElseThrow();
+        Optional<String> unread = from.usage().failure().map(why -> "which may be in use on " + source.name() + " (" + why + ")");
+        Stream<Mismatch> users = lacking(
+                "user",
+                from.usersMissingOn(to),
+                from.usage().users(),
+                unread.orElse("with which clients are connected to " + source.name()) + ": create it with ACL SETUSER on " + taker.name());
+        Stream<Mismatch> modules = lacking(
+                "module",
+                from.modulesMissingOn(to),
+                from.usage().modules(),
+                unread.orElse("whose commands have run on " + source.name()) + ": load it on " + taker.name()
+                        + ", or run CONFIG RESETSTAT on " + source.name() + " if it is no longer used");
+        return Stream.of(users, modules, new SettingMismatches(source, taker.report().orElseThrow()).all())
+                .flatMap(some -> some);
+    }
+
+    private static Stream<Mismatch> lacking(String kind, Set<String> missing, Set<String> inUse, String breakage) {
+        return missing.stream()
+                .sorted()
+                .map(name -> Mismatch.of(kind + " " + name, "lacks " + named(kind, List.of(name)))
+                        .breakingIf(inUse.contains(name), breakage));
+    }
+
+    /** Returns a text like "the users a, b and 3 more". A server can have thousands of users, with names of any length. */
+    static String named(String kind, Collection<String> names) {
+        return "the " + kind + (names.size() == 1 ? " " : "s ") + some(names);
+    }
+
+    static String some(Collection<String> names) {
+        String first = names.stream()
+                .sorted()
+                .limit(MOST_NAMES)
+                .map(name -> name.length() > LONGEST_NAME ? name.substring(0, LONGEST_NAME) + "…" : name)
+                .collect(Collectors.joining(", "));
+        return first + (names.size() > MOST_NAMES ? " and " + (names.size() - MOST_NAMES) + " more" : "");
+    }
+}

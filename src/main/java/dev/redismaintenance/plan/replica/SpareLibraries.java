@@ -1,0 +1,51 @@
+package dev.redismaintenance.plan.replica;
+
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.OptionalPermission;
+import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.view.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Protects the function libraries of an empty primary that is to be lent. The full copy replaces them with those of the shard, and leaving
+ * the shard deletes those ({@code emptyData}). So it is lent only if each of its libraries can be copied back from the shard. A replica has
+ * no libraries of its own.
+ */
+final class SpareLibraries {
+    private SpareLibraries() {}
+
+    static List<String> toRestore(Member spare) {
+        return spare.role() == Role.PRIMARY
+                ? spare.profile().orElseThrow().libraryNames().stream().sorted().toList()
+                : List.of();
+    }
+
+    /** Returns why the spare would lose a library, with the next step, as a clause that follows its name. */
+    static Optional<String> atRisk(Member spare, Member primary) {
+        Profile own = spare.profile().orElseThrow();
+        if (spare.role() != Role.PRIMARY || !own.hasLibraries()) {
+            return Optional.empty();
+        }
+        Optional<Map<String, String>> ofShard = primary.profile().flatMap(Profile::libraries);
+        if (own.libraries().isEmpty() || ofShard.isEmpty() || own.denied().contains(OptionalPermission.FUNCTION_LOAD)) {
+            return Optional.of("would lose its function libraries as a replica: grant +" + OptionalPermission.FUNCTION_LIST.right() + " +"
+                    + OptionalPermission.FUNCTION_LOAD.right() + ", so that the operator can restore them");
+        }
+        List<String> unique = own.libraries().get().entrySet().stream()
+                .filter(library -> !library.getValue().equals(ofShard.get().get(library.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!unique.isEmpty()) {
+            return Optional.of("has function libraries that " + primary.name() + " lacks or has with other code (" + Mismatches.some(unique)
+                    + "), and would lose them as a replica: load them on " + primary.name() + ", or delete them");
+        }
+        // FUNCTION LOAD is a write, and an empty primary has no replicas
+        return spare.setting(Setting.MIN_REPLICAS_TO_WRITE)
+                .filter(demanded -> !demanded.equals("0"))
+                .map(demanded -> "would lose its function libraries as a replica, and its " + Setting.MIN_REPLICAS_TO_WRITE
+                        + " prevents loading them again: set that to 0 there, or delete them");
+    }
+}

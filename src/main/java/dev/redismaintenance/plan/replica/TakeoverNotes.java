@@ -1,0 +1,90 @@
+package dev.redismaintenance.plan.replica;
+
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.OptionalPermission;
+import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.Situation;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Describes the {@link Mismatches} between a primary and the nodes that take over from it. The sentences do not depend on what clients do,
+ * so the status stays the same while they come and go.
+ */
+public final class TakeoverNotes {
+    private static final int MOST_NOTES = 8;
+
+    /** @param compared false if the sentence only says that a permission is missing for the comparison */
+    public record Note(boolean compared, String sentence) {}
+
+    private TakeoverNotes() {}
+
+    /** Returns the notes about the nodes that have the target's slots now. */
+    public static List<Note> entering(Situation s) {
+        return bounded(s.target().stream().flatMap(node -> successors(s, node).flatMap(taker -> between(node, taker))));
+    }
+
+    /** Returns the notes about the target, as long as it has still to take its slots back. */
+    public static List<Note> leaving(Situation s) {
+        return bounded(s.target().stream().flatMap(node -> successors(s, node).flatMap(giver -> between(giver, node))));
+    }
+
+    /** Returns the differences as the end of the message of a step that moves slots. */
+    public static String remarks(ClusterView view, List<Transfer> transfers) {
+        return remarks(transfers.stream().flatMap(t -> between(view.members().get(t.from()), view.members().get(t.to()))));
+    }
+
+    static String remarks(Member source, Member taker) {
+        return remarks(between(source, taker));
+    }
+
+    private static String remarks(Stream<Note> notes) {
+        return bounded(notes.filter(Note::compared)).stream().map(note -> ". " + note.sentence()).collect(Collectors.joining());
+    }
+
+    private static Stream<Member> successors(Situation s, Member node) {
+        boolean wasPrimary = s.recorded().filter(r -> r.slotsMoved() || r.placement().own().role() == Role.PRIMARY).isPresent();
+        return s.ownersOfShard().stream().filter(owner -> wasPrimary && !owner.id().equals(node.id()));
+    }
+
+    private static List<Note> bounded(Stream<Note> notes) {
+        return notes.distinct().limit(MOST_NOTES).toList();
+    }
+
+    private static Stream<Note> between(Member source, Member taker) {
+        if (!source.reachable() || !taker.reachable()) {
+            return Stream.empty();
+        }
+        Profile from = source.profile().orElseThrow();
+        Profile to = taker.profile().orElseThrow();
+        Stream<String> lacking = Stream.of(
+                        lacks("user", from.usersMissingOn(to), source, OptionalPermission.CLIENT_LIST),
+                        lacks("module", from.modulesMissingOn(to), source, OptionalPermission.COMMAND_LIST))
+                .flatMap(Optional::stream);
+        Stream<String> settings = new SettingMismatches(source, taker.report().orElseThrow()).all().map(Mismatch::difference);
+        Stream<String> ofTaker = Stream.concat(lacking, settings).map(text -> taker.name() + " " + text);
+        Stream<Note> differences = Stream.concat(login(source, taker).stream(), ofTaker).map(text -> new Note(true, text));
+        boolean usersKnown = from.users().isPresent() && to.users().isPresent();
+        Note unknown = new Note(false, "The users of the servers were not compared: grant +" + OptionalPermission.ACL_USERS.right());
+        return usersKnown ? differences : Stream.concat(differences, Stream.of(unknown));
+    }
+
+    /** After a failover the source replicates the taker. The giver of slots does not. */
+    private static Optional<String> login(Member source, Member taker) {
+        boolean failover = source.replicaOf(taker.id()) || taker.replicaOf(source.id());
+        return PrimaryLogin.doubt(source, taker).filter(why -> failover).map(why -> source.name() + " " + why);
+    }
+
+    private static Optional<String> lacks(String kind, Set<String> names, Member source, OptionalPermission toCheck) {
+        boolean unchecked = source.profile().orElseThrow().denied().contains(toCheck);
+        return Optional.of("lacks " + Mismatches.named(kind, names) + " of " + source.name()
+                        + (unchecked ? " (grant +" + toCheck.right() + ", and the operator checks whether clients need that)" : ""))
+                .filter(text -> !names.isEmpty());
+    }
+}

@@ -1,0 +1,114 @@
+package dev.redismaintenance.plan.slots;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.OptionalPermission;
+import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Restores the function libraries that a node has lost by leaving a shard: {@code CLUSTER REPLICATE NO ONE} and {@code CLUSTER RESET SOFT}
+ * delete them with the keys ({@code emptyData}).
+ *
+ * <p>Nothing is carried from the step that deletes to the step that restores. Each observation shows which libraries an empty primary
+ * lacks, and other nodes still have them. So the operator may stop in between.
+ */
+public final class FunctionsBack {
+    private final Situation s;
+    private final Placement placement;
+
+    private FunctionsBack(Situation situation) {
+        this.s = situation;
+        this.placement = situation.recorded().orElseThrow().placement();
+    }
+
+    /** @param slotsReturn whether the target is to take slots back */
+    public static Optional<Decision> next(Situation s, boolean slotsReturn) {
+        FunctionsBack functions = new FunctionsBack(s);
+        return functions.ofTarget(slotsReturn).or(functions::ofSpares);
+    }
+
+    /** Returns why a replica must not leave its shard in order to take its slots back, with the next step. */
+    static Optional<String> wouldBeLost(Member node) {
+        boolean lost = node.profile()
+                .filter(p -> p.hasLibraries() && !mayRestore(p))
+                .isPresent();
+        // the atomic migration of Redis brings the libraries back with the slots
+        return lost && node.report().filter(r -> r.way().bringsLibraries()).isEmpty()
+                ? Optional.of(node.name() + " must stop replicating to take its slots back, which deletes its function libraries: grant +"
+                        + OptionalPermission.FUNCTION_LIST.right() + " +" + OptionalPermission.FUNCTION_LOAD.right()
+                        + ", so that the operator can restore them")
+                : Optional.empty();
+    }
+
+    /** A former replica that was promoted has exactly the target's libraries. Without one, the target gets those that all primaries have. */
+    private Optional<Decision> ofTarget(boolean slotsReturn) {
+        boolean emptyAgain = placement.own().role() == Role.PRIMARY && placement.own().slots().isEmpty() && !s.loans().isEmpty();
+        return s.target().filter(node -> slotsReturn || emptyAgain).flatMap(node -> {
+            List<Member> promoted = s.view().all().stream()
+                    .filter(m -> m.role() == Role.PRIMARY && wasReplicaOf(m, node.id()))
+                    .toList();
+            Stream<String> own = promoted.stream().flatMap(m -> libraries(m).stream());
+            return copy(node, Stream.concat(own, onAllPrimaries()).toList(), promoted);
+        });
+    }
+
+    private boolean wasReplicaOf(Member m, NodeId primary) {
+        return Optional.ofNullable(placement.positions().get(m.id()))
+                .filter(was -> was.primary().equals(Optional.of(primary)))
+                .isPresent();
+    }
+
+    private Stream<String> onAllPrimaries() {
+        List<Set<String>> each = s.view().voters().filter(Member::reachable).map(FunctionsBack::libraries).toList();
+        return each.stream().limit(1).flatMap(Set::stream).filter(name -> each.stream().allMatch(names -> names.contains(name)));
+    }
+
+    private Optional<Decision> ofSpares() {
+        return s.loans().stream()
+                .flatMap(loan -> s.view().member(loan.spare()).flatMap(spare -> copy(spare, loan.libraries(), List.of())).stream())
+                .findFirst();
+    }
+
+    /** A library that no primary has any more was deleted by its owner, and stays deleted. */
+    private Optional<Decision> copy(Member node, Collection<String> wanted, List<Member> firstChoice) {
+        if (node.role() != Role.PRIMARY || node.voter() || node.profile().filter(FunctionsBack::mayRestore).isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> missing = wanted.stream().filter(name -> !libraries(node).contains(name)).distinct().sorted().toList();
+        return Stream.of(firstChoice.stream(), s.ownersOfShard().stream(), s.view().voters())
+                .flatMap(donors -> donors)
+                .flatMap(donor -> step(donor, node, missing.stream().filter(libraries(donor)::contains).toList()).stream())
+                .findFirst();
+    }
+
+    private static Optional<Decision> step(Member from, Member to, List<String> names) {
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Decisions.act(
+                        new Step.CopyFunctions(from.id(), to.id(), names),
+                        Reason.RestoringShards,
+                        "restoring function libraries on " + to.name() + " from " + from.name() + ": " + String.join(", ", names)));
+    }
+
+    private static boolean mayRestore(Profile profile) {
+        return profile.libraries().isPresent()
+                && !profile.denied().contains(OptionalPermission.FUNCTION_LIST)
+                && !profile.denied().contains(OptionalPermission.FUNCTION_LOAD);
+    }
+
+    private static Set<String> libraries(Member m) {
+        return m.profile().map(Profile::libraryNames).orElse(Set.of());
+    }
+}
