@@ -7,6 +7,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.Ahead;
 import dev.redismaintenance.operator.observe.MachineObservation;
 import dev.redismaintenance.operator.observe.Observer;
+import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
@@ -125,8 +126,8 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
                 + " and kubectl annotate node " + machine + " " + Kubernetes.CORDONED_FOR + "-; " + why.getMessage();
         LOG.warn("{}", message);
         try {
-            String reason = ErrorReporter.forbidden(why).reason().name();
-            kubernetes.event(resource, new Kubernetes.Event(true, reason, message, ""));
+            EventReason reason = why.refused() ? EventReason.ApiServerRefuses : EventReason.MissingPermission;
+            kubernetes.event(resource, reason.event(message, ""));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             LOG.warn("nor can an event say so: {}", e.getMessage());

@@ -6,6 +6,7 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.report.RefusalEvents;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.pod.InService;
@@ -39,7 +40,12 @@ public final class InServiceKeeper {
         Optional<Boolean> write = InService.toWrite(pod.get(), begun(namespace, pod.get()));
         if (write.isPresent()) {
             LOG.info("{}/{} is {}", namespace, podName, write.get() ? "in service" : "out of service");
-            kubernetes.sayInService(namespace, pod.get(), write.get());
+            try {
+                kubernetes.sayInService(namespace, pod.get(), write.get());
+            } catch (KubernetesException e) {
+                new RefusalEvents(kubernetes).publish(namespace, List.of(podName), "the readiness gate of pod " + podName + " is not set", e);
+                throw e;
+            }
         }
     }
 

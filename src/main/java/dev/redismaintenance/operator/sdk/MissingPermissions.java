@@ -6,7 +6,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
-import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.operator.report.EventReason;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Optional;
@@ -37,15 +37,14 @@ public record MissingPermissions(Kubernetes kubernetes, OperatorMemory memory) {
 
     private void tell(NodeMaintenance maintenance, String who, KubernetesException refusal) {
         String missing = refusal.getMessage();
-        Reason reason = refusal.refused() ? Reason.ApiServerRefuses : Reason.MissingPermission;
+        EventReason reason = refusal.refused() ? EventReason.ApiServerRefuses : EventReason.MissingPermission;
         // the failed call may have had an old copy, which must not replace the memory of a new resource of this name
         NamespaceMemory namespace = memory.of(maintenance.getMetadata().getNamespace());
         Set<String> told = namespace.find(maintenance.getMetadata().getName()).orElseGet(() -> namespace.of(maintenance))
                 .errors().missingPermissions();
         try {
             if (!told.contains(maintenance.getMetadata().getUid() + missing)) {
-                String generation = "" + maintenance.getMetadata().getGeneration();
-                kubernetes.event(maintenance, new Kubernetes.Event(true, reason.name(), missing, generation));
+                kubernetes.event(maintenance, reason.event(missing, "" + maintenance.getMetadata().getGeneration()));
                 told.add(maintenance.getMetadata().getUid() + missing);
             }
         } catch (KubernetesException e) {

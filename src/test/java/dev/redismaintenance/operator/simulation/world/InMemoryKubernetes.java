@@ -171,6 +171,12 @@ public final class InMemoryKubernetes implements Kubernetes {
         maps.put(map.getMetadata().getName(), map);
     }
 
+    /** Stores the resource as it is, with its uid and status. */
+    public synchronized void put(NodeMaintenance resource) {
+        copies.remove(resource.getMetadata().getName());
+        resources.put(resource.getMetadata().getName(), resource);
+    }
+
     public synchronized ConfigMap map(String name) {
         return maps.get(name);
     }
