@@ -37,6 +37,7 @@ public enum EventReason {
     EndedElsewhere(Type.Warning, ConditionType.Restored, ConditionStatus.Unknown, Finding.EndedElsewhere),
     ClosedForLong(Type.Warning, ConditionType.Overdue, ConditionStatus.True, Finding.ClosedForLong),
     FewerVoters(ConditionType.ReducedRedundancy, Finding.FewerVoters),
+    NotAlike(Type.Warning, ConditionType.NodesDiffer, ConditionStatus.True, Finding.NotAlike),
     RestartedEmpty(Type.Warning, ConditionType.KeysLost, ConditionStatus.True, Finding.RestartedEmpty),
     SlotsMoved(Type.Normal, "Slots have arrived. The message has the slots, both nodes, the keys, the bytes and the rate."),
     BigKeys(Type.Warning, "Big keys will block a server noticeably while they migrate. Reported once, before anything moves."),

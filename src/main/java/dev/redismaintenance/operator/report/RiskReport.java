@@ -1,9 +1,12 @@
 package dev.redismaintenance.operator.report;
 
+import static dev.redismaintenance.api.ConditionType.NodesDiffer;
+import static dev.redismaintenance.api.ConditionType.ReducedRedundancy;
+
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
-import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.observe.MachineObservation;
 import dev.redismaintenance.operator.report.Risks.Risk;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -14,6 +17,7 @@ import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
+import dev.redismaintenance.plan.replica.TakeoverNotes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +25,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Adds the condition {@code ReducedRedundancy}. The status is written before each step, so it names a cost before that arises. */
+/**
+ * Adds the conditions {@code ReducedRedundancy} and {@code NodesDiffer}. The status is written before each step, so it names a risk before
+ * that arises.
+ */
 final class RiskReport {
     /** The steps that can decide on a way. The rest of the maintenance is rehearsed before them; other steps change no cost. */
     private static final Set<Step.Kind> DECIDING =
@@ -34,50 +41,72 @@ final class RiskReport {
 
     /** @param dryRun the rehearsal, if only the plan was asked for */
     static void entering(ConditionList conditions, Situation s, Request request, Decision decision, Optional<Rehearsal> dryRun) {
-        if (dryRun.isPresent()) {
-            add(conditions, Risks.of(dryRun.get().last(), true));
-        } else if (decision instanceof Decision.Act act && DECIDING.contains(act.step().kind())) {
-            add(conditions, Risks.of(Rehearsal.of(s, request, true).last(), true));
-        } else if (decision instanceof Decision.Done || decision.reason() == Reason.WaitingForRelease) {
-            add(conditions, Risks.of(s, true));
-        } else if (s.begun()) {
-            conditions.before(ConditionType.ReducedRedundancy).ifPresent(conditions::keep);
-        }
+        Optional<Situation> end = dryRun.map(Rehearsal::last).or(() -> foreseen(s, request, decision));
+        end.ifPresentOrElse(
+                last -> add(conditions, ReducedRedundancy, Risks.of(last, true)), () -> keep(conditions, ReducedRedundancy, s));
+        // a node that is away cannot be compared
+        end.filter(last -> last.target().filter(Member::reachable).isPresent())
+                .ifPresentOrElse(
+                        last -> add(conditions, NodesDiffer, risks(TakeoverNotes.entering(last))), () -> keep(conditions, NodesDiffer, s));
     }
 
-    /** The costs end one by one on the way back. What remains after the restore is a difference, which {@code Restored} names. */
+    /** Returns the situation in maintenance, or empty if this decision tells nothing new about it. */
+    private static Optional<Situation> foreseen(Situation s, Request request, Decision decision) {
+        if (decision instanceof Decision.Act act && DECIDING.contains(act.step().kind())) {
+            return Optional.of(Rehearsal.of(s, request, true).last());
+        }
+        return Optional.of(s).filter(reached -> decision instanceof Decision.Done || decision.reason() == Reason.WaitingForRelease);
+    }
+
+    private static void keep(ConditionList conditions, ConditionType type, Situation s) {
+        conditions.before(type).filter(c -> s.begun()).ifPresent(conditions::keep);
+    }
+
+    /** The risks end one by one on the way back. What remains after the restore is a difference, which {@code Restored} names. */
     static void leaving(ConditionList conditions, Situation s, Decision decision) {
         if (s.begun() && !(decision instanceof Decision.Done) && decision.reason() != Reason.CleaningUp) {
-            add(conditions, Risks.of(s, false));
+            add(conditions, ReducedRedundancy, Risks.of(s, false));
+            add(conditions, NodesDiffer, risks(TakeoverNotes.leaving(s)));
         }
     }
 
     /** Joins what the pods of a worker report, and what is foreseen for those that have not begun. */
     static void ofMachine(ConditionList conditions, MachineObservation seen, boolean entering) {
-        Stream<Risk> foreseen = seen.situation().ahead().filter(ahead -> entering).stream()
+        List<Situation> ends = seen.situation().ahead().filter(ahead -> entering).stream()
                 .flatMap(ahead -> ahead.parts().stream())
-                .flatMap(pod -> Risks.of(pod.rehearsal().last(), true).stream());
-        add(conditions, Stream.concat(seen.children().stream().flatMap(RiskReport::reported), foreseen).toList());
+                .map(pod -> pod.rehearsal().last())
+                .toList();
+        join(conditions, ReducedRedundancy, seen, ends.stream().flatMap(last -> Risks.of(last, true).stream()));
+        join(conditions, NodesDiffer, seen, ends.stream().flatMap(last -> risks(TakeoverNotes.entering(last)).stream()));
     }
 
-    private static Stream<Risk> reported(NodeMaintenance pod) {
-        Optional<Condition> condition = ConditionList.find(pod, ConditionType.ReducedRedundancy);
-        return condition.stream()
-                .flatMap(c -> Stream.of(Finding.values())
-                        .filter(kind -> kind.name().equals(c.getReason()))
-                        .flatMap(kind -> sentences(c.getMessage()).map(sentence -> new Risk(kind, sentence))));
+    private static void join(ConditionList conditions, ConditionType type, MachineObservation seen, Stream<Risk> foreseen) {
+        Stream<Risk> reported = seen.children().stream()
+                .flatMap(pod -> ConditionList.find(pod, type).stream())
+                .flatMap(RiskReport::risks);
+        add(conditions, type, Stream.concat(reported, foreseen).toList());
+    }
+
+    private static Stream<Risk> risks(Condition reported) {
+        return Stream.of(Finding.values())
+                .filter(kind -> kind.name().equals(reported.getReason()))
+                .flatMap(kind -> sentences(reported.getMessage()).map(sentence -> new Risk(kind, sentence)));
+    }
+
+    private static List<Risk> risks(List<TakeoverNotes.Note> notes) {
+        return notes.stream().map(note -> new Risk(note.compared() ? Finding.NotAlike : Finding.NotCompared, note.sentence())).toList();
     }
 
     private static Stream<String> sentences(String message) {
         return Stream.of(message.split("\\. "));
     }
 
-    private static void add(ConditionList conditions, List<Risk> risks) {
+    private static void add(ConditionList conditions, ConditionType type, List<Risk> risks) {
         List<Risk> worstFirst = risks.stream().sorted(Comparator.comparing(Risk::kind)).toList();
         if (!worstFirst.isEmpty()) {
             String message =
                     worstFirst.stream().map(Risk::sentence).distinct().limit(MOST_SENTENCES).collect(Collectors.joining(SEPARATOR));
-            conditions.add(ConditionType.ReducedRedundancy, ConditionStatus.True, worstFirst.get(0).kind(), message);
+            conditions.add(type, ConditionStatus.True, worstFirst.get(0).kind(), message);
         }
     }
 }

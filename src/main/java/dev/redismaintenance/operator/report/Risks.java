@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.WorkerLoss;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +125,7 @@ final class Risks {
 
     /** Returns how many voters may fail at a time, so that more than half remain. */
     private static long survives(long voters) {
-        return Math.max(0, (voters - 1) / 2);
+        return WorkerLoss.mostPrimaries((int) voters);
     }
 
     private static Map<String, Long> countEach(Stream<String> machines) {

@@ -108,7 +108,7 @@ public final class StatusReport {
         STEPS.forEach(type -> conditions.before(type)
                 .ifPresentOrElse(conditions::keep, () -> conditions.add(type, Unknown, Finding.NotAsked, Finding.NotAsked.sentence())));
         restored();
-        Stream.of(ConditionType.Overdue, ConditionType.ReducedRedundancy, ConditionType.KeysLost)
+        Stream.of(ConditionType.Overdue, ConditionType.ReducedRedundancy, ConditionType.NodesDiffer, ConditionType.KeysLost)
                 .forEach(type -> conditions.before(type).ifPresent(conditions::keep));
         status.setConditions(conditions.list());
         status.setGates(gates());

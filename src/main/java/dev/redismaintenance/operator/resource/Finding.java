@@ -81,6 +81,12 @@ public enum Finding {
     PrimariesTogether("So many primaries run on one Kubernetes node that no replica can be promoted if it fails."),
     SlotsOnOthers("Other primaries hold the slots of the node, so their failure affects these slots too."),
     FewerReplicas("A shard has fewer replicas than before: one is lent to another shard, or its machine may go down."),
+    // NodesDiffer
+    NotAlike(
+            "A node that takes over differs from the one that it replaces in something that does not replicate: users, modules or "
+                    + "settings.",
+            "Make the nodes alike if your applications need what the message names. The maintenance does not wait for that."),
+    NotCompared("The users of the nodes were not compared, because the Redis user of the operator lacks a permission."),
     // KeysLost
     RestartedEmpty(
             "A primary restarted before a replica was promoted, and came back without most of its keys. Its replicas copy that state.",

@@ -133,13 +133,13 @@ final class DemotionPlanner {
         if (way == Way.HANDOVER || way == Way.AWAIT_REPLICA) {
             return Optional.empty();
         }
+        String repair = target.saveFailed()
+                ? ", and would stop at the next change of the cluster if its disk is full: " + target.writeRepair()
+                : " and would stop at the next change of the cluster. Free disk space in this pod";
         return TakeoverChecks.cannotWrite(target)
                 .map(why -> Decisions.refuse(
                         Reason.DiskFull,
-                        target.name() + " " + why
-                                + " and would stop at the next change of the cluster. Free disk "
-                                + "space in this pod. Until then only an in-sync replica can "
-                                + "take over: "
+                        target.name() + " " + why + repair + ". Until then only an in-sync replica can take over: "
                                 + candidates.whyNone()));
     }
 
@@ -223,7 +223,7 @@ final class DemotionPlanner {
                         ? whyNoHandover(slots.reason() != Reason.GateRefused)
                         : Optional.empty();
         return why.<Decision>map(w -> new Decision.Refuse(
-                        slots.reason(), w + ". The slots cannot move either: " + slots.message(), slots.gates()))
+                        slots.reason(), w + ". The slots cannot move either: " + slots.message() + standIn.passedOver(), slots.gates()))
                 .orElse(slots);
     }
 
@@ -254,6 +254,6 @@ final class DemotionPlanner {
                         .map(why -> " (" + target.name() + " " + why + ")")
                         .orElse("")
                 + ". Add a replica or an empty node on another machine, wait until one is available, or remove "
-                + "demoteNode so that the slots may move";
+                + "demoteNode so that the slots may move" + standIn.passedOver();
     }
 }
