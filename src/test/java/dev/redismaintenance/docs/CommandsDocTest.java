@@ -1,5 +1,6 @@
 package dev.redismaintenance.docs;
 
+import dev.redismaintenance.cluster.node.OptionalPermission;
 import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.server.reply.NeededCommand;
 import java.nio.file.Path;
@@ -11,6 +12,36 @@ import org.junit.jupiter.api.Test;
 
 /** Is the page of commands, from which people make their accounts, what the operator really runs? */
 class CommandsDocTest {
+    private static final String SIDE_EFFECTS = """
+            ## Side effects
+
+            The commands that are not in this table only read.
+
+            | command | what else it does | what the operator does about it |
+            |---|---|---|
+            | `CLUSTER FAILOVER` | Pauses the writes of the shard. Can end blocking commands and sharded subscriptions on the old primary. \
+            | Waits until the replica is in sync, so that the pause is short. |
+            | `CLUSTER REPLICATE` | Replaces the node's keys and functions with those of the shard. \
+            | Sends it only to a replica or to a node without keys, and [protects the functions](../takeover.md#functions) of a spare. |
+            | `CLUSTER REPLICATE NO ONE`, `CLUSTER RESET SOFT` | Delete the replica's keys and functions; users and cached scripts stay. \
+            After a reset the node knows no other. | Sends them only to a replica, restores the functions, and adds the node again. |
+            | `CLUSTER MEET` | Joins two clusters if the address belongs to another one. | Checks the node ID at the address just before. |
+            | `CLUSTER FORGET` | The server ignores that node ID for a minute. | Sends it only for an ID that no server has any more. |
+            | `CONFIG SET` | A `CONFIG REWRITE` of yours during the maintenance stores the changed value. \
+            | Restores the value of the running server only. |
+            | `CLUSTER SETSLOT`, and atomic migration | End the sharded subscriptions of a slot that moves. \
+            | Nothing: clients have to subscribe again. |
+            | `CLUSTER MIGRATION IMPORT` | Copies the source's function libraries, and replaces those of the same name. \
+            | Migrates key by key if the code differs. Added libraries stay. |
+            | `CLUSTER CANCELSLOTMIGRATIONS` | Cancels all migrations of the server. \
+            | Waits instead if it sees one that someone else has begun. |
+            | `MIGRATE`, `RESTORE` | Publish the keyspace events `del` and `restore`, abort transactions that watch the key, and reset its \
+            idle time and access count. Replace a leftover copy on the target. Can make a full target evict keys. \
+            | Checks the [memory](../memory.md) of the target. |
+            | `UNLINK` | Publishes the keyspace event `del`. | Deletes only leftover copies, or what `allowKeyLoss` permits. |
+            | `SCAN` | Can delete keys that have expired. | Nothing. |
+            | `FUNCTION LOAD` | Adds a library. | Never sends `REPLACE`. |
+            """;
     @Test
     void the_page_of_needed_commands_is_current() {
         GeneratedDocs.check(Path.of("docs/reference/commands.md"), String.join("\n",
@@ -54,7 +85,25 @@ class CommandsDocTest {
                 "",
                 slots(MoveWay.ATOMIC_FROM_SOURCE),
                 "",
-                table(c -> !c.always())));
+                table(c -> !c.always()),
+                optional(),
+                SIDE_EFFECTS));
+    }
+
+    private static String optional() {
+        Map<String, String> rows = new LinkedHashMap<>();
+        Arrays.stream(OptionalPermission.values()).forEach(p -> rows.put(p.right(), p.sentence()));
+        return """
+                ## Optional permissions
+
+                With these, the operator [compares users and modules, and restores functions](../takeover.md). It asks with `ACL DRYRUN`
+                first, so a missing one adds nothing to the `ACL LOG`.
+
+                ```
+                ACL SETUSER maintenance +%s
+                ```
+
+                """.formatted(String.join(" +", rows.keySet())) + GeneratedDocs.table("command", "for", rows);
     }
 
     private static String account(MoveWay way) {

@@ -170,6 +170,8 @@ public final class Story {
             return name(s.node()) + " replicates " + name(s.primary());
         } else if (step instanceof Step.LetGo s) {
             return name(s.node()) + " lets go";
+        } else if (step instanceof Step.CopyFunctions s) {
+            return "copy " + s.libraries() + " to " + name(s.to());
         } else if (step instanceof Step.Meet s) {
             return name(s.via()) + " meets " + name(s.node());
         } else if (step instanceof Step.CountSlots s) {

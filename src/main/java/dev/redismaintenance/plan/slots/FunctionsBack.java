@@ -55,7 +55,8 @@ public final class FunctionsBack {
     /** A former replica that was promoted has exactly the target's libraries. Without one, the target gets those that all primaries have. */
     private Optional<Decision> ofTarget(boolean slotsReturn) {
         boolean emptyAgain = placement.own().role() == Role.PRIMARY && placement.own().slots().isEmpty() && !s.loans().isEmpty();
-        return s.target().filter(node -> slotsReturn || emptyAgain).flatMap(node -> {
+        Optional<Member> target = s.target().filter(node -> node.profile().filter(FunctionsBack::mayRestore).isPresent());
+        return target.filter(node -> slotsReturn || emptyAgain).flatMap(node -> {
             List<Member> promoted = s.view().all().stream()
                     .filter(m -> m.role() == Role.PRIMARY && wasReplicaOf(m, node.id()))
                     .toList();
@@ -75,6 +76,7 @@ public final class FunctionsBack {
         return each.stream().limit(1).flatMap(Set::stream).filter(name -> each.stream().allMatch(names -> names.contains(name)));
     }
 
+    /** The permission was there when the spare was lent. If it is gone, the step fails and names it. */
     private Optional<Decision> ofSpares() {
         return s.loans().stream()
                 .flatMap(loan -> s.view().member(loan.spare()).flatMap(spare -> copy(spare, loan.libraries(), List.of())).stream())
@@ -83,7 +85,7 @@ public final class FunctionsBack {
 
     /** A library that no primary has any more was deleted by its owner, and stays deleted. */
     private Optional<Decision> copy(Member node, Collection<String> wanted, List<Member> firstChoice) {
-        if (node.role() != Role.PRIMARY || node.voter() || node.profile().filter(FunctionsBack::mayRestore).isEmpty()) {
+        if (node.role() != Role.PRIMARY || node.voter() || node.profile().flatMap(Profile::libraries).isEmpty()) {
             return Optional.empty();
         }
         List<String> missing = wanted.stream().filter(name -> !libraries(node).contains(name)).distinct().sorted().toList();
