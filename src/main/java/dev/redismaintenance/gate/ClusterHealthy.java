@@ -67,14 +67,17 @@ final class ClusterHealthy implements Gate {
         List<Member> full = view.voters().filter(m -> !question.begun() && m.diskTrouble().isPresent())
                 .filter(m -> question.after().member(m.id()).filter(Member::voter).isPresent()).toList();
         if (!full.isEmpty()) {
-            return Verdict.refused(ClusterHealthy, full.stream()
-                    .map(m -> m.name() + " cannot write to the disk of its pod (" + m.diskTrouble().orElseThrow() + ")")
-                    .collect(Collectors.joining(", "))
-                            + ". A server with a full disk stops when the cluster changes. Free disk space in this pod");
+            return Verdict.refused(ClusterHealthy, full.stream().map(m -> cannotWrite(m)).collect(Collectors.joining(". ")));
         }
         long shards = view.voters().count();
         return Verdict.passed(ClusterHealthy, shards + (shards == 1 ? " primary owns" : " primaries own") + " all " + SlotRanges.ALL
                 + " slots, and all nodes agree");
+    }
+
+    private static String cannotWrite(Member m) {
+        return m.saveFailed() ? m.name() + " " + m.writeFailure().orElseThrow() + " and refuses writes: " + m.writeRepair()
+                : m.name() + " cannot write to the disk of its pod (" + m.diskTrouble().orElseThrow()
+                        + "). A server with a full disk stops when the cluster changes. Free disk space in this pod";
     }
 
     private static List<String> texts(ClusterView view, SlotRanges open) {

@@ -264,11 +264,15 @@ public final class EnterPlanner {
         return new Decision.Done(Reason.InMaintenance, overridden.isEmpty()
                 ? "pod " + request.podName() + (DownMember.still(s) ? " is down," : "")
                         + " owns no slot and every shard has an in-sync copy elsewhere; " + machine() + " may be serviced" + serving(node)
-                + (s.target().filter(EnterPlanner::diskSeemsFull).isPresent()
-                        ? "; the disk of the pod may be full, because its server cannot write to it" : "")
+                + s.target().filter(EnterPlanner::diskSeemsFull).map(EnterPlanner::cannotWrite).orElse("")
                 : "pod " + request.podName() + " owns no slot, but not all safety checks passed. Whoever overrode them decided that the "
                         + "machine may be serviced: "
                 + overridden, verdicts);
+    }
+
+    private static String cannotWrite(Member m) {
+        return m.saveFailed() ? "; its server " + m.writeFailure().orElseThrow() + ": " + m.writeRepair()
+                : "; the disk of the pod may be full, because its server cannot write to it";
     }
 
     /** Their shards have a copy elsewhere too, but would fail over without a handover. */
