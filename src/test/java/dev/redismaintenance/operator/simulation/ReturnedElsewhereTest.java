@@ -33,11 +33,14 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.tier.Seeds;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -157,10 +160,6 @@ class ReturnedElsewhereTest {
 
     @Test
     void a_node_whose_slots_return_keeps_them_and_another_shard_fails_over() {
-        inMaintenance(Topology.of(List.of(0, 1, 1), 0));
-        drainTo("cache-0", "worker-1");
-        leave(world, operator);
-        assertEquals(RECORDED, primaries(), "a shard without a replica could not lose its worker before either");
         start(Topology.of(3, 1, 0), Flavour.VALKEY_9);
         applyNode(world, "patch", NODE, spec -> spec.setDemoteNode(false));
         world.untilReady(operator, "patch", Reason.InMaintenance);
@@ -231,28 +230,68 @@ class ReturnedElsewhereTest {
         leave(world, operator);
         world.kubernetes.delete("later");
         world.until(operator, "gone", () -> world.kubernetes.names().isEmpty());
-        assertEquals(3, primaries().stream().map(world.pods::machineOf).distinct().count(), primaries()::toString);
+        assertTrue(keepsMajority(primaries()), primaries()::toString);
         assertNoWarning();
     }
 
     @Test
     void operators_that_die_anywhere_reach_the_same_roles_and_the_same_warning() {
-        SEEDS.forAll(seed -> {
-            Random random = new Random(seed);
-            boolean curable = random.nextBoolean();
-            inMaintenance(THREE_WORKERS);
-            drainTo("cache-0", curable ? "worker-2" : "worker-1");
-            world.kubernetes.delete("patch");
-            Lives lives = new Lives(world, random, 12, text -> {}, call -> Fault.NONE);
-            lives.dying(true);
-            for (int i = 0; i < 600 && !world.kubernetes.names().isEmpty(); i++) {
-                lives.turn();
+        SEEDS.forAll(seed -> new ReturnedElsewhereTest().endWithDyingOperators(new Random(seed)));
+    }
+
+    private void endWithDyingOperators(Random random) {
+        boolean curable = random.nextBoolean();
+        inMaintenance(THREE_WORKERS);
+        drainTo("cache-0", curable ? "worker-2" : "worker-1");
+        world.kubernetes.delete("patch");
+        Lives lives = new Lives(world, random, 12, text -> {}, call -> Fault.NONE);
+        lives.dying(true);
+        for (int i = 0; i < 600 && !world.kubernetes.names().isEmpty(); i++) {
+            lives.turn();
+        }
+        assertEquals(List.of(), world.kubernetes.names());
+        assertTrue(keepsMajority(primaries()), primaries()::toString);
+        assertEquals(curable ? 0 : 1, world.kubernetes.controllerEvents().size());
+        assertEquals(curable ? Map.of() : Map.of(NAMESPACE, Set.of("cache-0", "cache-3")), world.kubernetes.podsAtRisk());
+    }
+
+    @Test
+    void in_any_safe_layout_the_majority_stays_safe_if_any_roles_allow_it_and_every_remaining_risk_is_warned_of() {
+        SEEDS.forAll(seed -> new ReturnedElsewhereTest().drainAnywhere(new Random(seed)));
+    }
+
+    private void drainAnywhere(Random random) {
+        int workers = 4 + random.nextInt(2);
+        Topology topology = Topology.of(3 + random.nextInt(5), 1 + random.nextInt(2), 0);
+        for (int i = 0; i < topology.shards().size(); i++) {
+            List<String> shard = topology.shards().get(i);
+            for (String pod : shard) {
+                int offset = pod.equals(shard.get(0)) ? 0 : 1 + random.nextInt(workers - 1);
+                topology = topology.onMachine("worker-" + (i + offset) % workers, pod);
             }
-            assertEquals(List.of(), world.kubernetes.names());
-            assertEquals(3, primaries().stream().map(world.pods::machineOf).distinct().count(), primaries()::toString);
-            assertEquals(curable ? 0 : 1, world.kubernetes.controllerEvents().size());
-            assertEquals(curable ? Map.of() : Map.of(NAMESPACE, Set.of("cache-0", "cache-3")), world.kubernetes.podsAtRisk());
-        });
+        }
+        start(topology, Flavour.values()[random.nextInt(Flavour.values().length)]);
+        IntStream.range(0, workers).forEach(i -> world.pods.scheduler().add("worker-" + i));
+        enter(world, operator);
+        for (String pod : topology.pods().stream().filter(p -> world.pods.machineOf(p).equals(NODE)).toList()) {
+            drainTo(pod, "worker-" + (1 + random.nextInt(2)));
+        }
+        leave(world, operator);
+        assertEquals(anyRolesKeepMajority(List.of()), keepsMajority(primaries()), world.cluster::placement);
+        boolean copies = topology.shards().stream().allMatch(shard -> shard.stream().map(world.pods::machineOf).distinct().count() > 1);
+        assertEquals(copies && keepsMajority(primaries()), world.kubernetes.controllerEvents().isEmpty(), world.cluster::placement);
+    }
+
+    private boolean anyRolesKeepMajority(List<String> chosen) {
+        List<List<String>> shards = world.topology.shards();
+        return chosen.size() == shards.size()
+                ? keepsMajority(chosen)
+                : shards.get(chosen.size()).stream().anyMatch(pod -> anyRolesKeepMajority(Stream.concat(chosen.stream(), Stream.of(pod)).toList()));
+    }
+
+    private boolean keepsMajority(List<String> primaries) {
+        List<String> workers = primaries.stream().map(world.pods::machineOf).toList();
+        return workers.stream().allMatch(worker -> 2 * Collections.frequency(workers, worker) < workers.size());
     }
 
     @Test

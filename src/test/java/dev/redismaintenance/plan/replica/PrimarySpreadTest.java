@@ -35,17 +35,17 @@ class PrimarySpreadTest {
 
     @Test
     void the_fewest_failovers_are_found_whenever_any_are_enough_and_none_overloads_a_worker() {
-        SEEDS.forAll(seed -> {
-            Random random = new Random(seed);
-            shards.clear();
-            int workers = 2 + random.nextInt(4);
-            for (int i = 3 + random.nextInt(5); i > 0; i--) {
-                add(random.ints(1 + random.nextInt(3), 0, workers).toArray());
-            }
-            int fewest = fewestFailovers(new ArrayList<>());
-            assertEquals(fewest >= IMPOSSIBLE ? 0 : fewest, failOverUntilRest(), shards::toString);
-            assertEquals(fewest < IMPOSSIBLE, isSafe(primaries()));
-        });
+        SEEDS.forAll(seed -> new PrimarySpreadTest().compareWithSearch(new Random(seed)));
+    }
+
+    private void compareWithSearch(Random random) {
+        int workers = 2 + random.nextInt(4);
+        for (int i = 3 + random.nextInt(5); i > 0; i--) {
+            add(random.ints(1 + random.nextInt(3), 0, workers).toArray());
+        }
+        int fewest = fewestFailovers(new ArrayList<>());
+        assertEquals(fewest >= IMPOSSIBLE ? 0 : fewest, failOverUntilRest());
+        assertEquals(fewest < IMPOSSIBLE, isSafe(primaries()));
     }
 
     @Test
