@@ -38,13 +38,6 @@ public final class ApiCalls {
         return Optional.ofNullable(call("get", resource, object::get));
     }
 
-    /** Sends a merge patch of a pod's metadata. */
-    public static void patch(io.fabric8.kubernetes.client.KubernetesClient client, io.fabric8.kubernetes.api.model.Pod pod,
-            ObjectMetaBuilder metadata) throws KubernetesException {
-        pod.setMetadata(metadata.build());
-        call("patch", "pods", () -> client.resource(pod).patch());
-    }
-
     public static ObjectMetaBuilder named(String namespace, String name) {
         return new ObjectMetaBuilder().withNamespace(namespace).withName(name);
     }
