@@ -129,7 +129,7 @@ class StatusIT {
         KubernetesException refused = assertThrows(KubernetesException.class,
                 () -> new Fabric8Kubernetes(installed.client()).writeStatus(installed.read("times"), closedSince(since)));
         api.delete("times");
-        assertTrue(refused.invalid() && !refused.forbidden() && refused.getMessage().contains("takenAt"), refused.getMessage());
+        assertTrue(refused.refused() && refused.getMessage().contains("takenAt"), refused.getMessage());
     }
 
     @ParameterizedTest
