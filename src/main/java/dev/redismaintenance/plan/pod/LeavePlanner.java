@@ -27,9 +27,12 @@ import dev.redismaintenance.plan.member.Succession;
 import dev.redismaintenance.plan.replica.Candidates;
 import dev.redismaintenance.plan.replica.ChainedReplicas;
 import dev.redismaintenance.plan.replica.MigratedReplicas;
+import dev.redismaintenance.plan.replica.Mismatches;
+import dev.redismaintenance.plan.replica.PrimaryLogin;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
 import dev.redismaintenance.plan.settings.Pin;
 import dev.redismaintenance.plan.settings.SettingsBack;
+import dev.redismaintenance.plan.slots.FunctionsBack;
 import dev.redismaintenance.plan.slots.LeftOpen;
 import dev.redismaintenance.plan.slots.SlotsBack;
 import java.util.ArrayList;
@@ -93,8 +96,9 @@ public final class LeavePlanner {
             return putSettingsBack().or(this::cleanUp).orElseThrow();
         }
         return Stream.<Supplier<Optional<Decision>>>of(
-                        this::reunite, this::stopMoves, this::load, this::mend, this::finishHalfWay, this::awaitName, this::open, this::giveBackSlots, this::giveBackRole,
-                        this::gatherReplicas, this::returnSpares, this::returnMigratedReplicas, this::chooseRoles, this::putSettingsBack, this::cleanUp)
+                        this::reunite, this::stopMoves, this::load, this::mend, this::finishHalfWay, this::awaitName, this::open,
+                        this::restoreFunctions, this::giveBackSlots, this::giveBackRole, this::gatherReplicas, this::returnSpares,
+                        this::returnMigratedReplicas, this::chooseRoles, this::putSettingsBack, this::cleanUp)
                 .flatMap(step -> step.get().stream()).findFirst().orElseThrow();
     }
 
@@ -143,6 +147,10 @@ public final class LeavePlanner {
 
     private boolean slotsMoved() {
         return new SlotsBack(s, s.recorded().orElseThrow()).areToCome();
+    }
+
+    private Optional<Decision> restoreFunctions() {
+        return request.skipShardsRestore() ? Optional.empty() : FunctionsBack.next(s, slotsMoved());
     }
 
     private Optional<Decision> giveBackSlots() {
@@ -278,8 +286,8 @@ public final class LeavePlanner {
                     + ", which runs "
                     + TakeoverChecks.version(owner) + ": update it");
         }
-        return TakeoverChecks.cannotWrite(node).filter(why -> placement().own().role() == Role.PRIMARY)
-                .map(why -> node.name() + " " + why + ": free space there");
+        return TakeoverChecks.cannotWrite(node).map(why -> why + ": " + node.writeRepair()).or(() -> Mismatches.obstacle(owner, node))
+                .filter(why -> placement().own().role() == Role.PRIMARY).map(why -> node.name() + " " + why);
     }
 
     /** Who has the shard now; not who has a guest that it had. */
@@ -311,7 +319,8 @@ public final class LeavePlanner {
         }
         // while a spare stands in for it, it has to be as good as the spare; else it may lag as it may have done before
         return node.inSync() || s.loans().isEmpty() && node.receivesStream() ? Optional.empty()
-                : Optional.of(Decisions.wait(Reason.WaitingForReplica, node.name() + " is not in sync with " + owner.name() + " yet"));
+                : Optional.of(Decisions.wait(Reason.WaitingForReplica, node.name() + " is not in sync with " + owner.name() + " yet"
+                        + PrimaryLogin.adviceIfDown(node, owner)));
     }
 
     private Decision failBack(Member owner, Member node) {
@@ -394,7 +403,7 @@ public final class LeavePlanner {
         if (owners.size() != 1 || spare.replicaOf(owners.get(0).id())) {
             return owners.size() == 1 && !spare.receivesStream()
                     ? Optional.of(Decisions.wait(Reason.WaitingForReplica, spare.name() + " does not replicate from " + owners.get(0).name()
-                            + " yet"))
+                            + " yet" + PrimaryLogin.adviceIfDown(spare, owners.get(0))))
                     : Optional.empty();
         }
         if (givenAway(spare)) {
@@ -483,7 +492,7 @@ public final class LeavePlanner {
                 .findFirst()
                 .map(m -> Decisions.wait(Reason.WaitingForReplica, m.name() + " does not replicate from " + primary.get().name()
                         + " yet; everything else is restored. If this does not change, repair its replication link, or set "
-                        + "skipShardsRestore: true"));
+                        + "skipShardsRestore: true" + PrimaryLogin.adviceIfDown(m, primary.get())));
     }
 
     /** Another one of the pod that comes back as well can tell that all is restored only while it can look at what was recorded. */

@@ -9,6 +9,7 @@ import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Relocation;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.replica.Candidates;
+import dev.redismaintenance.plan.replica.Mismatches;
 import dev.redismaintenance.plan.replica.PrimarySpread;
 import java.util.Comparator;
 import java.util.List;
@@ -81,6 +82,10 @@ final class RolePlanner {
     }
 
     private boolean mayTakeOver(Member replica, Member primary) {
+        // the users and modules in use are read only for the node's own shard, so elsewhere any difference may break the application
+        if (Mismatches.exist(primary, replica) && s.ownersOfShard().stream().noneMatch(owner -> owner.id().equals(primary.id()))) {
+            return false;
+        }
         Set<NodeId> others = s.view().replicasOf(primary.id()).stream()
                 .map(Member::id)
                 .filter(id -> !id.equals(replica.id()))
