@@ -49,8 +49,4 @@ public final class KubernetesException extends Exception {
     public boolean refused() {
         return kind == Kind.REFUSED;
     }
-
-    public boolean invalid() {
-        return refused();
-    }
 }

@@ -11,6 +11,7 @@ import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.simulation.world.MachineScene;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.snapshot.SnapshotMap;
@@ -20,6 +21,7 @@ import io.fabric8.kubernetes.api.model.KubernetesList;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -67,6 +69,33 @@ class EarlierVersionTest {
         String mapped =
                 text.replace("\"now ", "\"").replace("5461-10922", "5461-10921").replace("10923-16383", "10922-16383");
         return now -> mapped.replaceAll("activation: .*", now.replaceAll("(?s).*\n(activation: [^\n]*).*", "$1"));
+    }
+
+    /** Version 498532b had drained worker n1 automatically. Its resources, snapshots, marks and settings are put back as they were. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_automatic_maintenance_of_498532b_goes_on_and_ends_with_the_cordon(boolean seenBeforeTheUncordon) throws Exception {
+        ReleasedDrain drain = new ReleasedDrain();
+        World world = drain.world();
+        String placement = world.cluster.placement();
+        Map<String, String> settings = world.settings();
+        drain.putBack();
+        MaintenanceLoop today = world.operator();
+        if (seenBeforeTheUncordon) {
+            MachineScene.turns(world, today, 10);
+            assertEquals("True " + Reason.InMaintenance, world.ready(ReleasedDrain.NODE), world.message(ReleasedDrain.NODE));
+            assertEquals(List.of("n1", "n1-cache-0", "n1-cache-5"), world.kubernetes.names());
+            assertEquals("no", world.cluster.setting("cache-0", Setting.REPLICA_NO_FAILOVER));
+            assertEquals("no", world.cluster.setting("cache-5", Setting.REPLICA_NO_FAILOVER));
+        }
+
+        drain.uncordon(today);
+
+        world.until(today, "gone", () -> world.kubernetes.names().isEmpty());
+        assertEquals(settings, world.settings());
+        assertEquals(placement, world.cluster.placement());
+        assertEquals(Map.of(), world.pods.marks());
+        assertEquals(List.of(), world.kubernetes.snapshotNames());
     }
 
     /** The operator was replaced between the setting and the reset of the spare. */

@@ -1,0 +1,114 @@
+package dev.redismaintenance.chart;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.ground.ControlPlane;
+import dev.redismaintenance.ground.Definitions;
+import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.Maintenances;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.tools.demo.OperatorProcess;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.authentication.TokenRequestBuilder;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Helm installs a released chart, and upgrades it with {@code --reuse-values}. The API server is its own, as the chart has the CRD. */
+class UpgradeIT {
+    private static final String HOME = "redis-maintenance";
+    private static final String NAMESPACE = "default";
+    private static final String DEFINITION = "nodemaintenances.redis-maintenance.dev";
+    private static final String NOTE = "für ${HOME}, a=b";
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"6dd4899 | nodeName: { allowed: true }", "498532b | automatic: { enabled: true }, watchNamespaces: [default]"})
+    void a_release_keeps_its_values_gets_the_new_ones_and_its_operator_runs(String commit, String values) throws Exception {
+        assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
+        try (ControlPlane api = ControlPlane.start();
+                KubernetesClient client = api.client()) {
+            Path released = Path.of("src/test/resources/released", commit + "-chart.tgz");
+            HelmProcess.install(api.kubeconfig(), released, Chart.NAME, HOME, "{operator: { overdueAfter: 7h }, " + values + "}");
+            Awaitility.await("the CRD").atMost(PATIENCE).until(() -> Definitions.established(client, DEFINITION));
+            Maintenances maintenances = new Maintenances(client, NAMESPACE);
+            maintenances.on("kept", "there-is-none");
+            String uid = deployment(client).getMetadata().getUid();
+
+            HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, "{}");
+
+            assertEquals(uid, deployment(client).getMetadata().getUid());
+            assertEquals("7h", environment(client).get("REDIS_MAINTENANCE_OVERDUE_AFTER"));
+            assertEquals(schema(Chart.only(CustomResourceDefinition.class, Chart.objects(HOME, "")).orElseThrow()),
+                    schema(client.resources(CustomResourceDefinition.class).withName(DEFINITION).get()));
+            String kubeconfig = accountKubeconfig(api, client);
+            try (KubernetesClient account = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build()) {
+                Awaitility.await("a new permission")
+                        .atMost(PATIENCE)
+                        .until(() -> Ground.may(account, "list", "resourcequotas", Optional.of(NAMESPACE)));
+            }
+
+            HelmProcess.upgradeReusingValues(
+                    api.kubeconfig(), Chart.NAME, HOME, "createdObjects: { labels: { team: caches }, annotations: { note: '" + NOTE + "' } }");
+
+            try (OperatorProcess operator = OperatorProcess.start(kubeconfig, environment(client))) {
+                assertTrue(operator.awaitStarted(), () -> "it has ended, see " + operator.log());
+                maintenances.awaitStalled("kept", Reason.PodNotFound);
+            }
+            Event event = client.v1().events().inNamespace(NAMESPACE).withLabel("team", "caches").list().getItems().get(0);
+            assertEquals(Map.of("note", NOTE), event.getMetadata().getAnnotations());
+        }
+    }
+
+    @Test
+    void a_bad_variable_from_kustomize_stops_the_start_and_is_named() throws Exception {
+        assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
+        Map<String, String> environment = Map.of("REDIS_MAINTENANCE_CREATED_LABELS", "team=caches");
+        try (OperatorProcess operator = OperatorProcess.start(ControlPlane.shared().kubeconfig(), NAMESPACE, environment)) {
+            assertFalse(operator.awaitStarted());
+            String log = Files.readString(operator.log());
+            assertTrue(log.contains("REDIS_MAINTENANCE_CREATED_LABELS: this is not a map"), log);
+        }
+    }
+
+    private static String schema(CustomResourceDefinition definition) {
+        return Serialization.asYaml(definition.getSpec().getVersions());
+    }
+
+    private static Deployment deployment(KubernetesClient client) {
+        return client.apps().deployments().inNamespace(HOME).withName(Chart.NAME).get();
+    }
+
+    private static Map<String, String> environment(KubernetesClient client) {
+        return deployment(client).getSpec().getTemplate().getSpec().getContainers().get(0).getEnv().stream()
+                .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
+    }
+
+    private static String accountKubeconfig(ControlPlane api, KubernetesClient client) {
+        String token = client.serviceAccounts()
+                .inNamespace(HOME)
+                .withName(Chart.NAME)
+                .tokenRequest(new TokenRequestBuilder().withNewSpec().withExpirationSeconds(3600L).endSpec().build())
+                .getStatus()
+                .getToken();
+        return api.kubeconfig().replaceFirst("token: \"[^\"]*\"", "token: \"" + token + "\"");
+    }
+}

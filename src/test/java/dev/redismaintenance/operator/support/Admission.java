@@ -1,0 +1,100 @@
+package dev.redismaintenance.operator.support;
+
+import dev.redismaintenance.kubernetes.ApiWrites;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceQuota;
+import io.fabric8.kubernetes.api.model.ResourceQuotaBuilder;
+import io.fabric8.kubernetes.api.model.ResourceQuotaStatusBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+
+/** Puts quotas, admission policies and webhooks in the way of the operator's account in one {@link Ground}. */
+public final class Admission implements AutoCloseable {
+    private final Ground ground;
+    private final List<HasMetadata> installed = new ArrayList<>();
+
+    public Admission(Ground ground) {
+        this.ground = ground;
+    }
+
+    /** Sets the status too, because the API server of the tests has no controller that would. */
+    public void quota(String resource, int used, int limit) {
+        Map<String, Quantity> hard = Map.of(resource, new Quantity(String.valueOf(limit)));
+        ResourceQuota quota = new ResourceQuotaBuilder()
+                .withNewMetadata().withNamespace(ground.namespace).withName("objects").endMetadata()
+                .withNewSpec().withHard(hard).endSpec()
+                .build();
+        ResourceQuota stored = ground.client.resource(quota).serverSideApply();
+        stored.setStatus(new ResourceQuotaStatusBuilder()
+                .withHard(hard)
+                .withUsed(Map.of(resource, new Quantity(String.valueOf(used))))
+                .build());
+        ground.client.resource(stored).updateStatus();
+    }
+
+    /** @param operations such as {@code [CREATE]} */
+    public void policy(String operations, String expression, String reason, String message) {
+        install("""
+                apiVersion: admissionregistration.k8s.io/v1
+                kind: ValidatingAdmissionPolicy
+                metadata: { name: %1$s }
+                spec:
+                  matchConstraints:
+                    resourceRules: [{ apiGroups: ["*"], apiVersions: ["*"], operations: %2$s, resources: ["*/*"] }]
+                  matchConditions: [%3$s]
+                  validations: [{ expression: "%4$s", reason: %5$s, message: "%6$s" }]
+                ---
+                apiVersion: admissionregistration.k8s.io/v1
+                kind: ValidatingAdmissionPolicyBinding
+                metadata: { name: %1$s }
+                spec: { policyName: %1$s, validationActions: [Deny] }
+                """.formatted(ground.namespace, operations, onlyTheOperator(), expression, reason, message));
+    }
+
+    /** Sends every write of the operator to this webhook. */
+    public void webhook(DenyingWebhook webhook) {
+        install("""
+                apiVersion: admissionregistration.k8s.io/v1
+                kind: ValidatingWebhookConfiguration
+                metadata: { name: %s }
+                webhooks:
+                  - name: guard.example.com
+                    admissionReviewVersions: [v1]
+                    sideEffects: None
+                    clientConfig: { url: "%s", caBundle: "%s" }
+                    rules: [{ apiGroups: ["*"], apiVersions: ["*"], operations: [CREATE, UPDATE, DELETE], resources: ["*/*"] }]
+                    matchConditions: [%s]
+                """.formatted(ground.namespace, webhook.url(), webhook.caBundle(), onlyTheOperator()));
+    }
+
+    private String onlyTheOperator() {
+        return "{ name: operator, expression: \"request.userInfo.username.startsWith('system:serviceaccount:" + ground.namespace + ":')\" }";
+    }
+
+    /** Returns when the API server refuses a ConfigMap without labels for that cause. */
+    private void install(String yaml) {
+        KubernetesClient account = ApiWrites.withoutRetries(ground.account());
+        installed.addAll(ground.client.resourceList(yaml).create());
+        var probe = new ConfigMapBuilder().withNewMetadata().withNamespace(ground.namespace).withName("probe").endMetadata().build();
+        Awaitility.await("admission is in force").atMost(Duration.ofSeconds(30)).until(() -> {
+            try {
+                account.resource(probe).dryRun().create();
+                return false;
+            } catch (KubernetesClientException e) {
+                return e.getMessage().contains("denied");
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        installed.forEach(object -> ground.client.resource(object).delete());
+    }
+}
