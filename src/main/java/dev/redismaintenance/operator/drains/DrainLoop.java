@@ -18,6 +18,7 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.report.RefusalEvents;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -119,6 +120,24 @@ public final class DrainLoop {
         if (next(namespace, asking, machines).isEmpty() || namespace.drains().pausedAt(clock.instant())) {
             return;
         }
+        try {
+            actUnderLease(namespace, asking, machines);
+        } catch (KubernetesException e) {
+            namespace.drains().pauseUntil(clock.instant().plus(PAUSE_AFTER_FAILURE));
+            if (e.refused()) {
+                List<String> pods = kubernetes.pods(name, asking.query()).stream()
+                        .filter(asking::asks)
+                        .map(PodFacts::name)
+                        .toList();
+                new RefusalEvents(kubernetes).publish(name, pods, "automatic maintenance cannot start or end", e);
+            }
+            throw e;
+        }
+    }
+
+    private void actUnderLease(NamespaceMemory namespace, Asking asking, List<Machine> machines)
+            throws KubernetesException {
+        String name = namespace.name();
         NamespaceLease lease = namespace.lease();
         Optional<NamespaceLease.Holder> other = lease.take(NamespaceLease.DRAINS);
         if (namespace.drains().waitsForNew(other.map(NamespaceLease.Holder::name))
@@ -138,9 +157,6 @@ public final class DrainLoop {
             if (action.isPresent() && lease.holdsFor(NamespaceLease.DRAINS)) {
                 act(name, action.get());
             }
-        } catch (KubernetesException e) {
-            namespace.drains().pauseUntil(clock.instant().plus(PAUSE_AFTER_FAILURE));
-            throw e;
         } finally {
             lease.leave(NamespaceLease.DRAINS);
         }
