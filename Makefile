@@ -29,6 +29,11 @@ test-all: ## every test, every seed and every server; SEED=NUMBER starts the pro
 	@echo "test-all: property tests start at $(if $(SEED),seed $(SEED),their fixed seeds)"
 	@MVN="$(MVN)" hack/test.sh $(if $(SEED),-Dproperties.first=$(SEED)) verify
 
+failure-matrix: servers kube-binaries ## failures during a maintenance against the same ones without it, into docs/failure-matrix.md (root); CELLS=REGEX, AT_ONCE=4
+	@$(MVN) -q test-compile dependency:build-classpath -Dmdep.outputFile=target/matrix.classpath -Dmdep.includeScope=test
+	@exec java -XX:TieredStopAtLevel=1 -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
+	  -cp target/test-classes:target/classes:$$(cat target/matrix.classpath) dev.redismaintenance.operator.scenario.matrix.FailureMatrix
+
 gitops: ## tries the recipes with argocd (PATH or conda-forge) and Flux's kustomize-controller (PATH); FLUX_CRDS=DIR
 	@hack/tools.sh get-servers kube-binaries argocd flux
 	REQUIRE_API_SERVER=true $(MVN) test-compile failsafe:integration-test failsafe:verify -Dit.test='FluxIT,ArgoCdIT'
@@ -87,4 +92,4 @@ clean: ## removes what was built, not the caches
 	$(MVN) clean
 
 .PHONY: help servers kube-binaries promtool rest-tools test-tools test test-fast test-all format lint gitops demo bench bench-operator
-.PHONY: dashboard e2e image image-check image-index clean
+.PHONY: failure-matrix dashboard e2e image image-check image-index clean

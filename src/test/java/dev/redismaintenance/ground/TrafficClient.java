@@ -28,6 +28,7 @@ final class TrafficClient implements AutoCloseable {
     private final LongAdder redirects;
     private final Map<HostAndPort, Connection> connections = new HashMap<>();
     private Optional<HostAndPort> answered = Optional.empty();
+    private Optional<HostAndPort> executed = Optional.empty();
 
     TrafficClient(SlotMap slots, JedisClientConfig access, LongAdder redirects) {
         this.slots = slots;
@@ -60,6 +61,7 @@ final class TrafficClient implements AutoCloseable {
                 }
                 Object answer = connection.executeCommand(command);
                 answered = asking ? Optional.empty() : Optional.of(target);
+                executed = Optional.of(target);
                 return answer;
             } catch (JedisMovedDataException moved) {
                 target = redirected(moved, target);
@@ -104,6 +106,11 @@ final class TrafficClient implements AutoCloseable {
         } catch (Refused | JedisException e) {
             return false;
         }
+    }
+
+    /** Returns the server that has executed the last successful command. */
+    HostAndPort executedBy() {
+        return executed.orElseThrow();
     }
 
     @Override

@@ -1,0 +1,170 @@
+package dev.redismaintenance.operator.scenario.matrix;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One failure at one moment of a maintenance.
+ *
+ * @param moves {@code maxConcurrentMoves}
+ */
+record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator operator, Setup setup, int moves) {
+
+    enum Moment {
+        HANDOVER,
+        SPARE_COPIES,
+        KEY_BY_KEY,
+        ATOMIC_VALKEY,
+        ATOMIC_REDIS,
+        READY,
+        POD_AWAY,
+        RETURN,
+        /** For cells without a failure. */
+        THROUGHOUT;
+
+        boolean movesSlots() {
+            return this == KEY_BY_KEY || this == ATOMIC_VALKEY || this == ATOMIC_REDIS;
+        }
+    }
+
+    /** What takes the place of the node in maintenance. */
+    enum Way {
+        REPLICA,
+        SPARE,
+        SLOTS
+    }
+
+    enum Victim {
+        SOURCE,
+        TARGET,
+        OTHER_COPY,
+        OTHER_PRIMARY,
+        NOBODY
+    }
+
+    enum Failure {
+        FROZEN,
+        BACK_WITH_DATA,
+        BACK_EMPTY,
+        CUT_OFF,
+        /** Killed and started again before a failover can happen. */
+        RESTARTED,
+        /** Killed shortly after its replicas have stopped receiving, and back with its data. */
+        REPLICAS_BEHIND,
+        NEAR_MEMORY_LIMIT,
+        HEAVY_WRITES;
+
+        boolean needsOwnNetwork() {
+            return this == CUT_OFF || this == REPLICAS_BEHIND;
+        }
+
+        boolean isLoad() {
+            return this == NEAR_MEMORY_LIMIT || this == HEAVY_WRITES;
+        }
+    }
+
+    enum Operator {
+        RUNNING,
+        STOPPED
+    }
+
+    enum Persistence {
+        AOF,
+        NONE,
+        /** One RDB file, saved before the first write of the journal. */
+        RDB
+    }
+
+    /** The cluster, which is the same in a cell and in its control. */
+    record Setup(Persistence persistence, int replicas, int primaries, int spares, String image) {
+
+        /** Returns the moment that names the method by which this server moves slots. */
+        Moment slotMethod() {
+            return switch (image) {
+                case "valkey:9.1" -> Moment.ATOMIC_VALKEY;
+                case "redis:8.8" -> Moment.ATOMIC_REDIS;
+                default -> Moment.KEY_BY_KEY;
+            };
+        }
+    }
+
+    /** Reads a line of {@link Cells}. */
+    static Cell parse(String line) {
+        String[] words = line.strip().split(" +");
+        Way way = value(Way.class, words[1]);
+        Failure failure = value(Failure.class, words[3]);
+        // Nearly full primaries have no room for more slots, so these go to an empty node.
+        boolean spare = way == Way.SPARE || (way == Way.SLOTS && failure == Failure.NEAR_MEMORY_LIMIT);
+        Setup setup = new Setup(
+                value(Persistence.class, words[5]), Integer.parseInt(words[6]), Integer.parseInt(words[7]), spare ? 1 : 0, words[8]);
+        return new Cell(
+                value(Moment.class, words[0]),
+                way,
+                value(Victim.class, words[2]),
+                failure,
+                value(Operator.class, words[4]),
+                setup,
+                Integer.parseInt(words[9]));
+    }
+
+    private static <E extends Enum<E>> E value(Class<E> type, String word) {
+        return Enum.valueOf(type, word.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
+    static String word(Object value) {
+        return value.toString().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns the values in the order of the table's columns. */
+    List<String> words() {
+        return Stream.of(
+                        moment,
+                        way,
+                        victim,
+                        failure,
+                        operator,
+                        setup.persistence(),
+                        setup.replicas(),
+                        setup.primaries(),
+                        setup.image(),
+                        moves)
+                .map(Cell::word)
+                .toList();
+    }
+
+    /** Returns whether slots are on their way at the moment of the failure. */
+    boolean duringMigration() {
+        return moment.movesSlots() || (moment == Moment.RETURN && way == Way.SLOTS);
+    }
+
+    /** Returns why no such cell can exist, or empty if it can. */
+    Optional<String> obstacle() {
+        int replicas = setup.replicas();
+        return Stream.of(
+                        when(way == Way.REPLICA && replicas == 0, "no replica can take over"),
+                        when(moment == Moment.HANDOVER && way == Way.SLOTS, "a migration has no handover"),
+                        when(moment == Moment.HANDOVER && way == Way.SPARE && replicas > 0, "a replica takes over before a spare does"),
+                        when(moment == Moment.SPARE_COPIES && way != Way.SPARE, "no spare is used"),
+                        when(moment.movesSlots() && way != Way.SLOTS, "no slots move"),
+                        when(moment.movesSlots() && moment != setup.slotMethod(), "the server has another method"),
+                        when(moment == Moment.POD_AWAY && victim == Victim.SOURCE, "the source is away"),
+                        when(victim == Victim.OTHER_COPY && replicas < (way == Way.REPLICA ? 2 : 1), "there is no other copy"),
+                        when(failure == Failure.BACK_WITH_DATA && setup.persistence() == Persistence.NONE, "no data is saved"),
+                        when(failure.isLoad() != (victim == Victim.NOBODY), "only a failure has a victim"),
+                        when(failure.isLoad() != (moment == Moment.THROUGHOUT), "only a failure has a moment"))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    private static Optional<String> when(boolean applies, String reason) {
+        return applies ? Optional.of(reason) : Optional.empty();
+    }
+
+    @Override
+    public String toString() {
+        return words().stream().collect(Collectors.joining(" "));
+    }
+}

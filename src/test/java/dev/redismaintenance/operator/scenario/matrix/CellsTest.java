@@ -1,0 +1,133 @@
+package dev.redismaintenance.operator.scenario.matrix;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.ground.Servers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class CellsTest {
+    /** The values of the first columns, of which every pair must occur. */
+    private static final List<String> DIMENSIONS = List.of(
+            "handover spare-copies key-by-key atomic-valkey atomic-redis ready pod-away return",
+            "replica spare slots",
+            "source target other-copy other-primary",
+            "frozen back-with-data back-empty cut-off",
+            "running stopped",
+            "aof none",
+            "0 1 2");
+
+    @Test
+    void every_pair_of_values_that_can_exist_occurs() {
+        Set<String> missing = pairs(combinations().filter(cell -> cell.obstacle().isEmpty()));
+        missing.removeAll(pairs(Cells.PAIRWISE.stream()));
+
+        assertEquals(Set.of(), missing);
+    }
+
+    @Test
+    void only_these_pairs_cannot_exist() {
+        Set<String> impossible = pairs(combinations());
+        impossible.removeAll(pairs(combinations().filter(cell -> cell.obstacle().isEmpty())));
+
+        assertEquals(
+                new TreeSet<>(List.of(
+                        // These moments belong to one way.
+                        "handover slots",
+                        "spare-copies replica",
+                        "spare-copies slots",
+                        "key-by-key replica",
+                        "key-by-key spare",
+                        "atomic-valkey replica",
+                        "atomic-valkey spare",
+                        "atomic-redis replica",
+                        "atomic-redis spare",
+                        // A server that is away cannot fail.
+                        "pod-away source",
+                        // These need a replica.
+                        "replica 0",
+                        "other-copy 0",
+                        // A server that saves nothing returns empty.
+                        "back-with-data none")),
+                impossible);
+    }
+
+    @Test
+    void every_cell_can_exist_and_occurs_once() {
+        Cells.ALL.forEach(cell -> assertEquals(Optional.empty(), cell.obstacle(), cell::toString));
+        assertEquals(Cells.ALL.size(), Set.copyOf(Cells.ALL).size());
+    }
+
+    @Test
+    void every_way_runs_near_the_memory_limit_and_under_heavy_writes() {
+        long kinds = Cells.WITHOUT_FAILURE.stream()
+                .map(cell -> List.of(cell.way(), cell.failure()))
+                .distinct()
+                .count();
+
+        assertEquals(Cell.Way.values().length * 2L, kinds);
+    }
+
+    @Test
+    void every_supported_server_is_used() {
+        assertEquals(
+                Set.copyOf(Servers.ALL),
+                Cells.PAIRWISE.stream().map(cell -> cell.setup().image()).collect(Collectors.toSet()));
+    }
+
+    @Test
+    void the_cells_of_make_test_are_in_the_table_and_need_no_root() {
+        FailureMatrixIT.CELLS.forEach(
+                cell -> assertTrue(Cells.ALL.contains(cell) && !cell.failure().needsOwnNetwork(), cell::toString));
+    }
+
+    @Test
+    void the_page_has_a_result_for_each_cell_and_for_no_other() throws IOException {
+        String page = Files.readString(MatrixPage.FILE);
+        int columns = Cells.ALL.get(0).words().size();
+        List<Cell> shown = page.substring(page.indexOf(MatrixPage.MARK))
+                .lines()
+                .filter(line -> line.startsWith("| ") && !line.startsWith("| moment") && !line.startsWith("| ---"))
+                .map(line -> Stream.of(line.split("\\|")).skip(1).limit(columns).collect(Collectors.joining()))
+                .map(Cell::parse)
+                .toList();
+
+        assertEquals(Cells.ALL, shown, "make failure-matrix writes the page again");
+    }
+
+    private static Stream<Cell> combinations() {
+        List<String> lines = List.of("");
+        for (String values : DIMENSIONS) {
+            lines = lines.stream()
+                    .flatMap(line -> Stream.of(values.split(" ")).map(value -> line + " " + value))
+                    .toList();
+        }
+        return lines.stream().flatMap(line -> Servers.ALL.stream().map(image -> Cell.parse(line + " 3 " + image + " 1")));
+    }
+
+    private static Set<String> pairs(Stream<Cell> cells) {
+        return cells.map(cell -> cell.words().subList(0, DIMENSIONS.size()))
+                .distinct()
+                .flatMap(words -> pairsOf(words).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static List<String> pairsOf(List<String> words) {
+        List<String> pairs = new ArrayList<>();
+        for (int first = 0; first < words.size(); first++) {
+            for (int second = first + 1; second < words.size(); second++) {
+                pairs.add(words.get(first) + " " + words.get(second));
+            }
+        }
+        return pairs;
+    }
+}

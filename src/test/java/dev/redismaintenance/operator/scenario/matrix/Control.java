@@ -1,0 +1,70 @@
+package dev.redismaintenance.operator.scenario.matrix;
+
+import dev.redismaintenance.operator.scenario.matrix.Cell.Failure;
+import dev.redismaintenance.operator.scenario.matrix.Cell.Setup;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The failure of a cell in a cluster without an operator. Cells with an equal control share one run of it.
+ *
+ * @param podAway whether the pod is deleted first
+ * @param victim  empty for a load without a failure
+ */
+record Control(Setup setup, Failure failure, boolean podAway, Optional<Position> victim) {
+    private static final Duration UNDER_LOAD = Duration.ofSeconds(10);
+
+    /** The victim has the same role in the same shard as in the cell. After a handover, that is another pod. */
+    record Position(int shard, boolean primary) {}
+
+    /** @param failsOver whether the victim was a primary with a replica */
+    record Result(Outcome outcome, boolean failsOver) {}
+
+    Result run(Trial trial) {
+        if (victim.isEmpty()) {
+            Outage.awaitTime(Instant.now().plus(UNDER_LOAD));
+            boolean serves = trial.serves(trial.presentPods(), Trial.RECOVERY);
+            return new Result(Outcome.of(trial, write -> false, serves, serves), false);
+        }
+        if (podAway) {
+            trial.deleteSource();
+            if (setup.replicas() > 0) {
+                awaitFailover(trial);
+            }
+        }
+        String pod = pod(trial, victim.get());
+        boolean failsOver = !trial.replicasOf(pod).isEmpty();
+        Outage outage = new Outage(trial, failure, pod);
+        outage.begin(false);
+        boolean during = outage.survived();
+        outage.end();
+        trial.recreateSource();
+        boolean after = trial.serves(trial.presentPods(), Trial.RECOVERY);
+        return new Result(Outcome.of(trial, outage::atRisk, during, after), failsOver);
+    }
+
+    private void awaitFailover(Trial trial) {
+        trial.await("a replica has replaced the deleted pod", () -> {
+            String primary = trial.primaryOf(Trial.SOURCE_SHARD).orElseThrow();
+            return trial.replicasOf(primary).stream()
+                            .filter(replica -> trial.info(replica, "master_link_status").equals("up"))
+                            .count()
+                    == setup.replicas() - 1;
+        });
+        if (!trial.serves(trial.presentPods(), Trial.RECOVERY)) {
+            throw new IllegalStateException("The control does not serve after the deletion of the pod.");
+        }
+    }
+
+    /** Without a maintenance, a shard may have no server in that role. Then the spare fails, or the only server of the shard. */
+    private Optional<String> withRole(Trial trial, Position position) {
+        Optional<String> primary = trial.primaryOf(position.shard());
+        return position.primary() ? primary : primary.flatMap(p -> trial.replicasOf(p).stream().findFirst());
+    }
+
+    private String pod(Trial trial, Position position) {
+        return withRole(trial, position)
+                .orElseGet(() -> setup.spares() > 0 ? trial.spare() : trial.primaryOf(position.shard()).orElseThrow());
+    }
+}

@@ -1,0 +1,62 @@
+package dev.redismaintenance.operator.scenario.matrix;
+
+import dev.redismaintenance.operator.scenario.matrix.Cell.Failure;
+import dev.redismaintenance.operator.scenario.matrix.Outcome.Harm;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** A sentence of the condition {@code ReducedRedundancy}. It excuses only the victim and the harm that it names. */
+enum Cost {
+    FEWER_VOTERS("Only \\d+ of \\d+ primaries vote: if one of them fails, no replica is promoted"),
+    SLOTS_ON_OTHERS("The slots of cache-1 are on [^:]*VICTIM[^:]*: a failure there affects these slots too"),
+    JUST_MOVED("The slots of cache-1 are on [^:]*VICTIM[^:]*: a failure there [^.]*can lose keys and writes that have just moved"),
+    NO_REPLICA("While the machine is down, VICTIM has no replica");
+
+    /** The victim at the moment of its failure. */
+    record Exposure(String victim, boolean ownsSlots, boolean sourceIsEmpty, boolean podAway) {}
+
+    private final String sentence;
+
+    Cost(String sentence) {
+        this.sentence = sentence;
+    }
+
+    /** Returns the costs that are in all of the messages, and that apply to this victim now. */
+    static Set<Cost> namedIn(List<String> messages, Exposure exposure) {
+        return Arrays.stream(values())
+                .filter(cost -> cost.appliesTo(exposure))
+                .filter(cost -> messages.stream().allMatch(cost.pattern(exposure.victim()).asPredicate()))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private Pattern pattern(String victim) {
+        return Pattern.compile(sentence.replace("VICTIM", victim + "\\b"));
+    }
+
+    private boolean appliesTo(Exposure exposure) {
+        return exposure.ownsSlots()
+                && switch (this) {
+                    case FEWER_VOTERS -> exposure.sourceIsEmpty();
+                    case SLOTS_ON_OTHERS, JUST_MOVED -> true;
+                    case NO_REPLICA -> exposure.podAway();
+                };
+    }
+
+    boolean excuses(Harm harm, Cell cell, Outcome control) {
+        boolean lossOfAnEmptyServer = harm != Harm.DOWN_AFTER && cell.failure() == Failure.BACK_EMPTY;
+        return switch (this) {
+            case FEWER_VOTERS, NO_REPLICA -> harm == Harm.DOWN_DURING || lossOfAnEmptyServer;
+            case JUST_MOVED -> cell.duringMigration() && harm != Harm.DOWN_DURING && harm != Harm.DOWN_AFTER;
+            // The moved slots may share the fate of the victim's own slots, but no worse one.
+            case SLOTS_ON_OTHERS ->
+                switch (harm) {
+                    case KEYS -> !control.lostKeys().isEmpty();
+                    case WRITES, LAST_WRITES -> !control.lostWrites().isEmpty();
+                    case DOWN_DURING, DOWN_AFTER -> false;
+                };
+        };
+    }
+}

@@ -1,0 +1,292 @@
+package dev.redismaintenance.operator.scenario.matrix;
+
+import static dev.redismaintenance.operator.scenario.matrix.Trial.SOURCE;
+import static dev.redismaintenance.operator.scenario.matrix.Trial.SOURCE_SHARD;
+
+import dev.redismaintenance.api.Condition;
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.ground.Placement;
+import dev.redismaintenance.ground.Waiting;
+import dev.redismaintenance.operator.scenario.matrix.Cell.Moment;
+import dev.redismaintenance.operator.scenario.matrix.Cell.Operator;
+import dev.redismaintenance.operator.scenario.matrix.Cell.Way;
+import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.Maintenances;
+import dev.redismaintenance.plan.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import redis.clients.jedis.Jedis;
+
+/** Runs a cell: a dry run, the maintenance up to the moment, the failure, and the rest of the maintenance. */
+final class Maintained implements AutoCloseable {
+    private static final String NAME = "patch";
+    private static final Duration TO_FINISH = Duration.ofSeconds(90);
+
+    /**
+     * @param announced the costs of this failure that the dry run and the last status before it have both named
+     * @param unfinished the condition {@code Ready} of a maintenance that did not finish by itself
+     */
+    record Result(Outcome outcome, Control control, Set<Cost> announced, Optional<String> unfinished) {}
+
+    private final Ground ground;
+    private final Cell cell;
+    private final Trial trial;
+    private final Maintenances maintenances;
+    private final Moments moments;
+    private final HeldHandover handover;
+    private final OperatorProcess operator;
+
+    Maintained(Ground ground, Cell cell, Trial trial) {
+        this.ground = ground;
+        this.cell = cell;
+        this.trial = trial;
+        this.maintenances = new Maintenances(ground.client, trial.cluster.namespace());
+        this.moments = new Moments(trial);
+        this.handover = new HeldHandover(trial);
+        this.operator = new OperatorProcess(ground, trial, handover);
+    }
+
+    Result run() {
+        operator.start();
+        maintenances.on(NAME, SOURCE, spec -> {
+            spec.setDryRun(true);
+            spec.setDemoteNode(cell.way() == Way.SLOTS ? Boolean.FALSE : null);
+            spec.setMaxConcurrentMoves(cell.moves());
+        });
+        maintenances.await(NAME, "a plan", m -> !m.getStatus().getPlan().isEmpty());
+        String dryRun = costs("dry run");
+        return cell.failure().isLoad() ? underLoad() : withFailure(dryRun);
+    }
+
+    private Result underLoad() {
+        enter();
+        boolean during = trial.serves(trial.presentPods(), Trial.FAILOVER);
+        Optional<String> unfinished = finish();
+        Outcome outcome = Outcome.of(trial, write -> false, during, trial.serves(trial.presentPods(), Trial.RECOVERY));
+        return new Result(outcome, new Control(cell.setup(), cell.failure(), false, Optional.empty()), Set.of(), unfinished);
+    }
+
+    private Result withFailure(String dryRun) {
+        String target = reachMoment();
+        String victim = victim(target);
+        // A source that has given its slots away would have them in the control, but an unused spare has none there either.
+        boolean primary = victim.equals(SOURCE) ? !trial.isReplica(victim) : ownsSlots(victim);
+        Control.Position position = new Control.Position(trial.shardOf(victim), primary);
+        Outage outage = new Outage(trial, cell.failure(), victim);
+        Set<Cost> announced = Cost.namedIn(List.of(dryRun, costs("status")), exposure(victim));
+        BooleanSupplier stillAtMoment = stillAtMoment(target, victim);
+        moments.normalCopies();
+        boolean holdsHandover = holdsHandover();
+        if (cell.operator() == Operator.STOPPED && !holdsHandover && !cell.duringMigration()) {
+            operator.close();
+        }
+        outage.begin(victim.equals(cell.moment() == Moment.RETURN ? target : SOURCE));
+        if (cell.operator() == Operator.STOPPED && cell.duringMigration()) {
+            operator.close();
+        }
+        require(stillAtMoment.getAsBoolean(), "the moment had passed when the failure began");
+        if (holdsHandover) {
+            continueHandover(cell.moment() == Moment.RETURN ? SOURCE : target, victim);
+        }
+
+        boolean during = outage.survived();
+        outage.end();
+        trial.recreateSource();
+        boolean after = trial.serves(trial.presentPods(), Trial.RECOVERY);
+        if (after && cell.operator() == Operator.STOPPED) {
+            trial.readKeys();
+        }
+        operator.start();
+        Optional<String> unfinished = finish();
+        Outcome outcome = Outcome.of(trial, outage::atRisk, during, after && trial.serves(trial.presentPods(), Trial.RECOVERY));
+        Control control = new Control(cell.setup(), cell.failure(), cell.moment() == Moment.POD_AWAY, Optional.of(position));
+        return new Result(outcome, control, announced, unfinished);
+    }
+
+    private boolean ownsSlots(String pod) {
+        boolean loading = cell.moment() == Moment.SPARE_COPIES && pod.equals(trial.spare());
+        return !loading && trial.slots(pod) > 0;
+    }
+
+    private boolean holdsHandover() {
+        return cell.moment() == Moment.HANDOVER || (cell.moment() == Moment.RETURN && cell.way() != Way.SLOTS);
+    }
+
+    private void continueHandover(String replica, String victim) {
+        if (!replica.equals(victim) || cell.failure() == Cell.Failure.CUT_OFF) {
+            trial.ask(replica, Jedis::clientUnpause);
+        }
+        if (cell.operator() == Operator.STOPPED) {
+            operator.close();
+        }
+        handover.release();
+    }
+
+    /** Returns the target: the node that takes the place of the source, or has taken it. */
+    private String reachMoment() {
+        return switch (cell.moment()) {
+            case HANDOVER -> {
+                handover.arm();
+                begin();
+                yield awaitHandover(handover.awaitReplica());
+            }
+            case SPARE_COPIES -> {
+                moments.slowCopies();
+                begin();
+                moments.awaitCopyToSpare();
+                yield trial.spare();
+            }
+            case KEY_BY_KEY, ATOMIC_VALKEY, ATOMIC_REDIS -> migrate(this::begin);
+            case READY, THROUGHOUT -> enter();
+            case POD_AWAY -> {
+                String target = enter();
+                trial.deleteSource();
+                yield target;
+            }
+            case RETURN -> leave(enter());
+        };
+    }
+
+    private void begin() {
+        maintenances.edit(NAME, spec -> spec.setDryRun(false));
+    }
+
+    private String enter() {
+        begin();
+        maintenances.awaitReady(NAME, Reason.InMaintenance);
+        require(trial.slots(SOURCE) == 0, "the source still has slots");
+        return switch (cell.way()) {
+            case REPLICA -> trial.primaryOf(SOURCE_SHARD).orElseThrow();
+            case SPARE -> {
+                require(trial.ask(trial.spare(), Jedis::dbSize) > 0, "the spare was not used");
+                yield trial.spare();
+            }
+            case SLOTS -> trial.primaryOf(0).orElseThrow();
+        };
+    }
+
+    private String leave(String target) {
+        if (cell.way() == Way.SLOTS) {
+            return migrate(() -> maintenances.delete(NAME));
+        }
+        handover.arm();
+        maintenances.delete(NAME);
+        require(awaitHandover(handover.awaitReplica()).equals(SOURCE), "the shard does not return to the source");
+        return target;
+    }
+
+    private String awaitHandover(String replica) {
+        trial.await("the primary waits for " + replica, () -> trial.log(replica).contains("Received replication offset for paused"));
+        return replica;
+    }
+
+    private String migrate(Runnable start) {
+        if (cell.operator() == Operator.STOPPED) {
+            operator.startKillable();
+        }
+        if (cell.setup().slotMethod() != Moment.KEY_BY_KEY) {
+            moments.slowCopies();
+        }
+        int before = trial.slots(SOURCE);
+        start.run();
+        return moments.awaitMigration(before);
+    }
+
+    private String victim(String target) {
+        return switch (cell.victim()) {
+            case SOURCE -> SOURCE;
+            case TARGET -> target;
+            case OTHER_COPY -> otherCopy(target);
+            case OTHER_PRIMARY -> trial.primaryOf(trial.shardOf(target) == 2 ? 0 : 2).orElseThrow();
+            case NOBODY -> throw new IllegalArgumentException(cell + " has no victim");
+        };
+    }
+
+    /** Prefers a primary, whose failure matters more. */
+    private String otherCopy(String target) {
+        List<String> copies = trial.podsOf(trial.shardOf(target)).stream()
+                .filter(pod -> !pod.equals(SOURCE) && !pod.equals(target))
+                .toList();
+        return copies.stream().filter(pod -> trial.slots(pod) > 0).findFirst().orElseGet(() -> copies.get(0));
+    }
+
+    /** Returns a question for a server other than the victim, which is asked just after the failure. */
+    private BooleanSupplier stillAtMoment(String target, String victim) {
+        if (holdsHandover()) {
+            String replica = cell.moment() == Moment.RETURN ? SOURCE : target;
+            return nodeSeen(replica, victim, node -> !node.primary());
+        }
+        if (cell.duringMigration()) {
+            List<String> atEnd = cell.moment() == Moment.RETURN ? List.of(trial.slotsOfSource()) : List.of();
+            return nodeSeen(SOURCE, victim, node -> !node.slots().equals(atEnd));
+        }
+        return () -> cell.moment() != Moment.SPARE_COPIES || !trial.log(trial.spare()).contains("Finished with success");
+    }
+
+    private BooleanSupplier nodeSeen(String pod, String victim, Predicate<Placement.Position> expected) {
+        String id = trial.nodeId(pod);
+        // The source of a migration answers nothing while it waits for a target that has failed.
+        String witness = trial.podsExcept(victim).stream()
+                .filter(other -> trial.shardOf(other) != SOURCE_SHARD)
+                .reduce((first, second) -> second)
+                .orElseThrow();
+        return () -> expected.test(Placement.parse(trial.ask(witness, Jedis::clusterNodes)).of(id));
+    }
+
+    /** Lets the maintenance reach Ready and ends it, since the steps after a failure could lose data too. */
+    private Optional<String> finish() {
+        Optional<String> notReady = Optional.empty();
+        if (cell.moment() != Moment.RETURN) {
+            notReady = unless("Ready", () -> maintenances.get(NAME).filter(this::isReady).isPresent());
+            maintenances.delete(NAME);
+        }
+        Optional<String> notEnded = unless("the end", () -> maintenances.get(NAME).isEmpty());
+        return notEnded.isPresent() ? notEnded : notReady;
+    }
+
+    private boolean isReady(NodeMaintenance maintenance) {
+        return Maintenances.has(maintenance, ConditionType.Ready, ConditionStatus.True, Reason.InMaintenance);
+    }
+
+    private Optional<String> unless(String what, BooleanSupplier reached) {
+        try {
+            Waiting.untilNothing(what, TO_FINISH, () -> reached.getAsBoolean() ? Optional.empty() : Optional.of("not reached"));
+            return Optional.empty();
+        } catch (IllegalStateException e) {
+            trial.note(e.getMessage());
+            return maintenances.condition(NAME, ConditionType.Ready).map(ready -> ready.getReason() + ": " + ready.getMessage());
+        }
+    }
+
+    private String costs(String where) {
+        String message = maintenances
+                .condition(NAME, ConditionType.ReducedRedundancy)
+                .map(Condition::getMessage)
+                .orElse("");
+        trial.note("costs in the " + where + ": " + message);
+        return message;
+    }
+
+    private Cost.Exposure exposure(String victim) {
+        boolean away = cell.moment() == Moment.POD_AWAY;
+        return new Cost.Exposure(victim, ownsSlots(victim), away || trial.slots(SOURCE) == 0, away);
+    }
+
+    private static void require(boolean seen, String otherwise) {
+        if (!seen) {
+            throw new IllegalStateException("The cell did not run as described: " + otherwise + ".");
+        }
+    }
+
+    @Override
+    public void close() {
+        handover.release();
+        operator.close();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.redismaintenance.operator.scenario.matrix;
+
+import dev.redismaintenance.app.RunningOperator;
+import dev.redismaintenance.operator.loop.Pace;
+import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.MortalProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** The operator of one trial, which can be stopped and started again. */
+final class OperatorProcess implements AutoCloseable {
+    private static final Duration LEASE = Duration.ofSeconds(8);
+
+    private final Ground ground;
+    private final Trial trial;
+    private final HeldHandover handover;
+    private Optional<Runnable> stop = Optional.empty();
+
+    OperatorProcess(Ground ground, Trial trial, HeldHandover handover) {
+        this.ground = ground;
+        this.trial = trial;
+        this.handover = handover;
+    }
+
+    /** Starts it in this JVM, unless it runs. Its decisions go into the timeline. */
+    void start() {
+        if (stop.isPresent()) {
+            return;
+        }
+        RunningOperator operator =
+                new RunningOperator(ground.client, trial.cluster.namespace(), k -> k, handover::around, Pace.DEFAULT, LEASE);
+        AtomicReference<String> last = new AtomicReference<>("");
+        operator.tell((resource, decision) -> {
+            String text = decision.getClass().getSimpleName() + " " + decision.reason() + ": " + decision.message();
+            if (!last.getAndSet(text).equals(text)) {
+                trial.note("operator: " + text);
+            }
+        });
+        stop = Optional.of(operator::close);
+    }
+
+    /** Starts a process that is stopped with SIGKILL. An operator that ends in good order would close the slots that are open. */
+    void startKillable() {
+        close();
+        try {
+            stop = Optional.of(new MortalProcess(ground.api.kubeconfig(), trial.cluster.namespace(), 0)::close);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        stop.ifPresent(running -> {
+            running.run();
+            trial.note("the operator has stopped");
+        });
+        stop = Optional.empty();
+    }
+}

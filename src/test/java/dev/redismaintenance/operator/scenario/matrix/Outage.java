@@ -1,0 +1,142 @@
+package dev.redismaintenance.operator.scenario.matrix;
+
+import dev.redismaintenance.operator.scenario.matrix.Cell.Failure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import redis.clients.jedis.HostAndPort;
+
+/** The failure of one server, from its beginning until the server is back. A cell and its control run the same code here. */
+final class Outage {
+    /** Asynchronous replication can lose what a primary has acknowledged this long before it fails. */
+    static final Duration REPLICATION_LAG = Duration.ofSeconds(1);
+    /** A primary that is cut off or has just returned accepts writes this long, until it learns of its state. */
+    static final Duration UNAWARE = Trial.NODE_TIMEOUT.multipliedBy(2).plusSeconds(1);
+
+    private static final Duration BEHIND = Duration.ofMillis(500);
+
+    private final Trial trial;
+    private final Failure failure;
+    private final String victim;
+    private final String pod;
+    private final String nodeId;
+    private final String runId;
+    private final HostAndPort address;
+    private final Path directory;
+    private final List<String> cutFrom;
+    private Optional<Partition> partition = Optional.empty();
+    private Instant began = Instant.MIN;
+    private Instant ended = Instant.MIN;
+
+    /** Asks its questions now, so that {@link #begin} takes little time. */
+    Outage(Trial trial, Failure failure, String victim) {
+        this.trial = trial;
+        this.failure = failure;
+        this.victim = victim;
+        this.pod = trial.cluster.namespace() + "/" + victim;
+        this.nodeId = trial.nodeId(victim);
+        this.runId = trial.info(victim, "run_id");
+        this.address = trial.cluster.address(victim);
+        this.directory = Path.of(trial.cluster.settings(victim, "dir").get("dir"));
+        this.cutFrom = (failure == Failure.REPLICAS_BEHIND ? trial.replicasOf(victim) : trial.podsExcept(victim))
+                .stream().map(trial.cluster::ip).toList();
+    }
+
+    /** @param sendsKeys whether the victim is the one that runs {@code MIGRATE} */
+    void begin(boolean sendsKeys) {
+        began = Instant.now();
+        switch (failure) {
+            case FROZEN -> trial.kubelet.freeze(pod);
+            case BACK_WITH_DATA, BACK_EMPTY -> kill();
+            case CUT_OFF ->
+                partition = Optional.of(new Partition(address.getHost(), cutFrom, sendsKeys ? cutFrom : List.of(address.getHost())));
+            case RESTARTED -> {
+                kill();
+                trial.kubelet.revive(pod);
+            }
+            case REPLICAS_BEHIND -> {
+                partition = Optional.of(new Partition(address.getHost(), cutFrom, List.of()));
+                awaitTime(Instant.now().plus(BEHIND));
+                kill();
+            }
+            case NEAR_MEMORY_LIMIT, HEAVY_WRITES -> throw new IllegalArgumentException(failure + " is no failure of a server");
+        }
+        trial.note(victim + " fails: " + Cell.word(failure));
+    }
+
+    /** Kills the server's forks too, as the end of a container does. */
+    private void kill() {
+        List<ProcessHandle> forks = trial.kubelet.pid(pod).flatMap(ProcessHandle::of).stream()
+                .flatMap(ProcessHandle::children)
+                .toList();
+        trial.kubelet.kill(pod);
+        forks.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Verifies the failure, and returns whether the cluster serves all slots while it lasts. */
+    boolean survived() {
+        if (failure == Failure.RESTARTED) {
+            awaitRestart();
+            awaitTime(began.plus(UNAWARE));
+            return trial.serves(trial.presentPods(), Trial.FAILOVER);
+        }
+        List<String> others = trial.podsExcept(victim);
+        trial.await("the failure is noticed", () -> others.stream().anyMatch(other -> trial.suspects(other, nodeId)));
+        awaitTime(began.plus(UNAWARE));
+        return trial.serves(others, Trial.FAILOVER);
+    }
+
+    void end() {
+        ended = Instant.now();
+        trial.note(victim + " returns");
+        partition.ifPresent(Partition::close);
+        if (failure == Failure.BACK_EMPTY) {
+            deleteData();
+        }
+        if (failure == Failure.FROZEN) {
+            trial.kubelet.thaw(pod);
+        } else if (failure != Failure.CUT_OFF) {
+            trial.kubelet.revive(pod);
+            awaitRestart();
+        }
+    }
+
+    private void awaitRestart() {
+        trial.await(victim + " has restarted", () -> !trial.info(victim, "run_id").equals(runId));
+    }
+
+    /** Keeps nodes.conf, because a server with a new ID is no member and always needs a person. */
+    private void deleteData() {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(f -> Files.isRegularFile(f) && !f.endsWith("nodes.conf")).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns whether any failover of the victim could have lost this write. */
+    boolean atRisk(Journal.Write write) {
+        Instant time = write.acknowledged();
+        boolean atFailure = time.isAfter(began.minus(REPLICATION_LAG)) && time.isBefore(began.plus(UNAWARE));
+        boolean atReturn = time.isAfter(ended) && time.isBefore(ended.plus(UNAWARE));
+        return write.server().equals(address) && (atFailure || atReturn);
+    }
+
+    static void awaitTime(Instant time) {
+        Awaitility.await()
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> Instant.now().isAfter(time));
+    }
+}

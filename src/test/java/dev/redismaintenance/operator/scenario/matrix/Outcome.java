@@ -1,0 +1,67 @@
+package dev.redismaintenance.operator.scenario.matrix;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * What clients have found in a cell or a control.
+ *
+ * @param lostWrites the key of each lost write that is not among the last ones
+ * @param lostLastWrites the key of each lost write that the victim had acknowledged around its failure
+ * @param servesDuring whether all slots were served while the victim was away
+ * @param servesAfter whether they were served when it was back
+ */
+record Outcome(Set<String> lostKeys, List<String> lostWrites, List<String> lostLastWrites, boolean servesDuring, boolean servesAfter) {
+
+    /** A way to be worse than the control. */
+    enum Harm {
+        KEYS,
+        WRITES,
+        LAST_WRITES,
+        DOWN_DURING,
+        DOWN_AFTER
+    }
+
+    static Outcome of(Trial trial, Predicate<Journal.Write> atRisk, boolean servesDuring, boolean servesAfter) {
+        var lost = trial.lostWrites().stream()
+                .collect(Collectors.partitioningBy(atRisk, Collectors.mapping(Journal.Write::key, Collectors.toList())));
+        trial.readKeys();
+        return new Outcome(trial.lostKeys(), lost.get(false), lost.get(true), servesDuring, servesAfter);
+    }
+
+    /**
+     * Compares which keys have lost something. The number of lost writes depends on the length of a run, and would compare nothing.
+     *
+     * @param controlFailsOver whether a replica replaces the victim in the control, where it is then chance that last writes survive
+     */
+    Set<Harm> worseThan(Outcome control, boolean controlFailsOver) {
+        Set<String> damaged = Set.copyOf(control.lostWrites);
+        Set<Harm> harms = EnumSet.noneOf(Harm.class);
+        if (!control.lostKeys.containsAll(lostKeys)) {
+            harms.add(Harm.KEYS);
+        }
+        if (!damaged.containsAll(lostWrites)) {
+            harms.add(Harm.WRITES);
+        }
+        if (!controlFailsOver && !damaged.containsAll(lostLastWrites)) {
+            harms.add(Harm.LAST_WRITES);
+        }
+        if (control.servesDuring && !servesDuring) {
+            harms.add(Harm.DOWN_DURING);
+        }
+        if (control.servesAfter && !servesAfter) {
+            harms.add(Harm.DOWN_AFTER);
+        }
+        return harms;
+    }
+
+    @Override
+    public String toString() {
+        String afterOutage = servesAfter ? "after the return" : "no";
+        return lostKeys.size() + " / " + lostWrites.size() + " + " + lostLastWrites.size() + " / "
+                + (servesDuring && servesAfter ? "yes" : afterOutage);
+    }
+}

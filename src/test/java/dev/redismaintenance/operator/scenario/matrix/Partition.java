@@ -1,0 +1,65 @@
+package dev.redismaintenance.operator.scenario.matrix;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.NetworkInterface;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Drops the packets between one server and others. Clients and the operator still reach all of them. */
+final class Partition implements AutoCloseable {
+    private final List<String> rules = new ArrayList<>();
+
+    /** @param migrateTargets the servers that get no {@code MIGRATE} */
+    Partition(String server, List<String> others, List<String> migrateTargets) {
+        if (!inOwnNetwork()) {
+            throw new IllegalStateException("Packets are dropped only in a network that the test has made. Run make failure-matrix.");
+        }
+        for (String other : others) {
+            rules.add("-s " + server + " -d " + other);
+            rules.add("-s " + other + " -d " + server);
+        }
+        // MIGRATE ignores bind-source-addr, so only its content tells it from a client.
+        migrateTargets.forEach(target -> rules.add("-s 127.0.0.1 -d " + target + " -m string --algo bm --string RESTORE-ASKING"));
+        apply("-A");
+    }
+
+    /** Returns whether this is the first process of its own namespaces, with no interface but the loopback. */
+    static boolean inOwnNetwork() {
+        try {
+            return Boolean.getBoolean(FailureMatrix.OWN_NETWORK)
+                    && ProcessHandle.current().pid() == 1
+                    && NetworkInterface.networkInterfaces().allMatch(i -> i.getName().equals("lo"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        apply("-D");
+    }
+
+    private void apply(String action) {
+        String input = rules.stream()
+                .map(rule -> action + " INPUT " + rule + " -j DROP\n")
+                .collect(Collectors.joining("", "*filter\n", "COMMIT\n"));
+        try {
+            Process process = new ProcessBuilder("iptables-restore", "--noflush", "--wait")
+                    .redirectErrorStream(true)
+                    .start();
+            try (OutputStream in = process.getOutputStream()) {
+                in.write(input.getBytes(StandardCharsets.US_ASCII));
+            }
+            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (process.onExit().join().exitValue() != 0) {
+                throw new IllegalStateException("iptables-restore failed: " + said);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

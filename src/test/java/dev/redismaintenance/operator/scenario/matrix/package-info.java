@@ -1,0 +1,2 @@
+/** The failure matrix: each failure during a maintenance is compared with the same failure without one. */
+package dev.redismaintenance.operator.scenario.matrix;
