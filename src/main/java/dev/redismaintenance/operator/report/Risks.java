@@ -2,13 +2,17 @@ package dev.redismaintenance.operator.report;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.WorkerLoss;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +49,7 @@ final class Risks {
     }
 
     private List<Risk> all() {
-        return Stream.of(fewerVoters().stream(), primariesTogether(), slotsOnOthers().stream(), fewerReplicas())
+        return Stream.of(fewerVoters().stream(), primariesTogether(), slotsOnOthers(), fewerReplicas(), onlyReplica().stream())
                 .flatMap(risks -> risks)
                 .toList();
     }
@@ -76,17 +80,46 @@ final class Risks {
                                 + " voting primaries: if it fails, no replica is promoted"));
     }
 
-    private Optional<Risk> slotsOnOthers() {
+    private Stream<Risk> slotsOnOthers() {
         List<Member> takers = s.ownersOfShard().stream().filter(m -> !m.id().equals(recorded.node())).toList();
         if (s.transfers().isEmpty() || takers.isEmpty()) {
-            return Optional.empty();
+            return Stream.empty();
         }
         List<Member> alone = takers.stream().filter(m -> staying(m) == 0).toList();
+        List<Member> ends = Stream.concat(s.target().stream(), takers.stream()).toList();
+        List<Member> withoutAof = ends.stream().filter(Risks::hasNoAof).toList();
+        List<String> sentences = new ArrayList<>();
+        sentences.add("The slots of " + recorded.podName() + " are on " + names(takers)
+                + ": a failure there affects these slots too, and can lose keys and writes that have just moved"
+                + (alone.isEmpty() ? "" : "; no replica has a copy of those on " + names(alone)));
+        if (!withoutAof.isEmpty()) {
+            sentences.add("A primary without AOF (" + names(withoutAof) + ") loses the keys that have moved to it if it restarts before "
+                    + "it has saved them");
+        }
+        // a node that imports a slot ignores what others say of its owner (clusterUpdateSlotsConfigWith)
+        if (ends.stream().flatMap(m -> Room.way(m).stream()).anyMatch(MoveWay.KEY_BY_KEY::equals)) {
+            sentences.add("While slots move key by key, a failover at either end leaves slots unavailable until the operator has "
+                    + "completed their move");
+        }
+        return sentences.stream().map(sentence -> new Risk(Finding.SlotsOnOthers, sentence));
+    }
+
+    private static boolean hasNoAof(Member node) {
+        return node.report().flatMap(r -> r.setting(Setting.APPEND_ONLY)).filter("no"::equals).isPresent();
+    }
+
+    /** A shard without replicas waits for its primary, and loses nothing that is in the AOF. A failover is faster, but can lose writes. */
+    private Optional<Risk> onlyReplica() {
+        boolean hadNone = recorded.own().role() == Role.PRIMARY && replicasBefore(recorded.node()) == 0;
         return Optional.of(new Risk(
-                Finding.SlotsOnOthers,
-                "The slots of " + recorded.podName() + " are on " + names(takers) + ": a failure there affects these slots too, "
-                        + "and can lose keys and writes that have just moved"
-                        + (alone.isEmpty() ? "" : "; no replica has a copy of those on " + names(alone))));
+                        Finding.TemporaryReplica,
+                        "The shard of " + recorded.podName() + " has a replica only during the maintenance: if its primary fails, the "
+                                + "replica is promoted, and the last writes can be lost"))
+                .filter(risk -> hadNone && !s.loans().isEmpty());
+    }
+
+    private long replicasBefore(NodeId primary) {
+        return before.values().stream().filter(p -> p.primary().equals(Optional.of(primary))).count();
     }
 
     /** Only the shards of this maintenance count: those on its machine, and those that have lent it a replica. */
@@ -103,7 +136,7 @@ final class Risks {
     private Optional<Risk> fewerReplicas(Member primary) {
         long had = votersBefore()
                 .filter(was -> was.slots().intersects(primary.slots()))
-                .mapToLong(was -> before.values().stream().filter(p -> p.primary().equals(Optional.of(was.id()))).count())
+                .mapToLong(was -> replicasBefore(was.id()))
                 .max()
                 .orElse(0);
         long has = staying(primary);

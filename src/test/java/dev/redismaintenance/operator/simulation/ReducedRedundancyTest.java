@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -35,6 +38,7 @@ class ReducedRedundancyTest {
                         Topology.of(3, 1, 0).onMachine("shared", "cache-0", "cache-4"),
                         "PrimariesTogether",
                         "Kubernetes Node shared has 2 of 3 voting primaries"),
+                Arguments.of(Topology.of(3, 0, 1), "TemporaryReplica", "The shard of cache-1 has a replica only during the maintenance"),
                 Arguments.of(Topology.of(List.of(2, 1, 1), 0), "FewerReplicas", "Primary cache-0 has 1 replica instead of 2"));
     }
 
@@ -92,6 +96,18 @@ class ReducedRedundancyTest {
             assertEquals("", cost());
             return world.ready("patch").equals("True " + Reason.InMaintenance);
         });
+    }
+
+    @Test
+    void moved_slots_cost_more_without_aof_and_key_by_key() {
+        world = new World(Topology.of(3, 0, 0), Flavour.REDIS_7, Timing.PROMPT);
+        operator = world.operator();
+        world.cluster.configure("cache-0", Setting.APPEND_ONLY, "yes");
+        world.cluster.configure("cache-1", Setting.APPEND_ONLY, "no");
+        world.cluster.configure("cache-2", Setting.APPEND_ONLY, "no");
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.until(operator, "begun", () -> !world.kubernetes.snapshotNames().isEmpty());
+        assertTrue(cost().contains("A primary without AOF (cache-1, cache-2) loses") && cost().contains("While slots move key by key"), cost());
     }
 
     @Test
