@@ -72,7 +72,8 @@ class SafeReturnIT {
     void failovers_spread_the_primaries_and_the_remaining_risk_is_reported_across_a_restart_until_it_ends() throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
         try (OperatorProcess first = startOperator();
-                Traffic traffic = Traffic.on(cluster).start()) {
+                Traffic traffic = Traffic.on(cluster).opsPerSecond(200).start()) {
+            awaitMetric(first, List.of());
             maintenances.on("patch", null, spec -> {
                 spec.setNodeName("worker-1");
                 spec.setEvictPods(EvictPods.Never);
