@@ -40,6 +40,9 @@ class CommandsDocTest {
             | Checks the [memory](../memory.md) of the target. |
             | `UNLINK` | Publishes the keyspace event `del`. | Deletes only leftover copies, or what `allowKeyLoss` permits. |
             | `SCAN` | Can delete keys that have expired. | Nothing. |
+            | `BGSAVE` | Forks, and replaces the RDB file. If it fails, the server refuses writes, as after any failed save. \
+            | Sends it only to a server with save points and room for the fork, \
+            [after slots have arrived](../slot-migration.md#if-a-target-crashes). |
             | `FUNCTION LOAD` | Adds a library. | Never sends `REPLACE`. |
             """;
     @Test
@@ -96,8 +99,8 @@ class CommandsDocTest {
         return """
                 ## Optional permissions
 
-                With these, the operator [compares users and modules, and restores functions](../takeover.md). It asks with `ACL DRYRUN`
-                first, so a missing one adds nothing to the `ACL LOG`.
+                With these, the operator [compares users and modules, restores functions](../takeover.md), and saves moved keys. It asks with
+                `ACL DRYRUN` first, so a missing one adds nothing to the `ACL LOG`.
 
                 ```
                 ACL SETUSER maintenance +%s

@@ -2,6 +2,7 @@ package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -9,6 +10,7 @@ import dev.redismaintenance.server.SlotWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 
 /**
  * Work on the slots of a cluster in memory, as many steps as the real one takes: a server that knows no atomic migration has each
@@ -37,6 +39,11 @@ public final class MemorySlotWork implements SlotWork {
     @Override
     public Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
         return call("count " + slots + " on " + server, () -> cluster.count(server, node, slots));
+    }
+
+    @Override
+    public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) {
+        // servers in memory restart with all their keys
     }
 
     @Override

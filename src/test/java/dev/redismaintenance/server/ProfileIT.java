@@ -56,7 +56,7 @@ class ProfileIT {
             assertEquals(Set.of("shop"), servers.usage(server.endpoint(), new Usage(Set.of("shop", "idle"), Set.of())).users());
 
             admin.functionLoad(library("mine", 1));
-            admin.aclSetUser("default", "-acl|users", "-client|list", "-command|list", "-function|list", "-function|load");
+            admin.aclSetUser("default", "-acl|users", "-client|list", "-command|list", "-function|list", "-function|load", "-bgsave");
             Profile restricted = profile(server);
             assertEquals(Set.of(OptionalPermission.values()), restricted.denied());
             assertTrue(restricted.users().isEmpty() && restricted.libraries().isEmpty() && restricted.hasLibraries());

@@ -73,7 +73,7 @@ class ReportIT {
                 known.remove(Setting.SLOT_STATS);
             }
             if (flavour != Flavour.VALKEY_91) {
-                known.removeAll(List.of(Setting.HANDOVER_BYTES, Setting.PAST_MIGRATIONS));
+                known.removeAll(List.of(Setting.HANDOVER_BYTES, Setting.PAST_MIGRATIONS, Setting.CLUSTER_DATABASES));
             }
             assertEquals(known, servers.report(server.endpoint()).settings().keySet());
             servers.set(server.endpoint(), Setting.REPL_BACKLOG_SIZE, "5mb");

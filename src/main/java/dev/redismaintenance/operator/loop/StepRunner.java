@@ -4,6 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
@@ -69,7 +70,8 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
         } else if (step instanceof Step.MoveSlots s) {
             List<NodeId> primaries = seen.situation().view().all().stream().filter(m -> m.role() == Role.PRIMARY).map(Member::id).toList();
             known.workers().move(pod, s.transfers(),
-                    new SlotWorkers.Terms(resource.getSpec().getMaxConcurrentMoves(), allowed(s, seen.situation()), noFork(seen)),
+                    new SlotWorkers.Terms(resource.getSpec().getMaxConcurrentMoves(), allowed(s, seen.situation()), noFork(seen),
+                            report -> mayFork(seen, report)),
                     seen.endpoints(), primaries);
         } else if (step instanceof Step.Adopt s) {
             adopt(s, seen);
@@ -99,6 +101,10 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
         } else {
             throw new IllegalStateException("no way to carry out " + step);
         }
+    }
+
+    private static boolean mayFork(Observation seen, NodeReport now) {
+        return seen.situation().view().withReport(now.id(), before -> now).member(now.id()).flatMap(Room::cannotFork).isEmpty();
     }
 
     private static Set<NodeId> noFork(Observation seen) {

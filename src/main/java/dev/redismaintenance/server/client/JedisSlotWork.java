@@ -26,6 +26,7 @@ import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** {@link SlotWork} over the network: asks both servers which way they know, and takes the best that both do. For any number of threads. */
@@ -82,6 +83,15 @@ public final class JedisSlotWork implements SlotWork {
         SlotRanges rest = order.transfer().slots().minus(first);
         if (!rest.isEmpty() && !listener.stopped()) {
             moveWhole(part(order, rest), way, listener);
+        }
+    }
+
+    @Override
+    public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) throws ServerException {
+        if (BackgroundSave.isDue(server, servers.report(server), roomToFork)) {
+            try (Line line = exchange.open(server)) {
+                new BackgroundSave(line, listener).run();
+            }
         }
     }
 

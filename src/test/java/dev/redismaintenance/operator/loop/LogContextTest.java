@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
@@ -30,6 +31,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 
@@ -47,6 +49,11 @@ class LogContextTest {
         @Override
         public Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) throws ServerException {
             throw new ServerException(ServerException.Kind.Refused, "this server does not count");
+        }
+
+        @Override
+        public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +41,11 @@ class CountedSlotWorkTest {
 
             @Override
             public Inventory count(Endpoint server, NodeId node, SlotRanges slots, Listener listener) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public void save(Endpoint server, Predicate<NodeReport> roomToFork, Listener listener) {
                 throw new UnsupportedOperationException();
             }
 

@@ -132,7 +132,7 @@ class TakeoverIT {
     void a_spare_has_its_functions_again_in_the_end() {
         scene = new Scene("valkey:8.1", spec -> spec.replicasPerPrimary(0).spares(1));
         scene.cluster.pods().forEach(pod -> on(pod, jedis -> jedis.functionLoad(LIBRARY)));
-        scene.maintenances.on(NAME, "cache-0", spec -> spec.setDemoteNode(true));
+        scene.maintenances.on(NAME, "cache-1", spec -> spec.setDemoteNode(true));
         scene.maintenances.awaitReady(NAME, Reason.InMaintenance);
         end();
         scene.cluster.pods().forEach(this::assertHasFunction);

@@ -1,0 +1,47 @@
+package dev.redismaintenance.operator.scenario.slots;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.redismaintenance.operator.support.Scene;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.tier.Variants;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import redis.clients.jedis.Jedis;
+
+/** The servers have save points that are never reached, and no append-only file. */
+class SavedKeysIT {
+    @ParameterizedTest
+    @Variants({"valkey:9.1", "redis:7.0", "redis:8.8"})
+    void the_target_of_slots_restarts_with_their_keys_in_both_directions(String image) {
+        try (Scene scene = new Scene(image, spec -> spec.replicasPerPrimary(0).args("--appendonly", "no"))) {
+            long keys = scene.cluster.keys();
+            for (String pod : scene.cluster.pods()) {
+                try (Jedis jedis = scene.cluster.jedis(pod)) {
+                    jedis.save();
+                }
+            }
+            scene.maintenances.on("patch", "cache-0");
+            scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+            crash(scene, "cache-1");
+            assertEquals(keys, scene.cluster.keys());
+
+            // as the shutdown of its pod would
+            try (Jedis jedis = scene.cluster.jedis("cache-0")) {
+                jedis.save();
+            }
+            scene.maintenances.delete("patch");
+            scene.maintenances.awaitGone("patch");
+            crash(scene, "cache-0");
+            assertEquals(keys, scene.cluster.keys());
+        }
+    }
+
+    private static void crash(Scene scene, String pod) {
+        scene.kill(pod);
+        scene.awaitThat("down", () -> !scene.cluster.isReady(pod));
+        scene.revive(pod);
+        scene.awaitThat("up", () -> scene.cluster.isReady(pod));
+        scene.cluster.awaitHealthy(Duration.ofSeconds(60));
+    }
+}

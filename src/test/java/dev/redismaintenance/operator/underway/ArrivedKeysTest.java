@@ -1,0 +1,39 @@
+package dev.redismaintenance.operator.underway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.Transfer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ArrivedKeysTest {
+    private static final NodeId TARGET = new NodeId("a".repeat(40));
+    private static final Transfer FIRST = new Transfer(new NodeId("b".repeat(40)), TARGET, SlotRanges.of(0, 9));
+    private static final Transfer SECOND = new Transfer(new NodeId("c".repeat(40)), TARGET, SlotRanges.of(10, 19));
+
+    private final ArrivedKeys arrived = new ArrivedKeys(List.of(FIRST, SECOND));
+
+    @Test
+    void a_target_saves_once_after_the_last_of_its_sources() {
+        arrived.ended(FIRST, 5);
+        assertEquals(List.of(), arrived.takeDue(false));
+        arrived.ended(SECOND, 0);
+        assertEquals(List.of(TARGET), arrived.takeDue(false));
+        assertEquals(List.of(), arrived.takeDue(true));
+    }
+
+    @Test
+    void what_has_arrived_is_saved_if_the_move_stops() {
+        arrived.ended(FIRST, 5);
+        assertEquals(List.of(TARGET), arrived.takeDue(true));
+    }
+
+    @Test
+    void slots_without_keys_need_no_save() {
+        arrived.ended(FIRST, 0);
+        arrived.ended(SECOND, 0);
+        assertEquals(List.of(), arrived.takeDue(false));
+    }
+}
