@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.Transfer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -44,11 +45,18 @@ public interface SlotWork {
      * @param inventory what the slots hold, where it was counted
      * @param allowed   which keys may be lost where the target has no room for them
      * @param mayFork   false where the source has no room for a fork: the slots go key by key
+     * @param members   all nodes that the operator can reach
      */
     record Order(Transfer transfer, Endpoint source, Endpoint target, List<Endpoint> witnesses, Optional<Inventory> inventory,
-                 KeyLoss allowed, boolean mayFork) {
+                 KeyLoss allowed, boolean mayFork, Map<NodeId, Endpoint> members) {
         public Order {
             witnesses = List.copyOf(witnesses);
+            members = Map.copyOf(members);
+        }
+
+        public Order(Transfer transfer, Endpoint source, Endpoint target, List<Endpoint> witnesses, Optional<Inventory> inventory,
+                     KeyLoss allowed, boolean mayFork) {
+            this(transfer, source, target, witnesses, inventory, allowed, mayFork, Map.of());
         }
     }
 

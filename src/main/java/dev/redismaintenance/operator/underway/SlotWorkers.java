@@ -220,7 +220,7 @@ public final class SlotWorkers {
         try {
             work.move(new SlotWork.Order(t, endpoint(endpoints, t.from()), endpoint(endpoints, t.to()), witnesses,
                     Optional.ofNullable(desk.counted.get(t.from())).filter(i -> i.covers(t.slots())),
-                    errand.terms().allowed(), !errand.terms().noFork().contains(t.from())), one);
+                    errand.terms().allowed(), !errand.terms().noFork().contains(t.from()), endpoints), one);
         } finally {
             errand.arrived().ended(t, one.keys);
             if (!one.arrived.isEmpty()) {

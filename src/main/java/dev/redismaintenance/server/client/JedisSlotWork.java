@@ -161,7 +161,7 @@ public final class JedisSlotWork implements SlotWork {
 
     private static Order part(Order order, SlotRanges slots) {
         return new Order(new Transfer(order.transfer().from(), order.transfer().to(), slots), order.source(), order.target(), order.witnesses(),
-                order.inventory(), order.allowed(), order.mayFork());
+                order.inventory(), order.allowed(), order.mayFork(), order.members());
     }
 
     private void moveAtomically(Order order, MoveWay way, Listener listener) throws ServerException {
