@@ -90,7 +90,7 @@ class UpgradeIT {
     }
 
     private static String schema(CustomResourceDefinition definition) {
-        return Serialization.asYaml(definition.getSpec().getVersions());
+        return Serialization.asYaml(definition.getSpec().getVersions().get(0).getSchema());
     }
 
     private static Deployment deployment(KubernetesClient client) {
