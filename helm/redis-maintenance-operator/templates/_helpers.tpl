@@ -3,14 +3,27 @@ Adds the values that are missing after helm upgrade --reuse-values from an older
 not promise an order of rendering. The values of the first release are left alone, so that null still removes one of those.
 */}}
 {{- define "rmo.defaults" -}}
+{{- include "rmo.dropNulls" .Values -}}
 {{- include "rmo.addMissing" (list .Values (.Files.Get "files/added-values.yaml" | fromYaml)) -}}
+{{- end -}}
+
+{{/* Helm drops a null only together with the default that it removes. With --reuse-values that default is gone, and the null stays. */}}
+{{- define "rmo.dropNulls" -}}
+{{- $values := . -}}
+{{- range $key, $value := omit $values "global" -}}
+{{- if kindIs "invalid" $value -}}
+{{- $_ := unset $values $key -}}
+{{- else if kindIs "map" $value -}}
+{{- include "rmo.dropNulls" $value -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 
 {{/* The function merge would also replace false and 0. */}}
 {{- define "rmo.addMissing" -}}
 {{- $values := first . -}}
 {{- range $key, $default := last . -}}
-{{- if or (not (hasKey $values $key)) (kindIs "invalid" (index $values $key)) -}}
+{{- if not (hasKey $values $key) -}}
 {{- $_ := set $values $key $default -}}
 {{- else if kindIs "map" $default -}}
 {{- include "rmo.addMissing" (list (index $values $key) $default) -}}

@@ -10,6 +10,7 @@ import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tools.demo.OperatorProcess;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
@@ -36,6 +37,10 @@ class UpgradeIT {
     private static final String NAMESPACE = "default";
     private static final String DEFINITION = "nodemaintenances.redis-maintenance.dev";
     private static final String NOTE = "für ${HOME}, a=b";
+    /** Helm keeps these nulls with {@code --reuse-values}, although it drops them in an installation. */
+    private static final String COMMON = "operator: { overdueAfter: 7h, extraEnv: null }, resources: { limits: { memory: null } }, "
+            + "tolerations: null, topologySpreadConstraints: null, image: { tag: null }, ";
+
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @ParameterizedTest
@@ -47,7 +52,7 @@ class UpgradeIT {
         try (ControlPlane api = ControlPlane.start();
                 KubernetesClient client = api.client()) {
             Path released = Path.of("src/test/resources/released", commit + "-chart.tgz");
-            HelmProcess.install(api.kubeconfig(), released, Chart.NAME, HOME, "{operator: { overdueAfter: 7h }, " + values + "}");
+            HelmProcess.install(api.kubeconfig(), released, Chart.NAME, HOME, "{" + COMMON + values + "}");
             Awaitility.await("the CRD").atMost(PATIENCE).until(() -> Definitions.established(client, DEFINITION));
             Maintenances maintenances = new Maintenances(client, NAMESPACE);
             maintenances.on("kept", "there-is-none");
@@ -56,6 +61,7 @@ class UpgradeIT {
             HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, "{}");
 
             assertEquals(uid, deployment(client).getMetadata().getUid());
+            assertEquals(Map.of(), container(client).getResources().getLimits());
             assertEquals("7h", environment(client).get("REDIS_MAINTENANCE_OVERDUE_AFTER"));
             assertEquals(schema(Chart.only(CustomResourceDefinition.class, Chart.objects(HOME, "")).orElseThrow()),
                     schema(client.resources(CustomResourceDefinition.class).withName(DEFINITION).get()));
@@ -97,8 +103,12 @@ class UpgradeIT {
         return client.apps().deployments().inNamespace(HOME).withName(Chart.NAME).get();
     }
 
+    private static Container container(KubernetesClient client) {
+        return deployment(client).getSpec().getTemplate().getSpec().getContainers().get(0);
+    }
+
     private static Map<String, String> environment(KubernetesClient client) {
-        return deployment(client).getSpec().getTemplate().getSpec().getContainers().get(0).getEnv().stream()
+        return container(client).getEnv().stream()
                 .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
     }
 

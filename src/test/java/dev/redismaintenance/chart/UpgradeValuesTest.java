@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -82,6 +84,36 @@ class UpgradeValuesTest {
                 .call();
 
         assertEquals(Chart.documents(Chart.render(Chart.NAME, "cache", values)), Chart.documents(rendered));
+    }
+
+    /** A new value that may be left empty has to accept null, which an empty key is in YAML, and which Helm keeps in an upgrade. */
+    @Test
+    void the_schema_accepts_null_for_every_value_whose_default_is_empty() {
+        Map<String, Object> schema = Chart.read("values.schema.json");
+        List<String> refused = new ArrayList<>();
+
+        findRefusedNulls("", Chart.read("values.yaml"), schema, (Map<?, ?>) schema.get("definitions"), refused);
+
+        // no release could be installed with this null, and it must not grant access to all namespaces by mistake
+        assertEquals(List.of("watchNamespaces"), refused);
+    }
+
+    private static void findRefusedNulls(String path, Map<?, ?> values, Map<?, ?> schema, Map<?, ?> definitions, List<String> refused) {
+        Map<?, ?> properties = schema.get("properties") instanceof Map<?, ?> map ? map : Map.of();
+        properties.forEach((key, property) -> {
+            Map<?, ?> rule = (Map<?, ?>) property;
+            if (rule.get("$ref") instanceof String reference) {
+                rule = (Map<?, ?>) definitions.get(reference.replace("#/definitions/", ""));
+            }
+            Object value = values.get(key);
+            if (value != null && List.of("", List.of(), Map.of()).contains(value)) {
+                if (!(rule.get("type") instanceof List<?> types && types.contains("null"))) {
+                    refused.add(path + key);
+                }
+            } else if (value instanceof Map<?, ?> inner) {
+                findRefusedNulls(path + key + ".", inner, rule, definitions, refused);
+            }
+        });
     }
 
     @Test
