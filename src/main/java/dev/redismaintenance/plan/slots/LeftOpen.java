@@ -2,8 +2,11 @@ package dev.redismaintenance.plan.slots;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.UnavailableNodes;
@@ -49,7 +52,7 @@ public final class LeftOpen {
         }
         SlotRanges theirs = s.slots().left().minus(s.ours()).minus(s.view().openToTakersOnly());
         List<OpenSlot> left = s.view().openSlots().stream().filter(o -> theirs.contains(o.slot())).toList();
-        List<Transfer> transfers = transfers(s, left);
+        List<Transfer> transfers = transfers(s.view(), left);
         if (transfers.isEmpty()) {
             return Optional.empty();
         }
@@ -82,7 +85,7 @@ public final class LeftOpen {
             return s.slots().failure().map(f -> Decisions.wait(reason, "an interrupted slot migration could not be completed yet. The "
                     + "operator tries again: " + f.message()));
         }
-        List<Transfer> transfers = transfers(s, ours);
+        List<Transfer> transfers = transfers(s.view(), ours);
         SlotRanges finished = SlotRanges.union(transfers.stream().map(Transfer::slots));
         Optional<OpenSlot> stuck = ours.stream().filter(o -> !finished.contains(o.slot())).findFirst();
         if (transfers.isEmpty()) {
@@ -103,21 +106,35 @@ public final class LeftOpen {
      * out. Never backwards: where the taker owns it already the giver has only to be told (a mover that took it for the giver, at the
      * same time as another one that moved forward, left slots that nobody claimed: seen on redis 8.0).
      */
-    static List<Transfer> transfers(Situation s, List<OpenSlot> left) {
+    static List<Transfer> transfers(ClusterView view, List<OpenSlot> left) {
         Map<NodeId, Map<NodeId, List<Integer>>> slots = new TreeMap<>();
         for (OpenSlot o : left) {
-            Optional<Member> owner = s.view().voters().filter(m -> m.slots().contains(o.slot())).findFirst();
-            Optional<Member> taker = s.view().primaryOf(o.target());
+            Optional<Member> owner = view.voters().filter(m -> m.slots().contains(o.slot())).findFirst();
+            Optional<Member> taker = view.primaryOf(o.target());
             // whoever else owns it has taken over from the giver, and has its keys
             boolean arrived = owner.isPresent() && taker.filter(t -> t.id().equals(owner.get().id())).isPresent();
-            Optional<Member> giver = arrived ? s.view().primaryOf(o.source()) : owner;
-            boolean inOrder = Stream.of(giver, taker).allMatch(end -> end.filter(m -> m.reachable() && !m.failing()).isPresent());
-            if (inOrder && owner.get().goodVoter() && !giver.get().id().equals(taker.get().id())) {
+            Optional<Member> giver = arrived ? view.primaryOf(o.source()) : owner;
+            boolean inOrder = Stream.of(giver, taker).allMatch(end -> end.filter(m -> m.reachable() && !suspected(view, m)).isPresent());
+            if (inOrder && owner.flatMap(Member::report).filter(NodeReport::stateOk).isPresent()
+                    && !giver.get().id().equals(taker.get().id())) {
                 slots.computeIfAbsent(giver.get().id(), x -> new TreeMap<>()).computeIfAbsent(taker.get().id(), x -> new ArrayList<>()).add(o.slot());
             }
         }
         List<Transfer> transfers = new ArrayList<>();
         slots.forEach((from, takers) -> takers.forEach((to, some) -> transfers.add(new Transfer(from, to, SlotRanges.of(some)))));
         return transfers;
+    }
+
+    /**
+     * A server that is cut off from the others suspects all of them. Its word does not count once they have marked it as failed: the slots
+     * that it has left open keep a Redis target down until they are closed (measured, 8.0).
+     */
+    private static boolean suspected(ClusterView view, Member node) {
+        return node.failing() && (failed(view, node) || view.all().stream()
+                .anyMatch(reporter -> reporter.row(node.id()).filter(NodeRow::failing).isPresent() && !failed(view, reporter)));
+    }
+
+    private static boolean failed(ClusterView view, Member node) {
+        return view.all().stream().anyMatch(reporter -> reporter.row(node.id()).filter(NodeRow::failed).isPresent());
     }
 }
