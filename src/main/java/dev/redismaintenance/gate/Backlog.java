@@ -1,0 +1,35 @@
+package dev.redismaintenance.gate;
+
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.text.Bytes;
+import dev.redismaintenance.cluster.view.Member;
+import java.util.Optional;
+
+/**
+ * A primary begins to keep a replication backlog when it gets its first replica. The backlog fills under writes and counts against
+ * {@code maxmemory} ({@code freeMemoryGetNotCountedMemory}), so a nearly full primary evicts keys for it or refuses writes (measured,
+ * Valkey 9.1).
+ */
+public final class Backlog {
+    private Backlog() {}
+
+    /** Returns why the primary has no room for a first replica, as a clause that follows its name. */
+    public static Optional<String> doesNotFit(Member primary, KeyLoss allowed) {
+        return primary.report()
+                .filter(report -> report.replication().replicas().isEmpty())
+                .filter(report -> allowed == KeyLoss.NONE || report.memory().evictable() < 1)
+                .flatMap(Backlog::doesNotFit);
+    }
+
+    private static Optional<String> doesNotFit(NodeReport report) {
+        long limit = report.memory().limit();
+        long used = report.memory().used();
+        return report.setting(Setting.REPL_BACKLOG_SIZE)
+                .map(Long::parseLong)
+                .filter(backlog -> limit > 0 && used + backlog > limit)
+                .map(backlog -> "uses " + Bytes.text(used) + " and needs " + Bytes.text(backlog)
+                        + " more for the backlog of a replica (repl-backlog-size), but its maxmemory is " + Bytes.text(limit));
+    }
+}
