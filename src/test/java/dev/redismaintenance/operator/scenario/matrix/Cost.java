@@ -13,6 +13,8 @@ enum Cost {
     FEWER_VOTERS("Only \\d+ of \\d+ primaries vote: if one of them fails, no replica is promoted"),
     SLOTS_ON_OTHERS("The slots of cache-1 are on [^:]*VICTIM[^:]*: a failure there affects these slots too"),
     JUST_MOVED("The slots of cache-1 are on [^:]*VICTIM[^:]*: a failure there [^.]*can lose keys and writes that have just moved"),
+    OPEN_SLOTS("While slots move key by key, a failover at either end leaves slots unavailable until the operator has completed"),
+    TEMPORARY_REPLICA("The shard of cache-1 has a replica only during the maintenance: .*the last writes can be lost"),
     NO_REPLICA("While the machine is down, VICTIM has no replica");
 
     /** The victim at the moment of its failure. */
@@ -40,16 +42,20 @@ enum Cost {
         return exposure.ownsSlots()
                 && switch (this) {
                     case FEWER_VOTERS -> exposure.sourceIsEmpty();
-                    case SLOTS_ON_OTHERS, JUST_MOVED -> true;
+                    case SLOTS_ON_OTHERS, JUST_MOVED, OPEN_SLOTS, TEMPORARY_REPLICA -> true;
                     case NO_REPLICA -> exposure.podAway();
                 };
     }
 
     boolean excuses(Harm harm, Cell cell, Outcome control) {
         boolean lossOfAnEmptyServer = harm != Harm.DOWN_AFTER && cell.failure() == Failure.BACK_EMPTY;
+        boolean down = harm == Harm.DOWN_DURING || harm == Harm.DOWN_AFTER;
+        boolean atAnEnd = cell.victim() == Cell.Victim.SOURCE || cell.victim() == Cell.Victim.TARGET;
         return switch (this) {
             case FEWER_VOTERS, NO_REPLICA -> harm == Harm.DOWN_DURING || lossOfAnEmptyServer;
-            case JUST_MOVED -> cell.duringMigration() && harm != Harm.DOWN_DURING && harm != Harm.DOWN_AFTER;
+            case JUST_MOVED -> cell.duringMigration() && !down;
+            case OPEN_SLOTS -> down && cell.duringMigration() && atAnEnd && cell.operator() == Cell.Operator.STOPPED;
+            case TEMPORARY_REPLICA -> harm == Harm.LAST_WRITES && atAnEnd;
             // The moved slots may share the fate of the victim's own slots, but no worse one.
             case SLOTS_ON_OTHERS ->
                 switch (harm) {

@@ -60,7 +60,7 @@ final class HeldHandover {
 
     /** Returns the replica that was asked to take over. */
     String awaitReplica() {
-        return replica.orTimeout(90, TimeUnit.SECONDS).join();
+        return replica.orTimeout(Trial.PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     /** Lets the operator's call return. */

@@ -15,7 +15,6 @@ import dev.redismaintenance.operator.scenario.matrix.Cell.Way;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,7 +25,6 @@ import redis.clients.jedis.Jedis;
 /** Runs a cell: a dry run, the maintenance up to the moment, the failure, and the rest of the maintenance. */
 final class Maintained implements AutoCloseable {
     private static final String NAME = "patch";
-    private static final Duration TO_FINISH = Duration.ofSeconds(90);
 
     /**
      * @param announced the costs of this failure that the dry run and the last status before it have both named
@@ -59,7 +57,7 @@ final class Maintained implements AutoCloseable {
             spec.setDemoteNode(cell.way() == Way.SLOTS ? Boolean.FALSE : null);
             spec.setMaxConcurrentMoves(cell.moves());
         });
-        maintenances.await(NAME, "a plan", m -> !m.getStatus().getPlan().isEmpty());
+        trial.await("a plan", () -> maintenances.get(NAME).map(NodeMaintenance::getStatus).filter(s -> !s.getPlan().isEmpty()).isPresent());
         String dryRun = costs("dry run");
         return cell.failure().isLoad() ? underLoad() : withFailure(dryRun);
     }
@@ -159,7 +157,7 @@ final class Maintained implements AutoCloseable {
 
     private String enter() {
         begin();
-        maintenances.awaitReady(NAME, Reason.InMaintenance);
+        trial.await("Ready", () -> isReady(maintenances.get(NAME).orElseThrow()));
         require(trial.slots(SOURCE) == 0, "the source still has slots");
         return switch (cell.way()) {
             case REPLICA -> trial.primaryOf(SOURCE_SHARD).orElseThrow();
@@ -256,7 +254,7 @@ final class Maintained implements AutoCloseable {
 
     private Optional<String> unless(String what, BooleanSupplier reached) {
         try {
-            Waiting.untilNothing(what, TO_FINISH, () -> reached.getAsBoolean() ? Optional.empty() : Optional.of("not reached"));
+            Waiting.untilNothing(what, Trial.PATIENCE, () -> reached.getAsBoolean() ? Optional.empty() : Optional.of("not reached"));
             return Optional.empty();
         } catch (IllegalStateException e) {
             trial.note(e.getMessage());

@@ -56,13 +56,13 @@ final class Outage {
             case FROZEN -> trial.kubelet.freeze(pod);
             case BACK_WITH_DATA, BACK_EMPTY -> kill();
             case CUT_OFF ->
-                partition = Optional.of(new Partition(address.getHost(), cutFrom, sendsKeys ? cutFrom : List.of(address.getHost())));
+                partition = Optional.of(Partition.of(address.getHost(), cutFrom, sendsKeys ? cutFrom : List.of(address.getHost())));
             case RESTARTED -> {
                 kill();
                 trial.kubelet.revive(pod);
             }
             case REPLICAS_BEHIND -> {
-                partition = Optional.of(new Partition(address.getHost(), cutFrom, List.of()));
+                partition = Optional.of(Partition.ofStream(address.getHost(), cutFrom));
                 awaitTime(Instant.now().plus(BEHIND));
                 kill();
             }

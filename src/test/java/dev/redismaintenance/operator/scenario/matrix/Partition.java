@@ -11,20 +11,33 @@ import java.util.stream.Collectors;
 
 /** Drops the packets between one server and others. Clients and the operator still reach all of them. */
 final class Partition implements AutoCloseable {
-    private final List<String> rules = new ArrayList<>();
+    private final List<String> rules;
 
-    /** @param migrateTargets the servers that get no {@code MIGRATE} */
-    Partition(String server, List<String> others, List<String> migrateTargets) {
+    private Partition(List<String> rules) {
+        this.rules = rules;
         if (!inOwnNetwork()) {
             throw new IllegalStateException("Packets are dropped only in a network that the test has made. Run make failure-matrix.");
         }
+        apply("-A");
+    }
+
+    /** Stops the replication stream, and leaves the cluster bus alone. */
+    static Partition ofStream(String primary, List<String> replicas) {
+        return new Partition(replicas.stream()
+                .map(replica -> "-s " + primary + " -d " + replica + " -p tcp --sport 6379")
+                .toList());
+    }
+
+    /** @param migrateTargets the servers that get no {@code MIGRATE} */
+    static Partition of(String server, List<String> others, List<String> migrateTargets) {
+        List<String> rules = new ArrayList<>();
         for (String other : others) {
             rules.add("-s " + server + " -d " + other);
             rules.add("-s " + other + " -d " + server);
         }
         // MIGRATE ignores bind-source-addr, so only its content tells it from a client.
         migrateTargets.forEach(target -> rules.add("-s 127.0.0.1 -d " + target + " -m string --algo bm --string RESTORE-ASKING"));
-        apply("-A");
+        return new Partition(rules);
     }
 
     /** Returns whether this is the first process of its own namespaces, with no interface but the loopback. */

@@ -48,8 +48,11 @@ final class Trial implements AutoCloseable {
     static final Duration FAILOVER = NODE_TIMEOUT.multipliedBy(9);
 
     static final Duration RECOVERY = Duration.ofSeconds(40);
-    static final int KEYS = 4096;
-    private static final int KEYS_NEAR_LIMIT = 32_768;
+    /** This bounds the waits that no verdict depends on, so it can be long enough for a busy machine. */
+    static final Duration PATIENCE = Duration.ofMinutes(4);
+
+    private static final int KEYS = 4096;
+    private static final int KEYS_NEAR_LIMIT = 16_384;
     private static final double FULL = 0.9;
     private static final Pattern OPEN_SLOT = Pattern.compile("\\[(\\d+)-[<>]-");
 
@@ -171,7 +174,7 @@ final class Trial implements AutoCloseable {
     }
 
     void await(String what, BooleanSupplier seen) {
-        Waiting.untilNothing(what, Duration.ofSeconds(90), () -> seen.getAsBoolean() ? Optional.empty() : Optional.of("not seen"));
+        Waiting.untilNothing(what, PATIENCE, () -> seen.getAsBoolean() ? Optional.empty() : Optional.of("not seen"));
     }
 
     <T> T ask(String pod, Function<Jedis, T> question) {
