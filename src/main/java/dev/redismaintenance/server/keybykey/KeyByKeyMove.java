@@ -33,7 +33,8 @@ import java.util.Optional;
  * closed.</li>
  * <li>Where the target has no room for all of them and the order allows it, their keys are deleted ({@link KeyDropper}) and the slots go
  * empty: filled to the brim, a target that evicts nothing would refuse what clients write.</li>
- * <li>Stopped, no room, or a target that lacks {@link Libraries} of the source: the open group is finished, no other is opened.</li>
+ * <li>Stopped, no room, a target that lacks {@link Libraries} of the source, or {@link TargetReplicas} that stay behind: the open group is
+ * finished, no other is opened.</li>
  * <li>When all have arrived, {@link StrayCopies} are deleted.</li>
  * </ol>
  * Properties:
@@ -65,8 +66,9 @@ public final class KeyByKeyMove {
     public void move(Order order, Listener listener) throws ServerException {
         try (Fan source = Fan.open(exchange, order.source(), sourceAnswers(order));
                 Fan target = Fan.open(exchange, order.target(), exchange.readTimeout().plus(SOURCE_ANSWERS));
-                Witnesses witnesses = new Witnesses(order.witnesses(), order.transfer().to(), exchange)) {
-            new Going(order, listener, source, target, witnesses).go();
+                Witnesses witnesses = new Witnesses(order.witnesses(), order.transfer().to(), exchange);
+                TargetReplicas replicas = new TargetReplicas(target, order, listener, exchange)) {
+            new Going(order, listener, source, target, witnesses).go(replicas);
         }
     }
 
@@ -91,7 +93,7 @@ public final class KeyByKeyMove {
             this.witnesses = witnesses;
         }
 
-        void go() throws ServerException {
+        void go(TargetReplicas replicas) throws ServerException {
             HalfWay start = HalfWay.between(order.transfer(), source.first(), target.first());
             SlotStates states = new SlotStates(source, target, order.transfer());
             states.tellSource(start.untold());
@@ -127,11 +129,13 @@ public final class KeyByKeyMove {
             SlotGroup last = SlotGroup.NONE;
             for (SlotGroup group : groups) {
                 boolean begun = group.slots().intersects(start.open());
+                Optional<ServerException> behind = begun ? Optional.empty() : replicas.awaitCopy();
                 if (!begun && listener.stopped()) {
                     break;
                 }
                 Optional<ServerException> full = empty ? Optional.empty() : memory.lacksRoomFor(group.bytes());
-                Optional<ServerException> refused = !begun && lacking.isPresent() ? lacking : full.filter(e -> !mayDropFor(e));
+                Optional<ServerException> refused = !begun && lacking.isPresent() ? lacking
+                        : full.filter(e -> !mayDropFor(e)).or(() -> behind);
                 if (refused.isPresent()) {
                     states.close(last.slots());
                     ended(last);
@@ -142,6 +146,8 @@ public final class KeyByKeyMove {
                 ended(last);
                 last = empty || full.isPresent() ? drop(databases, group) : carry(databases, carrier, group);
             }
+            // No slot is left to hold back, so the last ones are closed even if a replica stays behind.
+            replicas.awaitCopy();
             states.close(last.slots());
             ended(last);
             requireClosed();
