@@ -99,7 +99,7 @@ final class Risks {
         // a node that imports a slot ignores what others say of its owner (clusterUpdateSlotsConfigWith)
         if (ends.stream().flatMap(m -> Room.way(m).stream()).anyMatch(MoveWay.KEY_BY_KEY::equals)) {
             sentences.add("While slots move key by key, a failover at either end leaves slots unavailable until the operator has "
-                    + "completed their move");
+                    + "completed their move, or the failed node is back");
         }
         return sentences.stream().map(sentence -> new Risk(Finding.SlotsOnOthers, sentence));
     }

@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.gate.Backlog;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Room;
@@ -251,6 +252,7 @@ final class DemotionPlanner {
         return "no node can take over from " + target.name() + ": no replica (" + candidates.whyNone()
                 + ") and no spare node"
                 + Room.cannotFork(target)
+                        .or(() -> Backlog.doesNotFit(target, s.rights().keyLoss()))
                         .map(why -> " (" + target.name() + " " + why + ")")
                         .orElse("")
                 + ". Add a replica or an empty node on another machine, wait until one is available, or remove "
