@@ -4,9 +4,11 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.gate.Backlog;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
@@ -35,10 +37,12 @@ final class Spares {
     private final Set<NodeId> avoided;
     private final Optional<Recorded> recorded;
     private final boolean takesOver;
+    private final KeyLoss keyLoss;
 
     /** @param takesOver the spare is to become the primary, not only a replica */
     Spares(Situation s, Member primary, Set<NodeId> gone, boolean takesOver) {
         this.takesOver = takesOver;
+        this.keyLoss = s.rights().keyLoss();
         this.view = s.view();
         this.primary = primary;
         this.gone = gone;
@@ -88,7 +92,7 @@ final class Spares {
 
     private boolean isFree(Member m) {
         if (!m.available() || gone.contains(m.id()) || lent.contains(m.id()) || m.id().equals(primary.id()) || m.replicaOf(primary.id())
-                || Room.cannotFork(primary).isPresent() || !able(m)) {
+                || Room.cannotFork(primary).isPresent() || Backlog.doesNotFit(primary, keyLoss).isPresent() || !able(m)) {
             return false;
         }
         return m.role() == Role.PRIMARY ? empty(m) : !staysByOwner(m) && m.primary().filter(p -> canGiveAway(p, m)).isPresent();
