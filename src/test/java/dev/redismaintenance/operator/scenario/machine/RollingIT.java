@@ -16,6 +16,8 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -113,9 +115,28 @@ class RollingIT {
             Traffic.Report report = traffic.stop();
             assertEquals(0, report.lost(), report::toString);
             assertEquals(0, report.stale(), report::toString);
-            assertEquals(before, cluster.placement());
+            Placement after = cluster.placement();
+            assertEquals(shards(before), shards(after));
+            assertTrue(
+                    before.equals(after) || workersOfPrimaries(ground, cluster, after) == 3,
+                    () -> "roles may differ only to leave one primary on each worker: " + before + after);
             assertEquals(List.of(), maintenances.snapshots());
         }
+    }
+
+    /** Returns the slots of each node's shard, by node ID. */
+    private static Map<String, List<String>> shards(Placement placement) {
+        Map<String, List<String>> shards = new TreeMap<>();
+        placement.nodes().forEach((id, p) -> shards.put(id, (p.primary() ? p : placement.of(p.primaryId())).slots()));
+        return shards;
+    }
+
+    private static long workersOfPrimaries(Ground ground, RedisCluster cluster, Placement placement) {
+        return ground.client.pods().inNamespace(ground.namespace).list().getItems().stream()
+                .filter(pod -> placement.of(cluster.nodeId(pod.getMetadata().getName())).primary())
+                .map(pod -> pod.getSpec().getNodeName())
+                .distinct()
+                .count();
     }
 
     /** Drains as kubectl does. The pods return on another machine, or when there is room again. */
