@@ -22,6 +22,11 @@ record RollingResult(
         return before.placement().equals(after.placement());
     }
 
+    /** The operator may choose other roles after pods have moved, so that the cluster can still lose any worker. */
+    private boolean rolesChosen() {
+        return after.survivesAnyMachine() && after.backFrom(before) < after.machines().size();
+    }
+
     /** A plain drain is only measured, so it always passes. */
     boolean good() {
         return trial.way() == Way.PLAIN_DRAIN
@@ -30,7 +35,7 @@ record RollingResult(
                                         turn.serviced() && (turn.attempts() == 1 || trial.way() == Way.AUTOMATIC))
                         && client.lost() == 0
                         && client.stale() == 0
-                        && restored()
+                        && (restored() || rolesChosen())
                         && (after.survivesAnyMachine() || !before.survivesAnyMachine()));
     }
 }
