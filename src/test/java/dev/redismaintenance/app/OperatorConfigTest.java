@@ -72,6 +72,16 @@ class OperatorConfigTest {
     }
 
     @Test
+    void labels_and_annotations_for_created_objects_are_read_as_whole_texts() throws IOException {
+        OperatorConfig config = read(Map.of(
+                "REDIS_MAINTENANCE_CREATED_LABELS", "{team: caches, tier: gold}",
+                "REDIS_MAINTENANCE_CREATED_ANNOTATIONS", ""));
+
+        assertEquals(Optional.of("{team: caches, tier: gold}"), config.createdLabels());
+        assertEquals(Optional.empty(), config.createdAnnotations());
+    }
+
+    @Test
     void the_variables_of_the_rest_api_are_read() throws IOException {
         OperatorConfig.Rest rest = read(Map.of(
                         "REDIS_MAINTENANCE_REST_CLUSTERS", "clusters",

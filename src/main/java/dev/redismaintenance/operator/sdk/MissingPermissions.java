@@ -24,8 +24,9 @@ public record MissingPermissions(Kubernetes kubernetes, OperatorMemory memory) {
 
     /** A reconciliation of the resource has failed, and will be tried again. */
     public void failed(HasMetadata resource, Exception failure) {
-        Optional<KubernetesException> missing = Stream.iterate((Throwable) failure, cause -> cause != null, Throwable::getCause).map(MissingPermissions::refusal)
-                .flatMap(Optional::stream).findFirst();
+        Optional<KubernetesException> missing = Stream.iterate((Throwable) failure, cause -> cause != null, Throwable::getCause)
+                .filter(cause -> cause instanceof KubernetesException || cause instanceof KubernetesClientException).findFirst()
+                .flatMap(MissingPermissions::refusal);
         if (missing.isPresent()) {
             String who = resource.getMetadata().getNamespace() + "/" + resource.getMetadata().getName();
             LOG.warn("{}: {}", who, missing.get().getMessage());
@@ -55,7 +56,8 @@ public record MissingPermissions(Kubernetes kubernetes, OperatorMemory memory) {
     /** What one of the causes says that may not be done. The only write of the SDK is the patch of the finalizer. */
     private static Optional<KubernetesException> refusal(Throwable cause) {
         if (cause instanceof KubernetesException e) {
-            return Optional.of(e).filter(KubernetesException::forbidden);
+            // a refused write of the loop is in the status, or in the event StatusRefused
+            return Optional.of(e).filter(own -> own.forbidden() && !own.refused());
         }
         return cause instanceof KubernetesClientException e
                 ? Optional.of(ApiCalls.failure("patch", "nodemaintenances", e)).filter(KubernetesException::forbidden) : Optional.empty();

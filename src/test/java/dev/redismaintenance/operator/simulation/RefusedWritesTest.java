@@ -9,17 +9,23 @@ import dev.redismaintenance.api.EvictPods;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.Refusal;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.report.EventReason;
+import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes.Fault;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.MachineScene;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
+import io.fabric8.kubernetes.api.model.Status;
+import io.fabric8.kubernetes.api.model.StatusBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -209,6 +215,19 @@ class RefusedWritesTest {
         MachineScene.turns(world, operator, 3);
 
         assertEquals(List.of("the readiness gate of pod cache-1 is not set: invalid: sayInService"), controllerEvents());
+    }
+
+    @Test
+    void a_refused_finalizer_is_reported_by_an_event_with_the_sentence_of_the_webhook() {
+        String sentence = "admission webhook \"guard.example.com\" denied the request: frozen";
+        Status status = new StatusBuilder().withCode(403).withMessage(sentence).build();
+        MachineScene.apply(world, spec -> {});
+
+        new MissingPermissions(kubernetes, operator.memory())
+                .failed(world.kubernetes.get("patch").orElseThrow(), new KubernetesClientException("Received: " + status, 403, status));
+
+        String message = "the API server refuses to patch nodemaintenances: " + sentence + ". " + Refusal.WEBHOOK.advice();
+        assertEquals(List.of(EventReason.ApiServerRefuses.event(message, "1")), world.kubernetes.events());
     }
 
     private List<String> controllerEvents() {
