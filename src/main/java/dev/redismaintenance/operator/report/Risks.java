@@ -110,12 +110,15 @@ final class Risks {
 
     /** A shard without replicas waits for its primary, and loses nothing that is in the AOF. A failover is faster, but can lose writes. */
     private Optional<Risk> onlyReplica() {
-        boolean hadNone = recorded.own().role() == Role.PRIMARY && replicasBefore(recorded.node()) == 0;
         return Optional.of(new Risk(
                         Finding.TemporaryReplica,
                         "The shard of " + recorded.podName() + " has a replica only during the maintenance: if its primary fails, the "
                                 + "replica is promoted, and the last writes can be lost"))
-                .filter(risk -> hadNone && !s.loans().isEmpty());
+                .filter(risk -> hasTemporaryReplica());
+    }
+
+    private boolean hasTemporaryReplica() {
+        return !s.loans().isEmpty() && recorded.own().role() == Role.PRIMARY && replicasBefore(recorded.node()) == 0;
     }
 
     private long replicasBefore(NodeId primary) {
@@ -145,7 +148,9 @@ final class Risks {
                 : Plural.of(has, "replica") + " instead of " + had;
         boolean byMachine = has < s.view().replicasOf(primary.id()).size();
         String subject = (byMachine ? "While the machine is down, " : "Primary ") + primary.name();
-        return has < had ? Optional.of(new Risk(Finding.FewerReplicas, subject + " has " + cost)) : Optional.empty();
+        // the copy on the node's own volume is replaced by that of the spare, even if the spare has restarted empty
+        boolean dependsOnSpare = has == 0 && hasTemporaryReplica() && s.ownersOfShard().contains(primary);
+        return has < had || dependsOnSpare ? Optional.of(new Risk(Finding.FewerReplicas, subject + " has " + cost)) : Optional.empty();
     }
 
     private long staying(Member primary) {

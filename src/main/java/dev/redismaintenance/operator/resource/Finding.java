@@ -80,8 +80,8 @@ public enum Finding {
                     + "false."),
     PrimariesTogether("So many primaries run on one Kubernetes node that no replica can be promoted if it fails."),
     SlotsOnOthers("Other primaries hold the slots of the node, so their failure affects these slots too."),
-    FewerReplicas("A shard has fewer replicas than before: one is lent to another shard, or its machine may go down."),
     TemporaryReplica("A shard without replicas has one during the maintenance. Its promotion after a failure can lose the last writes."),
+    FewerReplicas("A shard has fewer replicas than before: one is lent to another shard, or its machine may go down."),
     // NodesDiffer
     NotAlike(
             "A node that takes over differs from the one that it replaces in something that does not replicate: users, modules or "

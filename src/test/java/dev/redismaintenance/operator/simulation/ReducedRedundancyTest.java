@@ -39,6 +39,7 @@ class ReducedRedundancyTest {
                         "PrimariesTogether",
                         "Kubernetes Node shared has 2 of 3 voting primaries"),
                 Arguments.of(Topology.of(3, 0, 1), "TemporaryReplica", "The shard of cache-1 has a replica only during the maintenance"),
+                Arguments.of(Topology.of(3, 0, 1), "TemporaryReplica", "While the machine is down, cache-3 has no replica"),
                 Arguments.of(Topology.of(List.of(2, 1, 1), 0), "FewerReplicas", "Primary cache-0 has 1 replica instead of 2"));
     }
 
