@@ -68,7 +68,8 @@ public final class Differences {
         Predicate<NodeId> taken = id -> others.contains(id) || others.contains(nodes.id(id));
         return recorded.positions().values().stream()
                 .filter(was -> !taken.test(was.id()) && was.primary().filter(taken).isEmpty())
-                .sorted(Comparator.comparing(Position::podName).thenComparing(Position::id)).flatMap(was -> difference(was, s, nodes).stream());
+                .sorted(Comparator.comparing(Position::podName).thenComparing(Position::id))
+                .flatMap(was -> difference(was, s, nodes).stream());
     }
 
     private static Optional<String> difference(Position was, Situation s, RecordedNodes nodes) {

@@ -286,7 +286,8 @@ class ReturnedElsewhereTest {
         List<List<String>> shards = world.topology.shards();
         return chosen.size() == shards.size()
                 ? keepsMajority(chosen)
-                : shards.get(chosen.size()).stream().anyMatch(pod -> anyRolesKeepMajority(Stream.concat(chosen.stream(), Stream.of(pod)).toList()));
+                : shards.get(chosen.size()).stream()
+                        .anyMatch(pod -> anyRolesKeepMajority(Stream.concat(chosen.stream(), Stream.of(pod)).toList()));
     }
 
     private boolean keepsMajority(List<String> primaries) {
@@ -374,7 +375,9 @@ class ReturnedElsewhereTest {
             world.serviceOnAnEmptyDisk(pod);
         }
         String status = switchOff();
-        assertEquals(List.of("cache-1", "cache-2"), List.of("cache-4", "cache-5").stream().flatMap(p -> world.cluster.primaryOf(p).stream()).toList());
+        assertEquals(
+                List.of("cache-1", "cache-2"),
+                Stream.of("cache-4", "cache-5").flatMap(p -> world.cluster.primaryOf(p).stream()).toList());
         assertEquals("True AsRecorded", world.condition("patch", ConditionType.Restored).orElseThrow(), status);
     }
 }
