@@ -147,7 +147,7 @@ public final class Children {
     }
 
     /**
-     * It is ended by deletion, so that it is On until then. Gates to pass over are not copied: they are read from the owner, where who may set
+     * It is On until its turn to end has come. Gates to pass over are not copied: they are read from the owner, where who may set
      * them did so. Nor is whether pods are evicted: the owner evicts them. What the owner has begun is not given up half-way.
      */
     private static NodeMaintenanceSpec spec(NodeMaintenance owner, String pod) {
