@@ -32,7 +32,7 @@ public interface SlotWork {
     void move(Order order, Listener listener) throws ServerException;
 
     /**
-     * Has a server save, if it would otherwise restart from a file without the keys that have arrived. Returns when the save has ended,
+     * Has a server save, if it would otherwise restart from a file from before a move. Returns when the save has ended,
      * or at once after {@link Listener#stopped()}; the server then completes it alone.
      *
      * @param roomToFork judges the server as it is now

@@ -9,7 +9,7 @@ public enum OptionalPermission {
     COMMAND_LIST("command|list", "Finds the commands of a module that another node lacks. Runs only then.", "COMMAND", "LIST"),
     FUNCTION_LIST("function|list", "Reads the function libraries of a server that has some.", "FUNCTION", "LIST"),
     FUNCTION_LOAD("function|load", "Restores the function libraries that a node loses when it leaves a shard.", "FUNCTION", "LOAD", "code"),
-    BGSAVE("bgsave", "Saves the keys of slots that have arrived at a server with save points and no append-only file.", "BGSAVE");
+    BGSAVE("bgsave", "Saves after slots have moved, on servers with save points and no append-only file.", "BGSAVE");
 
     private final String right;
     private final String sentence;

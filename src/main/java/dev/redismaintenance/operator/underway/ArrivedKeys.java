@@ -6,11 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** Tracks which targets of one move have received keys, so that each saves once, however many sources it has. For several threads. */
+/**
+ * Tracks which servers of one move have to save, so that each does so once. A target saves after its last transfer. The sources follow at
+ * the end: a Redis that restarts with keys of slots that it has given away marks these slots as importing. For several threads.
+ */
 final class ArrivedKeys {
     private final List<Transfer> pending;
     private final Set<NodeId> unsaved = new TreeSet<>();
+    private final Set<NodeId> sources = new TreeSet<>();
 
     ArrivedKeys(List<Transfer> transfers) {
         this.pending = new ArrayList<>(transfers);
@@ -20,11 +25,12 @@ final class ArrivedKeys {
         pending.remove(transfer);
         if (keys > 0) {
             unsaved.add(transfer.to());
+            sources.add(transfer.from());
         }
     }
 
     /**
-     * Returns the targets that are to save now, and forgets them.
+     * Returns the servers that are to save now, in that order, and forgets them.
      *
      * @param stopped the remaining transfers will not run
      */
@@ -33,6 +39,11 @@ final class ArrivedKeys {
                 .filter(target -> stopped || pending.stream().noneMatch(t -> t.to().equals(target)))
                 .toList();
         due.forEach(unsaved::remove);
-        return due;
+        if (!stopped && !pending.isEmpty()) {
+            return due;
+        }
+        List<NodeId> all = Stream.concat(due.stream(), sources.stream()).distinct().toList();
+        sources.clear();
+        return all;
     }
 }

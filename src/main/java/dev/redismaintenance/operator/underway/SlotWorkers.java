@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <li>Work runs in threads of its own; a turn of the loop only starts it, looks at it and tells it to stop.</li>
  * <li>A count asks up to {@link #COUNTED_AT_ONCE} servers side by side. When one fails the others are counted all the same.</li>
  * <li>A move runs its transfers in order, as many at the same time as is asked for. When one fails the others come to an end.</li>
- * <li>A target saves when its keys have arrived ({@link SlotWork#save}); the move lasts until then.</li>
+ * <li>Targets and sources save when the keys have arrived ({@link SlotWork#save}); the move lasts until then.</li>
  * <li>What failed is told to the planner as long as it is not to be tried again: a pause that doubles up to half a minute, once for each piece of
  * work that failed, until a move ends well. A count that does says nothing of the next move. Where a server went away at our commands twice
  * in a row, it is {@link #AFTER_ENDS}: one whose disk is full ends each time.</li>
@@ -79,7 +79,7 @@ public final class SlotWorkers {
      * @param atOnce  how many transfers may run side by side
      * @param allowed which keys may be lost for want of room
      * @param noFork  the servers that have no room for a fork
-     * @param maySave whether a target has room for a fork, by its report after the keys have arrived
+     * @param maySave whether a server has room for a fork, by its report after the keys have arrived
      */
     public record Terms(int atOnce, KeyLoss allowed, Set<NodeId> noFork, Predicate<NodeReport> maySave) {
     }
@@ -187,16 +187,15 @@ public final class SlotWorkers {
         });
     }
 
-    /** The slots have moved whether or not their target saves, so a failure here is no failure of the move. */
+    /** The slots have moved whether or not the servers save, so a failure here is no failure of the move. */
     private void save(Errand errand) {
-        for (NodeId target : errand.arrived().takeDue(errand.task().stopped())) {
+        for (NodeId node : errand.arrived().takeDue(errand.task().stopped())) {
             try {
                 if (mayAct.getAsBoolean()) {
-                    work.save(endpoint(errand.endpoints(), target), errand.terms().maySave(), errand.task());
+                    work.save(endpoint(errand.endpoints(), node), errand.terms().maySave(), errand.task());
                 }
             } catch (ServerException e) {
-                LOG.warn("node {} would lose the keys that have moved to it if it crashed before its next save: {}", target.brief(),
-                        e.getMessage());
+                LOG.warn("node {} would restart with its keys from before the move, until it saves: {}", node.brief(), e.getMessage());
             }
         }
     }

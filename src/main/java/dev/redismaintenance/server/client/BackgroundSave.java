@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * One {@code BGSAVE} after slots have arrived. Their keys were in the file of the source. Until its next save point, the target would
+ * One {@code BGSAVE} after slots have moved. Their keys were in the file of the source. Until its next save point, the target would
  * restart as their owner without them.
  */
 final class BackgroundSave {

@@ -16,18 +16,18 @@ class ArrivedKeysTest {
     private final ArrivedKeys arrived = new ArrivedKeys(List.of(FIRST, SECOND));
 
     @Test
-    void a_target_saves_once_after_the_last_of_its_sources() {
+    void a_target_saves_once_after_its_last_transfer_and_then_the_sources_that_gave_keys() {
         arrived.ended(FIRST, 5);
         assertEquals(List.of(), arrived.takeDue(false));
         arrived.ended(SECOND, 0);
-        assertEquals(List.of(TARGET), arrived.takeDue(false));
+        assertEquals(List.of(TARGET, FIRST.from()), arrived.takeDue(false));
         assertEquals(List.of(), arrived.takeDue(true));
     }
 
     @Test
     void what_has_arrived_is_saved_if_the_move_stops() {
         arrived.ended(FIRST, 5);
-        assertEquals(List.of(TARGET), arrived.takeDue(true));
+        assertEquals(List.of(TARGET, FIRST.from()), arrived.takeDue(true));
     }
 
     @Test

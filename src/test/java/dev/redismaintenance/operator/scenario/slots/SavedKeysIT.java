@@ -12,8 +12,8 @@ import redis.clients.jedis.Jedis;
 /** The servers have save points that are never reached, and no append-only file. */
 class SavedKeysIT {
     @ParameterizedTest
-    @Variants({"valkey:9.1", "redis:7.0", "redis:8.8"})
-    void the_target_of_slots_restarts_with_their_keys_in_both_directions(String image) {
+    @Variants({"redis:7.0", "valkey:9.1", "redis:8.8"})
+    void target_and_source_restart_with_the_keys_of_their_present_slots_in_both_directions(String image) {
         try (Scene scene = new Scene(image, spec -> spec.replicasPerPrimary(0).args("--appendonly", "no"))) {
             long keys = scene.cluster.keys();
             for (String pod : scene.cluster.pods()) {
@@ -26,10 +26,11 @@ class SavedKeysIT {
             crash(scene, "cache-1");
             assertEquals(keys, scene.cluster.keys());
 
-            // as the shutdown of its pod would
+            crash(scene, "cache-0");
             try (Jedis jedis = scene.cluster.jedis("cache-0")) {
-                jedis.save();
+                assertEquals(0, jedis.dbSize());
             }
+
             scene.maintenances.delete("patch");
             scene.maintenances.awaitGone("patch");
             crash(scene, "cache-0");
