@@ -377,7 +377,8 @@ spec:
                     type:
                       description: "Type of the condition: Ready, Reconciling, Stalled,\
                         \ QuorumVerified, SnapshotTaken, Closed, ShardsMigrated, ReplicasEvicted,\
-                        \ EndpointsRebound, Restored or Overdue."
+                        \ EndpointsRebound, Restored, Overdue, ReducedRedundancy,\
+                        \ NodesDiffer or KeysLost."
                       maxLength: 316
                       minLength: 1
                       pattern: "^[A-Za-z][A-Za-z0-9]*$"
