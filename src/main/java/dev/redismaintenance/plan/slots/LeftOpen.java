@@ -1,6 +1,7 @@
 package dev.redismaintenance.plan.slots;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
@@ -8,6 +9,7 @@ import dev.redismaintenance.cluster.slots.OpenSlot;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.UnavailableNodes;
 import dev.redismaintenance.gate.Verdict;
@@ -52,7 +54,7 @@ public final class LeftOpen {
         }
         SlotRanges theirs = s.slots().left().minus(s.ours()).minus(s.view().openToTakersOnly());
         List<OpenSlot> left = s.view().openSlots().stream().filter(o -> theirs.contains(o.slot())).toList();
-        List<Transfer> transfers = transfers(s.view(), left);
+        List<Transfer> transfers = transfers(s.view(), Map.of(), left);
         if (transfers.isEmpty()) {
             return Optional.empty();
         }
@@ -85,7 +87,7 @@ public final class LeftOpen {
             return s.slots().failure().map(f -> Decisions.wait(reason, "an interrupted slot migration could not be completed yet. The "
                     + "operator tries again: " + f.message()));
         }
-        List<Transfer> transfers = transfers(s.view(), ours);
+        List<Transfer> transfers = transfers(s.view(), s.recorded().map(r -> r.placement().positions()).orElse(Map.of()), ours);
         SlotRanges finished = SlotRanges.union(transfers.stream().map(Transfer::slots));
         Optional<OpenSlot> stuck = ours.stream().filter(o -> !finished.contains(o.slot())).findFirst();
         if (transfers.isEmpty()) {
@@ -106,11 +108,11 @@ public final class LeftOpen {
      * out. Never backwards: where the taker owns it already the giver has only to be told (a mover that took it for the giver, at the
      * same time as another one that moved forward, left slots that nobody claimed: seen on redis 8.0).
      */
-    static List<Transfer> transfers(ClusterView view, List<OpenSlot> left) {
+    static List<Transfer> transfers(ClusterView view, Map<NodeId, Position> recorded, List<OpenSlot> left) {
         Map<NodeId, Map<NodeId, List<Integer>>> slots = new TreeMap<>();
         for (OpenSlot o : left) {
             Optional<Member> owner = view.voters().filter(m -> m.slots().contains(o.slot())).findFirst();
-            Optional<Member> taker = view.primaryOf(o.target());
+            Optional<Member> taker = successor(view, recorded, o.target()).or(() -> view.primaryOf(o.target()));
             // whoever else owns it has taken over from the giver, and has its keys
             boolean arrived = owner.isPresent() && taker.filter(t -> t.id().equals(owner.get().id())).isPresent();
             Optional<Member> giver = arrived ? view.primaryOf(o.source()) : owner;
@@ -123,6 +125,24 @@ public final class LeftOpen {
         List<Transfer> transfers = new ArrayList<>();
         slots.forEach((from, takers) -> takers.forEach((to, some) -> transfers.add(new Transfer(from, to, SlotRanges.of(some)))));
         return transfers;
+    }
+
+    /**
+     * A primary that has failed stays a primary without slots until it is back, so only the snapshot tells who has replaced it: a node of
+     * its shard that now owns slots of that shard. The keys that had arrived are there.
+     */
+    private static Optional<Member> successor(ClusterView view, Map<NodeId, Position> recorded, NodeId node) {
+        if (view.member(node).filter(m -> m.role() == Role.PRIMARY && !m.voter() && failed(view, m)).isEmpty()) {
+            return Optional.empty();
+        }
+        return shardOf(recorded, node).flatMap(shard -> view.voters()
+                .filter(m -> shardOf(recorded, m.id()).equals(Optional.of(shard)) && m.slots().intersects(shard.slots()))
+                .findFirst());
+    }
+
+    /** Returns the position of the node's primary, or its own. */
+    private static Optional<Position> shardOf(Map<NodeId, Position> recorded, NodeId node) {
+        return Optional.ofNullable(recorded.get(node)).map(position -> recorded.get(position.primary().orElse(node)));
     }
 
     /**

@@ -54,7 +54,8 @@ enum Cost {
         return switch (this) {
             case FEWER_VOTERS, NO_REPLICA -> harm == Harm.DOWN_DURING || lossOfAnEmptyServer;
             case JUST_MOVED -> cell.duringMigration() && !down;
-            case OPEN_SLOTS -> down && cell.duringMigration() && atAnEnd && cell.operator() == Cell.Operator.STOPPED;
+            case OPEN_SLOTS ->
+                cell.duringMigration() && atAnEnd && (cell.operator() == Cell.Operator.STOPPED ? down : harm == Harm.DOWN_DURING);
             case TEMPORARY_REPLICA -> harm == Harm.LAST_WRITES && atAnEnd;
             // The moved slots may share the fate of the victim's own slots, but no worse one.
             case SLOTS_ON_OTHERS ->

@@ -15,6 +15,7 @@ import dev.redismaintenance.operator.scenario.matrix.Cell.Way;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -77,7 +78,7 @@ final class Maintained implements AutoCloseable {
         boolean primary = victim.equals(SOURCE) ? !trial.isReplica(victim) : ownsSlots(victim);
         Control.Position position = new Control.Position(trial.shardOf(victim), primary);
         Outage outage = new Outage(trial, cell.failure(), victim);
-        Set<Cost> announced = Cost.namedIn(List.of(dryRun, costs("status")), exposure(victim));
+        Set<Cost> announced = new HashSet<>(Cost.namedIn(List.of(dryRun, costs("status")), exposure(victim)));
         BooleanSupplier stillAtMoment = stillAtMoment(target, victim);
         moments.normalCopies();
         boolean holdsHandover = holdsHandover();
@@ -94,6 +95,9 @@ final class Maintained implements AutoCloseable {
         }
 
         boolean during = outage.survived();
+        if (!during && announced.contains(Cost.OPEN_SLOTS) && failsToCompleteMove(victim)) {
+            announced.remove(Cost.OPEN_SLOTS);
+        }
         outage.end();
         trial.recreateSource();
         boolean after = trial.serves(trial.presentPods(), Trial.RECOVERY);
@@ -105,6 +109,14 @@ final class Maintained implements AutoCloseable {
         Outcome outcome = Outcome.of(trial, outage::atRisk, during, after && trial.serves(trial.presentPods(), Trial.RECOVERY));
         Control control = new Control(cell.setup(), cell.failure(), cell.moment() == Moment.POD_AWAY, Optional.of(position));
         return new Result(outcome, control, announced, unfinished);
+    }
+
+    /** Open slots excuse an outage only until the operator has completed their move, which it must do while the victim is away. */
+    private boolean failsToCompleteMove(String victim) {
+        return cell.duringMigration()
+                && cell.operator() == Operator.RUNNING
+                && cell.setup().replicas() > 0
+                && !trial.serves(trial.podsExcept(victim), Trial.PATIENCE);
     }
 
     private boolean ownsSlots(String pod) {
