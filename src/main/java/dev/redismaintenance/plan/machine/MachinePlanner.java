@@ -283,7 +283,8 @@ public final class MachinePlanner {
         String nodes = s.parts().isEmpty() ? "no cluster node of this namespace runs on Kubernetes Node " + s.kubernetesNode()
                 : "Kubernetes Node " + s.kubernetesNode() + " may be serviced: " + pods(s.parts().stream().map(Part::pod).toList()) + " in maintenance";
         return new Decision.Done(Reason.InMaintenance, nodes + "; " + open + unowned() + ignored()
-                + (s.automatic() ? "; pods that do not ask for automatic maintenance were not checked" : "") + stalledElsewhere(), List.of());
+                + (s.automatic() ? "; pods that do not ask for automatic maintenance were not checked" : "")
+                + stalledElsewhere(), List.of());
     }
 
     /** A pod that has left does not keep the machine from being serviced, but the cause of its stall should be seen here too. */
