@@ -25,7 +25,8 @@ public enum Refusal {
             "Shorten the labels and annotations of the object. If they are short, report this as a bug"),
     INVALID(
             "\" is invalid: ",
-            "Check that the CRD is that of this version of the operator, and what mutating webhooks change. Otherwise report this as a bug"),
+            "Check that the CRD is that of this version of the operator, and what mutating webhooks change. "
+                    + "Otherwise report this as a bug"),
     /** Another admission plugin, or a proxy before the API server. */
     UNKNOWN("", "Ask the administrator of this Kubernetes cluster to allow this write");
 

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads the API server's own sentence from a failure. The message of the exception adds the URL and the whole Java object of the status. */
+/** Reads the API server's own sentence from a failure. The exception's message adds the URL and the Java object of the status. */
 final class StatusText {
     /** An event has 1000 characters, and the advice has to fit as well. */
     static final int LONGEST = 600;

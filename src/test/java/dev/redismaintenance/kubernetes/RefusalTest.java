@@ -24,7 +24,7 @@ class RefusalTest {
                 "500 | etcdserver: mvcc: database space exceeded | Free space in the etcd",
                 "500 | etcdserver: request is too large | Shorten the labels and annotations",
                 "403 | the firewall does not allow this | Ask the administrator",
-                "403 | admission webhook \"a.example.com\" denied the request: User \"b\" cannot get resource \"pods\" | owner of that webhook"
+                "403 | admission webhook \"a.b.io\" denied the request: User \"b\" cannot get resource \"pods\" | owner of that webhook"
             })
     void the_advice_fits_the_sentence(int code, String sentence, String advice) {
         KubernetesException e = failure("create", code, sentence);
