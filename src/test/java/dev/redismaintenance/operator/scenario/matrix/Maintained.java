@@ -256,7 +256,8 @@ final class Maintained implements AutoCloseable {
             notReady = unless("Ready", () -> maintenances.get(NAME).filter(this::isReady).isPresent());
             maintenances.delete(NAME);
         }
-        Optional<String> notEnded = unless("the end", () -> maintenances.get(NAME).isEmpty());
+        Optional<String> notEnded = unless("the end", () -> maintenances.get(NAME).isEmpty() || lacksRoom())
+                .or(this::readyCondition);
         return notEnded.isPresent() ? notEnded : notReady;
     }
 
@@ -270,8 +271,16 @@ final class Maintained implements AutoCloseable {
             return Optional.empty();
         } catch (IllegalStateException e) {
             trial.note(e.getMessage());
-            return maintenances.condition(NAME, ConditionType.Ready).map(ready -> ready.getReason() + ": " + ready.getMessage());
+            return readyCondition();
         }
+    }
+
+    private Optional<String> readyCondition() {
+        return maintenances.condition(NAME, ConditionType.Ready).map(ready -> ready.getReason() + ": " + ready.getMessage());
+    }
+
+    private boolean lacksRoom() {
+        return Comparison.refusedForMemory(cell, readyCondition());
     }
 
     private String costs(String where) {
