@@ -30,6 +30,7 @@ public final class Backlog {
                 .map(Long::parseLong)
                 .filter(backlog -> limit > 0 && used + backlog > limit)
                 .map(backlog -> "uses " + Bytes.text(used) + " and needs " + Bytes.text(backlog)
-                        + " more for the backlog of a replica (repl-backlog-size), but its maxmemory is " + Bytes.text(limit));
+                        + " more for the backlog of a replica (repl-backlog-size), but its maxmemory is "
+                        + Bytes.text(limit));
     }
 }

@@ -75,7 +75,9 @@ public final class ApiCalls {
         if (refusal.isPresent()) {
             String advice = refusal.get().advice(sentence, verb.equals("create") && !resource.contains("/"));
             return KubernetesException.ofRefusal(
-                    "the API server refuses to " + call + ": " + sentence + (sentence.endsWith(".") ? " " : ". ") + advice, e);
+                    "the API server refuses to " + call + ": " + sentence + (sentence.endsWith(".") ? " " : ". ")
+                            + advice,
+                    e);
         }
         Optional<String> forbidden = ForbiddenText.of(e, verb, resource);
         return new KubernetesException(

@@ -59,7 +59,8 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
 
     private HasMetadata withExtra(HasMetadata object) {
         HasMetadata copy = client.getKubernetesSerialization().clone(object);
-        copy.setMetadata(extra.addedTo(new ObjectMetaBuilder(object.getMetadata())).build());
+        copy.setMetadata(
+                extra.addedTo(new ObjectMetaBuilder(object.getMetadata())).build());
         return copy;
     }
 
@@ -89,7 +90,8 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
     public void delete(Class<? extends HasMetadata> kind, String namespace, String name) throws KubernetesException {
         String api = HasMetadata.getApiVersion(kind);
         String resource = HasMetadata.getPlural(kind);
-        String path = (api.contains("/") ? "/apis/" : "/api/") + api + "/namespaces/" + namespace + "/" + resource + "/" + name;
+        String path = (api.contains("/") ? "/apis/" : "/api/") + api + "/namespaces/" + namespace + "/" + resource + "/"
+                + name;
         DeleteOptions options = new DeleteOptionsBuilder()
                 .withPropagationPolicy("Background")
                 .withDryRun(dryRun ? List.of("All") : List.of())

@@ -42,13 +42,17 @@ public record ExtraMetadata(Map<String, String> labels, Map<String, String> anno
             require(
                     LABEL_VALUE.matcher(value).matches(),
                     LABELS,
-                    "the value of " + key + " is not valid for a label. Use " + NAME_RULE + ", or make it an annotation");
+                    "the value of " + key + " is not valid for a label. Use " + NAME_RULE
+                            + ", or make it an annotation");
         });
         annotations.keySet().forEach(key -> checkKey(ANNOTATIONS, key));
         long bytes = annotations.entrySet().stream()
                 .mapToLong(entry -> (entry.getKey() + entry.getValue()).getBytes(StandardCharsets.UTF_8).length)
                 .sum();
-        require(bytes <= MOST_BYTES, ANNOTATIONS, "the annotations have " + bytes + " bytes. Shorten them to " + MOST_BYTES);
+        require(
+                bytes <= MOST_BYTES,
+                ANNOTATIONS,
+                "the annotations have " + bytes + " bytes. Shorten them to " + MOST_BYTES);
     }
 
     /**
@@ -80,11 +84,15 @@ public record ExtraMetadata(Map<String, String> labels, Map<String, String> anno
                     .readTree(text.get());
         } catch (JsonProcessingException e) {
             String problem = e.getOriginalMessage().lines().findFirst().orElse("");
-            throw new IllegalArgumentException(variable + ": this is not a map in YAML or JSON (" + problem + ")" + example, e);
+            throw new IllegalArgumentException(
+                    variable + ": this is not a map in YAML or JSON (" + problem + ")" + example, e);
         }
         require(tree.isObject(), variable, "this is not a map in YAML or JSON" + example);
         for (Map.Entry<String, JsonNode> entry : tree.properties()) {
-            require(entry.getValue().isTextual(), variable, "the value of " + entry.getKey() + " is not a string" + example);
+            require(
+                    entry.getValue().isTextual(),
+                    variable,
+                    "the value of " + entry.getKey() + " is not a string" + example);
             map.put(entry.getKey(), entry.getValue().textValue());
         }
         return map;
@@ -94,8 +102,12 @@ public record ExtraMetadata(Map<String, String> labels, Map<String, String> anno
         require(
                 KEY.matcher(key).matches(),
                 variable,
-                "'" + key + "' is not a valid key. Use " + NAME_RULE + ", after an optional prefix such as example.com/");
-        require(!key.startsWith(OWN_PREFIX), variable, key + " has the prefix of the operator's own keys. Choose another prefix");
+                "'" + key + "' is not a valid key. Use " + NAME_RULE
+                        + ", after an optional prefix such as example.com/");
+        require(
+                !key.startsWith(OWN_PREFIX),
+                variable,
+                key + " has the prefix of the operator's own keys. Choose another prefix");
     }
 
     private static void require(boolean valid, String variable, String problem) {

@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 public enum Refusal {
     // webhooks and policies come first, because their authors can quote any of the other sentences
     WEBHOOK("^admission webhook \"[^\"]*\" denied the request", "Ask the owner of that webhook to allow this write"),
-    POLICY("[Pp]olicy '[^']*' (with binding '[^']*' )?denied request", "Ask the owner of that policy to allow this write"),
+    POLICY(
+            "[Pp]olicy '[^']*' (with binding '[^']*' )?denied request",
+            "Ask the owner of that policy to allow this write"),
     WEBHOOK_DOWN("failed calling webhook \"", "Repair that webhook, or exempt this write from it"),
     QUOTA("(exceeded|failed) quota: ", "Raise that ResourceQuota, or delete objects that it counts"),
     QUOTA_UNKNOWN(

@@ -20,7 +20,8 @@ public final class PlacementRisks {
      * @param machines by pod, the Kubernetes Node on which it runs now
      */
     public static Optional<String> worse(Placement recorded, Map<String, String> machines) {
-        return fewerCopies(recorded, machines).or(() -> describe(recorded, machines, PlacementRisks::colocatedPrimaries));
+        return fewerCopies(recorded, machines)
+                .or(() -> describe(recorded, machines, PlacementRisks::colocatedPrimaries));
     }
 
     /** Describes only the risk that does not depend on roles: copies of the pod's shard share a worker. */

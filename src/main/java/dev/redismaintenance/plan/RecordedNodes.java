@@ -21,10 +21,12 @@ public final class RecordedNodes {
     public RecordedNodes(Placement recorded, ClusterView view) {
         recorded.positions().keySet().forEach(id -> view.member(id).ifPresent(m -> present.put(id, m)));
         List<Member> newcomers = new ArrayList<>(view.all().stream()
-                .filter(m -> !recorded.positions().containsKey(m.id()) && m.pod().isPresent() && !m.isolated())
+                .filter(m ->
+                        !recorded.positions().containsKey(m.id()) && m.pod().isPresent() && !m.isolated())
                 .toList());
         List<Position> missing = new ArrayList<>(recorded.positions().values().stream()
-                .filter(p -> member(p.id()).filter(m -> m.reachable() || m.voter()).isEmpty())
+                .filter(p ->
+                        member(p.id()).filter(m -> m.reachable() || m.voter()).isEmpty())
                 .sorted(Comparator.comparing(Position::id))
                 .toList());
         match(missing, newcomers, (was, is) -> is.name().equals(was.podName()));
@@ -54,8 +56,13 @@ public final class RecordedNodes {
     /** A StatefulSet keeps the names of its pods, so its new replica is another pod. */
     private static boolean isRenamed(Position was, Member is, Placement recorded, ClusterView view) {
         return is.role() == Role.REPLICA
-                && is.pod().flatMap(p -> p.reach().controller()).filter(c -> !c.statefulSet()).isPresent()
+                && is.pod()
+                        .flatMap(p -> p.reach().controller())
+                        .filter(c -> !c.statefulSet())
+                        .isPresent()
                 && view.ofPod(was.podName()).isEmpty()
-                && view.primaryOf(is.id()).filter(p -> p.slots().intersects(recorded.shardSlots(was.id()))).isPresent();
+                && view.primaryOf(is.id())
+                        .filter(p -> p.slots().intersects(recorded.shardSlots(was.id())))
+                        .isPresent();
     }
 }

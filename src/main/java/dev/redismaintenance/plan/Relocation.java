@@ -31,9 +31,14 @@ public final class Relocation {
         Map<NodeId, Position> positions = new HashMap<>(recorded.positions());
         positions.putAll(recorded.afterwards());
         this.s = s;
-        this.before = positions.values().stream().sorted(Comparator.comparing(Position::podName)).toList();
+        this.before = positions.values().stream()
+                .sorted(Comparator.comparing(Position::podName))
+                .toList();
         this.nodes = new RecordedNodes(recorded, s.view());
-        this.reserved = s.peers().stream().filter(Peer::begun).flatMap(p -> p.node().stream()).collect(Collectors.toSet());
+        this.reserved = s.peers().stream()
+                .filter(Peer::begun)
+                .flatMap(p -> p.node().stream())
+                .collect(Collectors.toSet());
     }
 
     /** Returns empty if every pod is on its recorded worker, or if the cluster could not lose every worker before either. */
@@ -60,8 +65,12 @@ public final class Relocation {
         String more = risks.size() > NAMED ? ". The cluster has " + (risks.size() - NAMED) + " more such risks" : "";
         return risks.isEmpty()
                 ? Optional.empty()
-                : Optional.of(message() + ". " + risks.stream().limit(NAMED).map(WorkerLoss.Risk::message).collect(Collectors.joining(". "))
-                        + more + ". Move one of these pods to another Kubernetes Node");
+                : Optional.of(message() + ". "
+                        + risks.stream()
+                                .limit(NAMED)
+                                .map(WorkerLoss.Risk::message)
+                                .collect(Collectors.joining(". ")) + more
+                        + ". Move one of these pods to another Kubernetes Node");
     }
 
     /** Returns whether a majority of the primaries survives the loss of any worker, if this node is the primary of its shard. */
@@ -73,7 +82,8 @@ public final class Relocation {
     private List<WorkerLoss.Risk> majorityRisksWith(Member primary) {
         Optional<NodeId> shard = s.view().primaryOf(primary.id()).map(Member::id);
         if (endsLast()) {
-            return WorkerLoss.ofMajority(s.view().voters()
+            return WorkerLoss.ofMajority(s.view()
+                    .voters()
                     .map(v -> voter(v, shard.equals(Optional.of(v.id())) ? primary : v))
                     .toList());
         }
@@ -94,22 +104,30 @@ public final class Relocation {
             return Optional.empty();
         }
         List<Position> recordedRoles = before.stream()
-                .map(was -> nodes.member(was.id()).filter(m -> !reserved.contains(m.id())).map(m -> in(was, m)).orElse(was))
+                .map(was -> nodes.member(was.id())
+                        .filter(m -> !reserved.contains(m.id()))
+                        .map(m -> in(was, m))
+                        .orElse(was))
                 .toList();
-        boolean wasPrimary = s.recorded().filter(r -> !r.placement().own().slots().isEmpty()).isPresent();
+        boolean wasPrimary =
+                s.recorded().filter(r -> !r.placement().own().slots().isEmpty()).isPresent();
         return WorkerLoss.ofMajority(recordedRoles).stream()
                 .findFirst()
-                .or(() -> own.filter(m -> wasPrimary).flatMap(m -> majorityRisksWith(m).stream().findFirst()));
+                .or(() -> own.filter(m -> wasPrimary)
+                        .flatMap(m -> majorityRisksWith(m).stream().findFirst()));
     }
 
     /** Returns whether the node was a primary before. */
     public boolean wasPrimary(Member node) {
-        return before.stream().anyMatch(was -> !was.slots().isEmpty() && nodes.id(was.id()).equals(node.id()));
+        return before.stream()
+                .anyMatch(was -> !was.slots().isEmpty() && nodes.id(was.id()).equals(node.id()));
     }
 
     /** Returns the present names of the pods that run on other workers. */
     public List<String> movedPods() {
-        return moved().stream().map(was -> nodes.member(was.id()).orElseThrow().name()).toList();
+        return moved().stream()
+                .map(was -> nodes.member(was.id()).orElseThrow().name())
+                .toList();
     }
 
     /** Says which pods run on other workers. */
@@ -121,23 +139,36 @@ public final class Relocation {
 
     private String message(Position was) {
         Member is = nodes.member(was.id()).orElseThrow();
-        return "pod " + is.name() + " now runs on Kubernetes Node " + is.machine().orElseThrow() + " instead of "
+        return "pod " + is.name() + " now runs on Kubernetes Node "
+                + is.machine().orElseThrow() + " instead of "
                 + was.kubernetesNode().orElseThrow();
     }
 
     private List<Position> moved() {
         return before.stream()
                 .filter(was -> was.kubernetesNode().isPresent()
-                        && nodes.member(was.id()).flatMap(Member::machine).filter(m -> !m.equals(was.kubernetesNode().get())).isPresent())
+                        && nodes.member(was.id())
+                                .flatMap(Member::machine)
+                                .filter(m -> !m.equals(was.kubernetesNode().get()))
+                                .isPresent())
                 .toList();
     }
 
     private static Position voter(Member owner, Member node) {
-        return new Position(owner.id(), node.name(), node.machine(), node.address(), owner.role(), Optional.empty(), owner.slots(), 0);
+        return new Position(
+                owner.id(),
+                node.name(),
+                node.machine(),
+                node.address(),
+                owner.role(),
+                Optional.empty(),
+                owner.slots(),
+                0);
     }
 
     /** Returns the recorded role in the pod of this node. */
     private static Position in(Position was, Member node) {
-        return new Position(was.id(), node.name(), node.machine(), node.address(), was.role(), was.primary(), was.slots(), 0);
+        return new Position(
+                was.id(), node.name(), node.machine(), node.address(), was.role(), was.primary(), was.slots(), 0);
     }
 }

@@ -38,7 +38,8 @@ public final class WorkerLoss {
 
     public static List<Position> positions(ClusterView view) {
         return view.all().stream()
-                .map(m -> new Position(m.id(), m.name(), m.machine(), m.address(), m.role(), m.primary(), m.slots(), m.configEpoch()))
+                .map(m -> new Position(
+                        m.id(), m.name(), m.machine(), m.address(), m.role(), m.primary(), m.slots(), m.configEpoch()))
                 .toList();
     }
 
@@ -52,13 +53,17 @@ public final class WorkerLoss {
         List<Position> voters = nodes.stream().filter(p -> !p.slots().isEmpty()).toList();
         return byMachine(voters).entrySet().stream()
                 .filter(e -> e.getValue().size() > mostPrimaries(voters.size()))
-                .map(e -> risk(e.getKey(), e.getValue(), e.getValue().size() + " of " + voters.size() + " primaries",
+                .map(e -> risk(
+                        e.getKey(),
+                        e.getValue(),
+                        e.getValue().size() + " of " + voters.size() + " primaries",
                         "no replica can be promoted"))
                 .toList();
     }
 
     private static Stream<Risk> ofCopies(Collection<Position> nodes) {
-        Map<NodeId, List<Position>> shards = nodes.stream().collect(Collectors.groupingBy(p -> p.primary().orElse(p.id())));
+        Map<NodeId, List<Position>> shards =
+                nodes.stream().collect(Collectors.groupingBy(p -> p.primary().orElse(p.id())));
         return nodes.stream()
                 .filter(p -> !p.slots().isEmpty())
                 .sorted(Comparator.comparing(Position::podName))
@@ -80,9 +85,13 @@ public final class WorkerLoss {
     }
 
     private static Risk risk(String machine, List<Position> nodes, String what, String consequence) {
-        List<String> pods = nodes.stream().map(Position::podName).sorted().limit(NAMED).toList();
+        List<String> pods =
+                nodes.stream().map(Position::podName).sorted().limit(NAMED).toList();
         String more = nodes.size() > NAMED ? " and " + (nodes.size() - NAMED) + " more" : "";
-        return new Risk(machine, pods, "Kubernetes Node " + machine + " has " + what + " (" + String.join(", ", pods) + more
-                + "): if that machine fails, " + consequence);
+        return new Risk(
+                machine,
+                pods,
+                "Kubernetes Node " + machine + " has " + what + " (" + String.join(", ", pods) + more
+                        + "): if that machine fails, " + consequence);
     }
 }

@@ -13,8 +13,11 @@ record LabellingApiServer(ApiServer server, ExtraMetadata extra) implements ApiS
         }
         ObjectNode resource = body.deepCopy();
         ObjectNode metadata = resource.withObjectProperty("metadata");
-        extra.labels().forEach((key, value) -> metadata.withObjectProperty("labels").put(key, value));
-        extra.annotations().forEach((key, value) -> metadata.withObjectProperty("annotations").put(key, value));
+        extra.labels()
+                .forEach((key, value) -> metadata.withObjectProperty("labels").put(key, value));
+        extra.annotations()
+                .forEach((key, value) ->
+                        metadata.withObjectProperty("annotations").put(key, value));
         return server.call(caller, method, path, resource);
     }
 }

@@ -70,7 +70,8 @@ public final class RestServer implements AutoCloseable {
     }
 
     /** @param extra is put on each NodeMaintenance that a caller creates */
-    public RestServer(Vertx vertx, Config kubernetes, ClusterOverview overview, Settings settings, ExtraMetadata extra) {
+    public RestServer(
+            Vertx vertx, Config kubernetes, ClusterOverview overview, Settings settings, ExtraMetadata extra) {
         this(
                 vertx,
                 new Api(

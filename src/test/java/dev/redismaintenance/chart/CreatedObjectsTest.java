@@ -23,14 +23,23 @@ class CreatedObjectsTest {
         String values = Serialization.asJson(
                 Map.of("createdObjects", Map.of("labels", wanted.labels(), "annotations", wanted.annotations())));
 
-        Map<String, String> environment = Chart.only(Deployment.class, Chart.objects("cache", values)).orElseThrow()
-                .getSpec().getTemplate().getSpec().getContainers().get(0).getEnv().stream()
+        Map<String, String> environment = Chart.only(Deployment.class, Chart.objects("cache", values))
+                .orElseThrow()
+                .getSpec()
+                .getTemplate()
+                .getSpec()
+                .getContainers()
+                .get(0)
+                .getEnv()
+                .stream()
                 .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
 
         String annotations = environment.get("REDIS_MAINTENANCE_CREATED_ANNOTATIONS");
         assertTrue(annotations.matches("[ -~&&[^$]]+"), annotations);
         assertEquals(
-                wanted, ExtraMetadata.parse(Optional.of(environment.get("REDIS_MAINTENANCE_CREATED_LABELS")), Optional.of(annotations)));
+                wanted,
+                ExtraMetadata.parse(
+                        Optional.of(environment.get("REDIS_MAINTENANCE_CREATED_LABELS")), Optional.of(annotations)));
     }
 
     @ParameterizedTest
@@ -44,7 +53,8 @@ class CreatedObjectsTest {
                 "annotations: { redis-maintenance.dev/moves: a } | redis-maintenance.dev/moves has the prefix of the operator's own keys"
             })
     void helm_refuses_what_would_keep_the_operator_from_starting(String values, String problem) {
-        Exception e = assertThrows(IllegalStateException.class, () -> Chart.objects("cache", "createdObjects: { " + values + " }"));
+        Exception e = assertThrows(
+                IllegalStateException.class, () -> Chart.objects("cache", "createdObjects: { " + values + " }"));
 
         assertTrue(e.getMessage().contains(problem), e.getMessage());
     }

@@ -38,16 +38,21 @@ class UpgradeIT {
     private static final String DEFINITION = "nodemaintenances.redis-maintenance.dev";
     private static final String NOTE = "für ${HOME}, a=b";
     /** Helm keeps these nulls with {@code --reuse-values}, although it drops them in an installation. */
-    private static final String COMMON = "operator: { overdueAfter: 7h, extraEnv: null }, resources: { limits: { memory: null } }, "
-            + "tolerations: null, topologySpreadConstraints: null, image: { tag: null }, ";
+    private static final String COMMON =
+            "operator: { overdueAfter: 7h, extraEnv: null }, resources: { limits: { memory: null } }, "
+                    + "tolerations: null, topologySpreadConstraints: null, image: { tag: null }, ";
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"6dd4899 | nodeName: { allowed: true }", "498532b | automatic: { enabled: true }, watchNamespaces: [default]"})
-    void a_release_keeps_its_values_gets_the_new_ones_and_its_operator_runs(String commit, String values) throws Exception {
+            value = {
+                "6dd4899 | nodeName: { allowed: true }",
+                "498532b | automatic: { enabled: true }, watchNamespaces: [default]"
+            })
+    void a_release_keeps_its_values_gets_the_new_ones_and_its_operator_runs(String commit, String values)
+            throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
         try (ControlPlane api = ControlPlane.start();
                 KubernetesClient client = api.client()) {
@@ -63,23 +68,38 @@ class UpgradeIT {
             assertEquals(uid, deployment(client).getMetadata().getUid());
             assertEquals(Map.of(), container(client).getResources().getLimits());
             assertEquals("7h", environment(client).get("REDIS_MAINTENANCE_OVERDUE_AFTER"));
-            assertEquals(schema(Chart.only(CustomResourceDefinition.class, Chart.objects(HOME, "")).orElseThrow()),
-                    schema(client.resources(CustomResourceDefinition.class).withName(DEFINITION).get()));
+            assertEquals(
+                    schema(Chart.only(CustomResourceDefinition.class, Chart.objects(HOME, ""))
+                            .orElseThrow()),
+                    schema(client.resources(CustomResourceDefinition.class)
+                            .withName(DEFINITION)
+                            .get()));
             String kubeconfig = accountKubeconfig(api, client);
-            try (KubernetesClient account = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build()) {
+            try (KubernetesClient account = new KubernetesClientBuilder()
+                    .withConfig(Config.fromKubeconfig(kubeconfig))
+                    .build()) {
                 Awaitility.await("a new permission")
                         .atMost(PATIENCE)
                         .until(() -> Ground.may(account, "list", "resourcequotas", Optional.of(NAMESPACE)));
             }
 
             HelmProcess.upgradeReusingValues(
-                    api.kubeconfig(), Chart.NAME, HOME, "createdObjects: { labels: { team: caches }, annotations: { note: '" + NOTE + "' } }");
+                    api.kubeconfig(),
+                    Chart.NAME,
+                    HOME,
+                    "createdObjects: { labels: { team: caches }, annotations: { note: '" + NOTE + "' } }");
 
             try (OperatorProcess operator = OperatorProcess.start(kubeconfig, environment(client))) {
                 assertTrue(operator.awaitStarted(), () -> "it has ended, see " + operator.log());
                 maintenances.awaitStalled("kept", Reason.PodNotFound);
             }
-            Event event = client.v1().events().inNamespace(NAMESPACE).withLabel("team", "caches").list().getItems().get(0);
+            Event event = client.v1()
+                    .events()
+                    .inNamespace(NAMESPACE)
+                    .withLabel("team", "caches")
+                    .list()
+                    .getItems()
+                    .get(0);
             assertEquals(Map.of("note", NOTE), event.getMetadata().getAnnotations());
         }
     }
@@ -88,7 +108,8 @@ class UpgradeIT {
     void a_bad_variable_from_kustomize_stops_the_start_and_is_named() throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
         Map<String, String> environment = Map.of("REDIS_MAINTENANCE_CREATED_LABELS", "team=caches");
-        try (OperatorProcess operator = OperatorProcess.start(ControlPlane.shared().kubeconfig(), NAMESPACE, environment)) {
+        try (OperatorProcess operator =
+                OperatorProcess.start(ControlPlane.shared().kubeconfig(), NAMESPACE, environment)) {
             assertFalse(operator.awaitStarted());
             String log = Files.readString(operator.log());
             assertTrue(log.contains("REDIS_MAINTENANCE_CREATED_LABELS: this is not a map"), log);
@@ -100,23 +121,35 @@ class UpgradeIT {
     }
 
     private static Deployment deployment(KubernetesClient client) {
-        return client.apps().deployments().inNamespace(HOME).withName(Chart.NAME).get();
+        return client.apps()
+                .deployments()
+                .inNamespace(HOME)
+                .withName(Chart.NAME)
+                .get();
     }
 
     private static Container container(KubernetesClient client) {
-        return deployment(client).getSpec().getTemplate().getSpec().getContainers().get(0);
+        return deployment(client)
+                .getSpec()
+                .getTemplate()
+                .getSpec()
+                .getContainers()
+                .get(0);
     }
 
     private static Map<String, String> environment(KubernetesClient client) {
-        return container(client).getEnv().stream()
-                .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
+        return container(client).getEnv().stream().collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
     }
 
     private static String accountKubeconfig(ControlPlane api, KubernetesClient client) {
         String token = client.serviceAccounts()
                 .inNamespace(HOME)
                 .withName(Chart.NAME)
-                .tokenRequest(new TokenRequestBuilder().withNewSpec().withExpirationSeconds(3600L).endSpec().build())
+                .tokenRequest(new TokenRequestBuilder()
+                        .withNewSpec()
+                        .withExpirationSeconds(3600L)
+                        .endSpec()
+                        .build())
                 .getStatus()
                 .getToken();
         return api.kubeconfig().replaceFirst("token: \"[^\"]*\"", "token: \"" + token + "\"");

@@ -27,8 +27,10 @@ class UpgradeValuesTest {
     }
 
     @Test
-    void every_value_that_the_first_release_did_not_have_is_among_the_added_values_with_its_default() throws IOException {
-        Map<String, Object> first = Chart.documents(Files.readString(released("6dd4899"))).get(0);
+    void every_value_that_the_first_release_did_not_have_is_among_the_added_values_with_its_default()
+            throws IOException {
+        Map<String, Object> first =
+                Chart.documents(Files.readString(released("6dd4899"))).get(0);
 
         assertEquals(added(first, Chart.read("values.yaml")), Chart.read("files/added-values.yaml"));
     }
@@ -49,7 +51,10 @@ class UpgradeValuesTest {
     void every_template_begins_with_the_added_values() throws IOException {
         try (Stream<Path> files = Files.list(Chart.DIRECTORY.resolve("templates"))) {
             for (Path file : files.filter(f -> !f.toString().endsWith(".tpl")).toList()) {
-                assertEquals("{{- include \"rmo.defaults\" . -}}", Files.readAllLines(file).get(0), file.toString());
+                assertEquals(
+                        "{{- include \"rmo.defaults\" . -}}",
+                        Files.readAllLines(file).get(0),
+                        file.toString());
             }
         }
     }
@@ -64,8 +69,8 @@ class UpgradeValuesTest {
                 "6dd4899 | automatic: { enabled: true, cordonSeconds: 0 }",
                 "498532b | createdObjects: { labels: { team: caches } }"
             })
-    void the_values_of_a_release_give_the_objects_of_a_new_installation(String commit, String more, @TempDir Path directory)
-            throws IOException {
+    void the_values_of_a_release_give_the_objects_of_a_new_installation(
+            String commit, String more, @TempDir Path directory) throws IOException {
         String values = "resources: { requests: { cpu: 50m, memory: 192Mi } }\n" + more;
         Path chart = directory.resolve("chart");
         try (Stream<Path> files = Files.walk(Chart.DIRECTORY)) {
@@ -98,7 +103,8 @@ class UpgradeValuesTest {
         assertEquals(List.of("watchNamespaces"), refused);
     }
 
-    private static void findRefusedNulls(String path, Map<?, ?> values, Map<?, ?> schema, Map<?, ?> definitions, List<String> refused) {
+    private static void findRefusedNulls(
+            String path, Map<?, ?> values, Map<?, ?> schema, Map<?, ?> definitions, List<String> refused) {
         Map<?, ?> properties = schema.get("properties") instanceof Map<?, ?> map ? map : Map.of();
         properties.forEach((key, property) -> {
             Map<?, ?> rule = (Map<?, ?>) property;
@@ -118,7 +124,9 @@ class UpgradeValuesTest {
 
     @Test
     void null_still_removes_a_default_of_the_first_release() {
-        var pod = Chart.only(Deployment.class, Chart.objects("cache", "{podSecurityContext: {runAsUser: null}, resources: null}"))
+        var pod = Chart.only(
+                        Deployment.class,
+                        Chart.objects("cache", "{podSecurityContext: {runAsUser: null}, resources: null}"))
                 .orElseThrow()
                 .getSpec()
                 .getTemplate()

@@ -15,7 +15,8 @@ class BacklogTest {
 
     @Test
     void a_nearly_full_primary_has_no_room_for_its_first_replica() {
-        String why = doesNotFit(0, 95 * MB, 100 * MB, "noeviction", KeyLoss.NONE).orElseThrow();
+        String why =
+                doesNotFit(0, 95 * MB, 100 * MB, "noeviction", KeyLoss.NONE).orElseThrow();
 
         assertTrue(why.contains("needs 10.0 MiB more") && why.contains("repl-backlog-size"), why);
         assertTrue(doesNotFit(0, 95 * MB, 100 * MB, "allkeys-lru", KeyLoss.NONE).isPresent());
@@ -35,7 +36,8 @@ class BacklogTest {
     @Test
     void a_cache_that_may_lose_keys_evicts_for_its_backlog() {
         assertEquals(Optional.empty(), doesNotFit(0, 95 * MB, 100 * MB, "allkeys-lru", KeyLoss.DROPPED));
-        assertTrue(doesNotFit(0, 95 * MB, 100 * MB, "noeviction", KeyLoss.DROPPED).isPresent());
+        assertTrue(
+                doesNotFit(0, 95 * MB, 100 * MB, "noeviction", KeyLoss.DROPPED).isPresent());
     }
 
     private static Optional<String> doesNotFit(int replicas, long used, long limit, String policy, KeyLoss allowed) {

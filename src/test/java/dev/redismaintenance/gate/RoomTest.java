@@ -63,7 +63,8 @@ class RoomTest {
         Simulation replicated = new Simulation(Topology.of(3, 1, 0));
         replicated.cluster().memory("cache-4", 100 * MIB, 100 * MIB);
         for (KeyLoss allowed : KeyLoss.values()) {
-            long room = Room.of(replicated.view(), replicated.view().ofPod("cache-1").orElseThrow(), allowed, Room.Data.OWN);
+            long room = Room.of(
+                    replicated.view(), replicated.view().ofPod("cache-1").orElseThrow(), allowed, Room.Data.OWN);
             assertEquals(Room.UNLIMITED, room, allowed::toString);
         }
     }

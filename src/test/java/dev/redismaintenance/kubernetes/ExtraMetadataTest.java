@@ -14,7 +14,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ExtraMetadataTest {
     @ParameterizedTest
-    @ValueSource(strings = {"{team: caches, example.com/cost: \"47\"}", "{\"team\":\"caches\",\"example.com/cost\":\"47\"}", "team: caches\nexample.com/cost: '47'\n"})
+    @ValueSource(
+            strings = {
+                "{team: caches, example.com/cost: \"47\"}",
+                "{\"team\":\"caches\",\"example.com/cost\":\"47\"}",
+                "team: caches\nexample.com/cost: '47'\n"
+            })
     void a_map_is_read_from_yaml_or_json(String text) {
         Map<String, String> expected = Map.of("team", "caches", "example.com/cost", "47");
 
@@ -45,7 +50,8 @@ class ExtraMetadataTest {
                 "{redis-maintenance.dev/automatic: 'true'} | has the prefix of the operator's own keys"
             })
     void bad_labels_are_refused_with_the_name_of_the_variable(String text, String problem) {
-        String message = assertThrows(IllegalArgumentException.class, () -> ExtraMetadata.parse(Optional.of(text), Optional.empty()))
+        String message = assertThrows(
+                        IllegalArgumentException.class, () -> ExtraMetadata.parse(Optional.of(text), Optional.empty()))
                 .getMessage();
 
         assertTrue(message.startsWith("REDIS_MAINTENANCE_CREATED_LABELS: ") && message.contains(problem), message);
@@ -53,8 +59,10 @@ class ExtraMetadataTest {
 
     @Test
     void annotations_leave_the_operator_its_keys_and_room_for_its_notes() {
-        for (Map<String, String> annotations : List.of(Map.of("redis-maintenance.dev/loans", ""), Map.of("note", "x".repeat(70_000)))) {
-            String message = assertThrows(IllegalArgumentException.class, () -> new ExtraMetadata(Map.of(), annotations))
+        for (Map<String, String> annotations :
+                List.of(Map.of("redis-maintenance.dev/loans", ""), Map.of("note", "x".repeat(70_000)))) {
+            String message = assertThrows(
+                            IllegalArgumentException.class, () -> new ExtraMetadata(Map.of(), annotations))
                     .getMessage();
 
             assertTrue(message.startsWith("REDIS_MAINTENANCE_CREATED_ANNOTATIONS: "), message);

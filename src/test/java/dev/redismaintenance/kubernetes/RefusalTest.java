@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RefusalTest {
     private static KubernetesException failure(String verb, int code, String message) {
         var status = new StatusBuilder().withCode(code).withMessage(message).build();
-        return ApiCalls.failure(verb, "configmaps", new KubernetesClientException("Received status: " + status, code, status));
+        return ApiCalls.failure(
+                verb, "configmaps", new KubernetesClientException("Received status: " + status, code, status));
     }
 
     @ParameterizedTest
@@ -30,12 +31,19 @@ class RefusalTest {
         KubernetesException e = failure("create", code, sentence);
 
         assertTrue(e.refused());
-        assertTrue(e.getMessage().startsWith("the API server refuses to create configmaps: " + sentence + ". "), e.getMessage());
+        assertTrue(
+                e.getMessage().startsWith("the API server refuses to create configmaps: " + sentence + ". "),
+                e.getMessage());
         assertTrue(e.getMessage().contains(advice), e.getMessage());
     }
 
     @ParameterizedTest
-    @CsvSource({"401, Unauthorized", "409, the object has been modified", "429, Too many requests", "500, etcdserver: leader changed"})
+    @CsvSource({
+        "401, Unauthorized",
+        "409, the object has been modified",
+        "429, Too many requests",
+        "500, etcdserver: leader changed"
+    })
     void what_may_pass_is_no_refusal_and_has_the_sentence_too(int code, String sentence) {
         KubernetesException e = failure("patch", code, sentence);
 
@@ -50,7 +58,8 @@ class RefusalTest {
 
     @Test
     void a_long_text_of_several_lines_becomes_one_line_that_fits_into_an_event_with_its_advice() {
-        String text = "admission webhook \"a.example.com\" denied the request:\n\n\u001b[31mlabel\u202e " + "\ud83d\ude00".repeat(5000);
+        String text = "admission webhook \"a.example.com\" denied the request:\n\n\u001b[31mlabel\u202e "
+                + "\ud83d\ude00".repeat(5000);
 
         String message = failure("create", 400, text).getMessage();
 

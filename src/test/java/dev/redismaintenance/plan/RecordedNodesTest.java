@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 /** A recorded replica is gone. Which of the present nodes has replaced it? */
 class RecordedNodesTest {
     private static final Member PRIMARY = node(0, "cache-0", "StatefulSet", Optional.empty(), SlotRanges.of(0, 99));
-    private static final Member OTHER_PRIMARY = node(1, "cache-1", "StatefulSet", Optional.empty(), SlotRanges.of(100, 199));
+    private static final Member OTHER_PRIMARY =
+            node(1, "cache-1", "StatefulSet", Optional.empty(), SlotRanges.of(100, 199));
     private static final Member GONE = replica(2, "cache-2", "StatefulSet", PRIMARY);
 
     @Test
@@ -46,14 +47,16 @@ class RecordedNodesTest {
     private static Optional<String> replacement(Member newcomer) {
         Map<NodeId, Position> positions =
                 WorkerLoss.positions(view(GONE)).stream().collect(Collectors.toMap(Position::id, p -> p));
-        Placement recorded =
-                new Placement(PRIMARY.id(), "cache-0", "", "", "", "", "", 0, 0, List.of(), positions, Map.of(), false, Map.of());
+        Placement recorded = new Placement(
+                PRIMARY.id(), "cache-0", "", "", "", "", "", 0, 0, List.of(), positions, Map.of(), false, Map.of());
         return new RecordedNodes(recorded, view(newcomer)).member(GONE.id()).map(Member::name);
     }
 
     private static ClusterView view(Member replica) {
         return new ClusterView(
-                Stream.of(PRIMARY, OTHER_PRIMARY, replica).collect(Collectors.toMap(Member::id, m -> m)), List.of(), List.of());
+                Stream.of(PRIMARY, OTHER_PRIMARY, replica).collect(Collectors.toMap(Member::id, m -> m)),
+                List.of(),
+                List.of());
     }
 
     private static Member replica(int number, String pod, String kind, Member primary) {
@@ -61,11 +64,39 @@ class RecordedNodesTest {
     }
 
     private static Member node(int number, String pod, String kind, Optional<NodeId> primary, SlotRanges slots) {
-        Reach reach = new Reach(List.of(), Optional.of(new Reach.Controller(kind, "cache", kind.equals("StatefulSet"))), Listening.UNSAID);
-        PodFacts facts = new PodFacts(pod, "", Optional.empty(), Optional.empty(), Optional.empty(), false, true, true, false, List.of(),
-                Optional.empty(), 0, Optional.empty(), InServiceGate.NOT_DECLARED, reach, Optional.empty());
-        return new Member(new NodeId("%040x".formatted(number)), new Address("127.0.0.1", 6379),
-                primary.isPresent() ? Role.REPLICA : Role.PRIMARY, primary, slots, 0, false, true, false, Optional.of(facts),
-                Optional.empty(), Optional.empty());
+        Reach reach = new Reach(
+                List.of(),
+                Optional.of(new Reach.Controller(kind, "cache", kind.equals("StatefulSet"))),
+                Listening.UNSAID);
+        PodFacts facts = new PodFacts(
+                pod,
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                true,
+                true,
+                false,
+                List.of(),
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                InServiceGate.NOT_DECLARED,
+                reach,
+                Optional.empty());
+        return new Member(
+                new NodeId("%040x".formatted(number)),
+                new Address("127.0.0.1", 6379),
+                primary.isPresent() ? Role.REPLICA : Role.PRIMARY,
+                primary,
+                slots,
+                0,
+                false,
+                true,
+                false,
+                Optional.of(facts),
+                Optional.empty(),
+                Optional.empty());
     }
 }

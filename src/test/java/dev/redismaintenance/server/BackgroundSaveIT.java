@@ -24,7 +24,8 @@ class BackgroundSaveIT {
     @ParameterizedTest
     @EnumSource
     void a_save_that_is_running_does_not_count(Flavour flavour) throws Exception {
-        try (LocalServer server = LocalServer.start(flavour, ConnectionSettings.PLAIN, "--enable-debug-command", "yes")) {
+        try (LocalServer server =
+                LocalServer.start(flavour, ConnectionSettings.PLAIN, "--enable-debug-command", "yes")) {
             server.ask("CONFIG", "SET", "save", "3600 1000000", "rdb-key-save-delay", "100000");
             server.ask("DEBUG", "POPULATE", "5");
             server.ask("BGSAVE");
@@ -40,7 +41,10 @@ class BackgroundSaveIT {
             server.ask("CONFIG", "SET", "save", "");
             save(server);
             server.ask("CONFIG", "SET", "save", "3600 1000000");
-            Refused.as(ServerException.Kind.OutOfMemory, () -> work.save(server.endpoint(), report -> false, new Steps()), "no room");
+            Refused.as(
+                    ServerException.Kind.OutOfMemory,
+                    () -> work.save(server.endpoint(), report -> false, new Steps()),
+                    "no room");
             server.ask("ACL", "SETUSER", "default", "-bgsave");
             Refused.as(ServerException.Kind.NotPermitted, () -> save(server), "grant +bgsave");
             server.ask("CONFIG", "SET", "appendonly", "yes");

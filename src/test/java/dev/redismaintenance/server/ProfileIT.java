@@ -27,7 +27,8 @@ class ProfileIT {
     private final JedisServers servers = new JedisServers();
 
     private static String library(String name, int result) {
-        return "#!lua name=" + name + "\nredis.register_function('f_" + name + "', function() return " + result + " end)";
+        return "#!lua name=" + name + "\nredis.register_function('f_" + name + "', function() return " + result
+                + " end)";
     }
 
     private Profile profile(LocalServer server) throws ServerException {
@@ -36,7 +37,8 @@ class ProfileIT {
 
     @ParameterizedTest
     @EnumSource
-    void users_and_their_clients_are_read_without_a_secret_and_without_a_refused_command(Flavour flavour) throws Exception {
+    void users_and_their_clients_are_read_without_a_secret_and_without_a_refused_command(Flavour flavour)
+            throws Exception {
         try (LocalServer server = LocalServer.start(flavour, ConnectionSettings.PLAIN);
                 Jedis admin = new Jedis(server.address(), LocalServer.PORT);
                 Jedis shop = new Jedis(server.address(), LocalServer.PORT)) {
@@ -47,16 +49,32 @@ class ProfileIT {
             shop.auth("shop", "never-shown");
 
             NodeReport report = servers.report(server.endpoint());
-            assertEquals(Optional.of(Set.of("default", "shop", "idle")), report.profile().users());
+            assertEquals(
+                    Optional.of(Set.of("default", "shop", "idle")),
+                    report.profile().users());
             assertEquals(Set.of(), report.profile().denied());
             assertTrue(report.profile().hasPrimaryAuth() && report.profile().connections() >= 3);
             assertFalse(report.toString().contains("never-shown"));
-            List<String> compared = Stream.of(Setting.CLIENT_LIMITS, Setting.NOTICED).flatMap(List::stream).toList();
-            assertEquals(compared, compared.stream().filter(report.settings()::containsKey).toList());
-            assertEquals(Set.of("shop"), servers.usage(server.endpoint(), new Usage(Set.of("shop", "idle"), Set.of())).users());
+            List<String> compared = Stream.of(Setting.CLIENT_LIMITS, Setting.NOTICED)
+                    .flatMap(List::stream)
+                    .toList();
+            assertEquals(
+                    compared,
+                    compared.stream().filter(report.settings()::containsKey).toList());
+            assertEquals(
+                    Set.of("shop"),
+                    servers.usage(server.endpoint(), new Usage(Set.of("shop", "idle"), Set.of()))
+                            .users());
 
             admin.functionLoad(library("mine", 1));
-            admin.aclSetUser("default", "-acl|users", "-client|list", "-command|list", "-function|list", "-function|load", "-bgsave");
+            admin.aclSetUser(
+                    "default",
+                    "-acl|users",
+                    "-client|list",
+                    "-command|list",
+                    "-function|list",
+                    "-function|load",
+                    "-bgsave");
             Profile restricted = profile(server);
             assertEquals(Set.of(OptionalPermission.values()), restricted.denied());
             assertTrue(restricted.users().isEmpty() && restricted.libraries().isEmpty() && restricted.hasLibraries());
@@ -77,7 +95,8 @@ class ProfileIT {
 
     @ParameterizedTest
     @EnumSource
-    void replicating_replaces_functions_leaving_deletes_them_and_a_copy_replaces_none(Flavour flavour) throws Exception {
+    void replicating_replaces_functions_leaving_deletes_them_and_a_copy_replaces_none(Flavour flavour)
+            throws Exception {
         try (ThreePrimaries cluster = new ThreePrimaries(flavour, "--repl-diskless-sync-delay", "0")) {
             LocalServer spare = cluster.addEmpty(flavour);
             cluster.tell(cluster.source, "FUNCTION", "LOAD", library("carts", 1));
@@ -89,7 +108,8 @@ class ProfileIT {
             assertFalse(ofSource.containsValue(Profile.CODE_NOT_READ));
 
             servers.replicate(spare.endpoint(), cluster.id(cluster.source));
-            ThreePrimaries.eventually("copied", () -> cluster.tell(spare, "INFO", "replication").contains("master_link_status:up"));
+            ThreePrimaries.eventually(
+                    "copied", () -> cluster.tell(spare, "INFO", "replication").contains("master_link_status:up"));
             assertEquals(Set.of("carts", "sums"), profile(spare).libraryNames());
             servers.letGo(spare.endpoint());
             assertFalse(profile(spare).hasLibraries());

@@ -5,10 +5,23 @@ import java.util.List;
 /** The commands without which a maintenance still works, but checks, restores or saves less. */
 public enum OptionalPermission {
     ACL_USERS("acl|users", "Compares the names of the users before a node takes over.", "ACL", "USERS"),
-    CLIENT_LIST("client|list", "Finds out whether clients use a user that another node lacks. Runs only then.", "CLIENT", "LIST"),
-    COMMAND_LIST("command|list", "Finds the commands of a module that another node lacks. Runs only then.", "COMMAND", "LIST"),
+    CLIENT_LIST(
+            "client|list",
+            "Finds out whether clients use a user that another node lacks. Runs only then.",
+            "CLIENT",
+            "LIST"),
+    COMMAND_LIST(
+            "command|list",
+            "Finds the commands of a module that another node lacks. Runs only then.",
+            "COMMAND",
+            "LIST"),
     FUNCTION_LIST("function|list", "Reads the function libraries of a server that has some.", "FUNCTION", "LIST"),
-    FUNCTION_LOAD("function|load", "Restores the function libraries that a node loses when it leaves a shard.", "FUNCTION", "LOAD", "code"),
+    FUNCTION_LOAD(
+            "function|load",
+            "Restores the function libraries that a node loses when it leaves a shard.",
+            "FUNCTION",
+            "LOAD",
+            "code"),
     BGSAVE("bgsave", "Saves after slots have moved, on servers with save points and no append-only file.", "BGSAVE");
 
     private final String right;

@@ -29,8 +29,8 @@ public record Profile(
         Set<OptionalPermission> denied,
         Usage usage) {
     /** A server as it is installed. */
-    public static final Profile PLAIN =
-            new Profile(Optional.of(Set.of("default")), Set.of(), 0, 0, false, Optional.of(Map.of()), Set.of(), Usage.NONE);
+    public static final Profile PLAIN = new Profile(
+            Optional.of(Set.of("default")), Set.of(), 0, 0, false, Optional.of(Map.of()), Set.of(), Usage.NONE);
 
     public static final String CODE_NOT_READ = "";
 
@@ -60,7 +60,8 @@ public record Profile(
 
     /** Returns the users that the other server lacks. Returns none if the users of either server are not known. */
     public Set<String> usersMissingOn(Profile other) {
-        return users.flatMap(own -> other.users.map(theirs -> minus(own, theirs))).orElse(Set.of());
+        return users.flatMap(own -> other.users.map(theirs -> minus(own, theirs)))
+                .orElse(Set.of());
     }
 
     public Set<String> modulesMissingOn(Profile other) {

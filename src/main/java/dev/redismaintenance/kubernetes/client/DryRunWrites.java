@@ -27,11 +27,14 @@ final class DryRunWrites {
         } else if (write instanceof PlannedWrite.ChangeCordon cordon) {
             dryRun.changeCordon(cordon.kubernetesNode(), cordon.seen(), cordon.wanted());
         } else if (write instanceof PlannedWrite.TakeLease lease) {
-            String version = dryRun.lease(namespace, lease.name()).map(LeaseState::version).orElse("");
+            String version = dryRun.lease(namespace, lease.name())
+                    .map(LeaseState::version)
+                    .orElse("");
             dryRun.writeLease(namespace, lease.name(), new LeaseState("dry-run", Duration.ofSeconds(1), "", version));
         } else if (write instanceof PlannedWrite.WriteStatus status) {
             NodeMaintenance resource = status.resource();
-            dryRun.writeStatus(resource, Optional.ofNullable(resource.getStatus()).orElseGet(NodeMaintenanceStatus::new));
+            dryRun.writeStatus(
+                    resource, Optional.ofNullable(resource.getStatus()).orElseGet(NodeMaintenanceStatus::new));
         } else {
             throw new IllegalStateException("no way to try " + write);
         }

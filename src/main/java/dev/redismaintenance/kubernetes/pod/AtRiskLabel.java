@@ -9,6 +9,7 @@ public final class AtRiskLabel {
     private AtRiskLabel() {}
 
     public static boolean isOn(Pod pod) {
-        return pod.getMetadata().getLabels() != null && pod.getMetadata().getLabels().containsKey(NAME);
+        return pod.getMetadata().getLabels() != null
+                && pod.getMetadata().getLabels().containsKey(NAME);
     }
 }

@@ -11,12 +11,19 @@ public final class ControllerReference {
 
     /** Returns the pod's controller, or the pod if it has none. {@code kubectl describe} finds events by the UID. */
     public static ObjectReference of(Pod pod) {
-        ObjectReferenceBuilder reference = new ObjectReferenceBuilder().withNamespace(pod.getMetadata().getNamespace());
+        ObjectReferenceBuilder reference =
+                new ObjectReferenceBuilder().withNamespace(pod.getMetadata().getNamespace());
         return ManagingOperator.controller(pod)
-                .map(owner -> reference.withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
-                        .withName(owner.getName()).withUid(owner.getUid()))
-                .orElseGet(() -> reference.withApiVersion(pod.getApiVersion()).withKind(pod.getKind())
-                        .withName(pod.getMetadata().getName()).withUid(pod.getMetadata().getUid()))
+                .map(owner -> reference
+                        .withApiVersion(owner.getApiVersion())
+                        .withKind(owner.getKind())
+                        .withName(owner.getName())
+                        .withUid(owner.getUid()))
+                .orElseGet(() -> reference
+                        .withApiVersion(pod.getApiVersion())
+                        .withKind(pod.getKind())
+                        .withName(pod.getMetadata().getName())
+                        .withUid(pod.getMetadata().getUid()))
                 .build();
     }
 }

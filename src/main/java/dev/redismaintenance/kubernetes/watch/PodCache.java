@@ -122,7 +122,8 @@ public final class PodCache {
         boolean server = matters(pod);
         boolean avoidsOthers = ServerPods.avoidsOthers(pod);
         return server || avoidsOthers
-                ? Optional.of(new Entry(PodReader.read(pod), ServerPods.recognised(pod), avoidsOthers, server, AtRiskLabel.isOn(pod)))
+                ? Optional.of(new Entry(
+                        PodReader.read(pod), ServerPods.recognised(pod), avoidsOthers, server, AtRiskLabel.isOn(pod)))
                 : Optional.empty();
     }
 

@@ -23,8 +23,10 @@ public final class UnlistedPod {
         }
         return new Trouble(
                 cause.reason(),
-                "no known cluster lists this pod, and its server requires a password that the operator does not have. " + LEAVE_OUT
-                        + ". If it belongs to another cluster, name the Secret of each cluster in the annotation " + PodReader.CONNECTION
+                "no known cluster lists this pod, and its server requires a password that the operator does not have. "
+                        + LEAVE_OUT
+                        + ". If it belongs to another cluster, name the Secret of each cluster in the annotation "
+                        + PodReader.CONNECTION
                         + " of its pods or StatefulSet, because spec.connection applies to all pods");
     }
 

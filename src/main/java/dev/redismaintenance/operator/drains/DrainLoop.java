@@ -202,8 +202,9 @@ public final class DrainLoop {
                     Optional.ofNullable(lastTurn.get(m.name())).map(this::since).orElse(NEVER)));
         });
         Set<String> down = automatic.isEmpty() ? Set.of() : downAtStart(namespace);
-        List<DrainPlanner.Running> running =
-                automatic.stream().map(m -> running(m, pods, down, known.drains())).toList();
+        List<DrainPlanner.Running> running = automatic.stream()
+                .map(m -> running(m, pods, down, known.drains()))
+                .toList();
         return DrainPlanner.next(leaving, running, declined, settings.cordonFor());
     }
 
@@ -257,7 +258,8 @@ public final class DrainLoop {
             return DrainPlanner.Pods.UNPLACED;
         }
         boolean arrived = found.stream()
-                .allMatch(p -> p.ready() || p.mark().map(Mark::snapshot).filter(down::contains).isPresent());
+                .allMatch(p -> p.ready()
+                        || p.mark().map(Mark::snapshot).filter(down::contains).isPresent());
         return arrived ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
     }
 

@@ -28,7 +28,9 @@ public record AtRiskPods(Kubernetes kubernetes, String namespace) {
     /** Labels the pods of these risks, and no other pod of the cluster. */
     public void label(ClusterView view, List<WorkerLoss.Risk> risks) throws KubernetesException {
         Set<String> labelled = labelledIn(view);
-        Set<String> wanted = risks.stream().limit(MOST_RISKS).flatMap(r -> r.pods().stream())
+        Set<String> wanted = risks.stream()
+                .limit(MOST_RISKS)
+                .flatMap(r -> r.pods().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
         // new labels come first, so that an interruption does not lose the warning
         for (String pod : wanted) {
@@ -45,6 +47,9 @@ public record AtRiskPods(Kubernetes kubernetes, String namespace) {
 
     private Set<String> labelledIn(ClusterView view) {
         Set<String> all = kubernetes.podsAtRisk().getOrDefault(namespace, Set.of());
-        return view.all().stream().map(Member::name).filter(all::contains).collect(Collectors.toCollection(TreeSet::new));
+        return view.all().stream()
+                .map(Member::name)
+                .filter(all::contains)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

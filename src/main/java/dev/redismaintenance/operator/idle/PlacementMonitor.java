@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param workers receives the Kubernetes Nodes with labelled pods, by namespace
  */
-public record PlacementMonitor(Kubernetes kubernetes, ClusterOverview overview, Consumer<Map<String, Set<String>>> workers) {
+public record PlacementMonitor(
+        Kubernetes kubernetes, ClusterOverview overview, Consumer<Map<String, Set<String>>> workers) {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementMonitor.class);
 
     /** Asks the servers of each labelled cluster, and updates its labels. */
@@ -38,8 +39,10 @@ public record PlacementMonitor(Kubernetes kubernetes, ClusterOverview overview, 
         Set<String> checked = new HashSet<>();
         for (String pod : new TreeSet<>(labelled)) {
             if (checked.add(pod)) {
-                ClusterOverview.Seen seen = overview.look(namespace, p -> p.name().equals(pod));
-                seen.problem().ifPresent(why -> LOG.debug("the placement of pod {}/{} is unknown: {}", namespace, pod, why));
+                ClusterOverview.Seen seen =
+                        overview.look(namespace, p -> p.name().equals(pod));
+                seen.problem()
+                        .ifPresent(why -> LOG.debug("the placement of pod {}/{} is unknown: {}", namespace, pod, why));
                 seen.view().all().forEach(m -> checked.add(m.name()));
                 if (!inMaintenance(seen.view())) {
                     new AtRiskPods(kubernetes, namespace).refresh(seen.view());
@@ -57,11 +60,13 @@ public record PlacementMonitor(Kubernetes kubernetes, ClusterOverview overview, 
     public void report() {
         Map<String, Set<String>> found = new TreeMap<>();
         try {
-            for (Map.Entry<String, Set<String>> labelled : kubernetes.podsAtRisk().entrySet()) {
+            for (Map.Entry<String, Set<String>> labelled :
+                    kubernetes.podsAtRisk().entrySet()) {
                 kubernetes.pods(labelled.getKey()).stream()
                         .filter(pod -> labelled.getValue().contains(pod.name()))
                         .flatMap(pod -> pod.kubernetesNode().stream())
-                        .forEach(machine -> found.computeIfAbsent(labelled.getKey(), n -> new TreeSet<>()).add(machine));
+                        .forEach(machine -> found.computeIfAbsent(labelled.getKey(), n -> new TreeSet<>())
+                                .add(machine));
             }
             workers.accept(found);
         } catch (KubernetesException e) {

@@ -57,11 +57,13 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
             Ahead.Look look = seen.ahead().get(pod);
             Situation situation = look.observation().situation();
             writes.addAll(toClose(situation, Reported.request(look.maintenance(), now)));
-            writes.add(new PlannedWrite.CreateMaintenance(Children.make(resource, pod, moving.contains(pod), seen.all())));
+            writes.add(
+                    new PlannedWrite.CreateMaintenance(Children.make(resource, pod, moving.contains(pod), seen.all())));
             // the maintenance of a pod that moves to another Kubernetes Node has ended before the next one begins
             if (!moving.contains(pod)) {
                 maintenances++;
-                snapshots += situation.recorded().isEmpty() && situation.target().isPresent() ? 1 : 0;
+                snapshots +=
+                        situation.recorded().isEmpty() && situation.target().isPresent() ? 1 : 0;
             }
         }
         if (!Intent.dryRun(resource)) {
@@ -69,7 +71,9 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
             writes.add(new PlannedWrite.WriteStatus(resource));
             writes.add(new PlannedWrite.CreateEvent());
         } else if (MachinePlanner.foreseen(s, true).stream().anyMatch(one -> one.step() instanceof Step.CordonNode)) {
-            s.cordon().ifPresent(cordon -> writes.add(new PlannedWrite.ChangeCordon(s.kubernetesNode(), cordon, cordon.with(s.self()))));
+            s.cordon()
+                    .ifPresent(cordon -> writes.add(
+                            new PlannedWrite.ChangeCordon(s.kubernetesNode(), cordon, cordon.with(s.self()))));
         }
         writes.addAll(lease(resource));
         return new NeededWrites(writes, snapshots, maintenances);
@@ -87,14 +91,23 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
     private static List<PlannedWrite> toClose(Situation s, Request request) {
         List<PlannedWrite> writes = new ArrayList<>();
         String name = SnapshotMap.name(request.podName(), request.uid());
-        boolean kept = s.recorded().filter(old -> old.thisActivation() || !request.overwriteSnapshot()).isPresent();
+        boolean kept = s.recorded()
+                .filter(old -> old.thisActivation() || !request.overwriteSnapshot())
+                .isPresent();
         if (s.target().isPresent() && !kept) {
             Placement placement = Placement.of(
-                    s.view(), s.node().orElseThrow(), request.podName(), request.uid(), request.name(), request.now(), request.reason());
+                    s.view(),
+                    s.node().orElseThrow(),
+                    request.podName(),
+                    request.uid(),
+                    request.name(),
+                    request.now(),
+                    request.reason());
             writes.add(new PlannedWrite.CreateSnapshot(name, placement));
         }
         s.pod().filter(pod -> pod.mark().isEmpty()).ifPresent(pod -> {
-            writes.add(new PlannedWrite.MarkPod(pod.name(), new Mark(request.name(), request.reason(), request.since(), name, false)));
+            writes.add(new PlannedWrite.MarkPod(
+                    pod.name(), new Mark(request.name(), request.reason(), request.since(), name, false)));
             if (pod.inService().declared()) {
                 writes.add(new PlannedWrite.CloseReadinessGate(pod));
             }
@@ -113,7 +126,8 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
                 .findFirst()
                 .map(quota -> "ResourceQuota " + quota.name() + " has too little room for the "
                         + (quota.resource().equals(MAINTENANCE_KEY) ? "NodeMaintenances" : "snapshots")
-                        + " of the pods: it limits " + quota.resource() + " to " + quota.limit() + ", with " + quota.used()
+                        + " of the pods: it limits " + quota.resource() + " to " + quota.limit() + ", with "
+                        + quota.used()
                         + " in use, and this maintenance needs " + count(quota) + " more. " + Refusal.QUOTA.advice());
     }
 

@@ -25,33 +25,46 @@ final class PlacementWarning {
     private PlacementWarning() {}
 
     /** Runs before the status is written and the snapshot is deleted, so that an interrupted warning is repeated. */
-    static void publish(Kubernetes kubernetes, Reconciliation r, Situation s, Decision decision) throws KubernetesException {
+    static void publish(Kubernetes kubernetes, Reconciliation r, Situation s, Decision decision)
+            throws KubernetesException {
         boolean ends = decision instanceof Decision.Act act
                 ? act.step() instanceof Step.DeleteSnapshot && act.reason() == Reason.CleaningUp
                 : decision.reason() == Reason.Restored && !Reported.settled(r.resource());
-        if (!ends || Intent.dryRun(r.resource()) || Intent.endsWithNamespace(r.resource()) || s.peers().stream().anyMatch(Peer::begun)) {
+        if (!ends
+                || Intent.dryRun(r.resource())
+                || Intent.endsWithNamespace(r.resource())
+                || s.peers().stream().anyMatch(Peer::begun)) {
             return;
         }
         AtRiskPods labels = new AtRiskPods(kubernetes, r.namespace().name());
-        Optional<Relocation> relocation = Relocation.of(s.toRestore()).filter(moved -> !moved.risks().isEmpty());
+        Optional<Relocation> relocation =
+                Relocation.of(s.toRestore()).filter(moved -> !moved.risks().isEmpty());
         if (relocation.isEmpty()) {
             attempt(() -> labels.refresh(s.view()));
             return;
         }
-        String message = "NodeMaintenance " + r.name() + " has ended, and the cluster can no longer lose every single Kubernetes Node: "
+        String message = "NodeMaintenance " + r.name()
+                + " has ended, and the cluster can no longer lose every single Kubernetes Node: "
                 + relocation.get().warning().orElseThrow();
         LOG.warn("{}", message);
         attempt(() -> labels.label(s.view(), relocation.get().risks()));
         attempt(() -> kubernetes.controllerEvent(
                 r.namespace().name(),
                 podToMove(relocation.get()),
-                EventReason.PlacementAtRisk.event(message, r.resource().getMetadata().getUid())));
+                EventReason.PlacementAtRisk.event(
+                        message, r.resource().getMetadata().getUid())));
     }
 
     /** Some operators have a StatefulSet for each pod. The event belongs to the one whose pod has caused the risk. */
     private static String podToMove(Relocation relocation) {
-        List<String> atRisk = relocation.risks().stream().map(WorkerLoss.Risk::pods).flatMap(List::stream).toList();
-        return relocation.movedPods().stream().filter(atRisk::contains).findFirst().orElse(atRisk.get(0));
+        List<String> atRisk = relocation.risks().stream()
+                .map(WorkerLoss.Risk::pods)
+                .flatMap(List::stream)
+                .toList();
+        return relocation.movedPods().stream()
+                .filter(atRisk::contains)
+                .findFirst()
+                .orElse(atRisk.get(0));
     }
 
     private interface Write {

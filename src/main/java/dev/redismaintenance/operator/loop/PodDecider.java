@@ -17,10 +17,10 @@ import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.FailoverPacing;
 import dev.redismaintenance.plan.pod.LeavePlanner;
 import dev.redismaintenance.plan.pod.Promotion;
+import dev.redismaintenance.plan.pod.RepeatedCopies;
 import dev.redismaintenance.plan.pod.SnapshotPlanner;
 import dev.redismaintenance.plan.pod.UpgradePlanner;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
-import dev.redismaintenance.plan.pod.RepeatedCopies;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -75,7 +75,8 @@ record PodDecider(
         Decision decided = seen.wanted()
                 .map(w -> SnapshotPlanner.decide(planned, situation, request, w, seen.blocked()))
                 .orElse(planned);
-        Decision explained = RepeatedCopies.explain(decided, situation, Reported.stalledBy(resource, Reason.CopyRestarts));
+        Decision explained =
+                RepeatedCopies.explain(decided, situation, Reported.stalledBy(resource, Reason.CopyRestarts));
         Decision paced = FailoverPacing.apply(asAllowed(explained), situation, request.name(), now);
         return new PodDecision(
                 namingRevertedSettings(paced),

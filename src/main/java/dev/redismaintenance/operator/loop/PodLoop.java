@@ -183,7 +183,8 @@ record PodLoop(
             failure = new Failure(e.getMessage(), Optional.empty());
         } catch (KubernetesException e) {
             e.unlessForbidden();
-            failure = new Failure(e.getMessage(), Optional.of(ErrorReporter.forbidden(e).reason()));
+            failure = new Failure(
+                    e.getMessage(), Optional.of(ErrorReporter.forbidden(e).reason()));
         }
         LOG.warn("{} did not succeed: {}", act.step(), failure.message());
         r.memory().phases().failed(failure);

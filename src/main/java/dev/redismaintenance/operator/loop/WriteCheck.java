@@ -51,7 +51,8 @@ record WriteCheck(Kubernetes kubernetes) {
     private Decision checked(Reconciliation r, NeededWrites needed, Decision decided) throws KubernetesException {
         String prefix = Intent.dryRun(r.resource()) ? "dry run: it would be refused: " : "";
         return obstacle(r.namespace().name(), needed)
-                .<Decision>map(trouble -> new Decision.Refuse(trouble.reason(), prefix + trouble.message(), decided.gates()))
+                .<Decision>map(
+                        trouble -> new Decision.Refuse(trouble.reason(), prefix + trouble.message(), decided.gates()))
                 .orElse(decided);
     }
 

@@ -26,7 +26,9 @@ public final class FullCopies {
     /** Updates the counts, and returns the primaries that have begun clearly more copies than they have replicas. */
     public Set<NodeId> repeated(ClusterView view) {
         Map<Run, Long> counted = new HashMap<>(atFirstSight);
-        counted.keySet().removeIf(run -> view.member(run.primary()).filter(Member::reachable).isPresent());
+        counted.keySet()
+                .removeIf(run ->
+                        view.member(run.primary()).filter(Member::reachable).isPresent());
         Set<NodeId> repeated = new HashSet<>();
         for (Member primary : view.voters().filter(Member::reachable).toList()) {
             List<Member> replicas = view.replicasOf(primary.id());

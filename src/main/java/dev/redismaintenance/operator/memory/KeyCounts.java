@@ -41,13 +41,15 @@ public final class KeyCounts {
 
     private void observe(Member member, NodeReport report) {
         Count now = new Count(report.runId(), report.keys(), member.slots().count());
-        // a replaced primary claims its old slots for a moment after its restart, but reports a failed cluster until it knows better
+        // a replaced primary claims its old slots for a moment after its restart, but reports a failed cluster until it
+        // knows better
         boolean undecided = !report.own().slots().isEmpty() && !member.goodVoter();
         if (undecided) {
             return;
         }
         Optional.ofNullable(counts.put(member.id(), now))
                 .filter(before -> member.voter() && now.hasLostMostOf(before))
-                .ifPresent(before -> lostByPod.putIfAbsent(member.name(), new LostKeys(member.name(), before.keys(), now.keys())));
+                .ifPresent(before ->
+                        lostByPod.putIfAbsent(member.name(), new LostKeys(member.name(), before.keys(), now.keys())));
     }
 }

@@ -27,9 +27,8 @@ final class SilentPod {
 
     /** The address of a failed node may belong to another program by now, or to a node that is alive. */
     private static Optional<Member> listed(PodFacts pod, ClusterView view) {
-        boolean otherProgram = pod.reach().controller().isPresent()
-                && !pod.reach().listening().server()
-                && !hasSiblingIn(view, pod);
+        boolean otherProgram =
+                pod.reach().controller().isPresent() && !pod.reach().listening().server() && !hasSiblingIn(view, pod);
         return view.all().stream()
                 .filter(m -> isIn(m, pod) && !(otherProgram && m.failing() && !announces(view, m, pod)))
                 .min(Comparator.comparing(Member::failing));

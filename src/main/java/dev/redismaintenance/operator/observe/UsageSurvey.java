@@ -35,7 +35,8 @@ final class UsageSurvey {
             Usage asked = missingElsewhere(s.view(), source.profile().orElseThrow());
             if (!asked.isEmpty()) {
                 Usage usage = read(servers, endpoints.get(source.id()), asked);
-                view = view.withReport(source.id(), report -> report.with(report.profile().with(usage)));
+                view = view.withReport(
+                        source.id(), report -> report.with(report.profile().with(usage)));
             }
         }
         return s.with(view);
@@ -44,15 +45,24 @@ final class UsageSurvey {
     /** The other primaries of the machine count, because their maintenances are rehearsed on this view. */
     private static List<Member> sources(Situation s, boolean unsettled) {
         Stream<Member> others = unsettled && s.target().isPresent()
-                ? Stream.concat(s.machineOfTarget().stream().flatMap(id -> s.view().member(id).stream()), s.ownersOfShard().stream())
+                ? Stream.concat(
+                        s.machineOfTarget().stream().flatMap(id -> s.view().member(id).stream()),
+                        s.ownersOfShard().stream())
                 : Stream.empty();
-        return Stream.concat(s.target().stream(), others).filter(m -> m.voter() && m.reachable()).distinct().toList();
+        return Stream.concat(s.target().stream(), others)
+                .filter(m -> m.voter() && m.reachable())
+                .distinct()
+                .toList();
     }
 
     private static Usage missingElsewhere(ClusterView view, Profile source) {
         return new Usage(
-                source.denied().contains(OptionalPermission.CLIENT_LIST) ? Set.of() : onAny(view, source::usersMissingOn),
-                source.denied().contains(OptionalPermission.COMMAND_LIST) ? Set.of() : onAny(view, source::modulesMissingOn));
+                source.denied().contains(OptionalPermission.CLIENT_LIST)
+                        ? Set.of()
+                        : onAny(view, source::usersMissingOn),
+                source.denied().contains(OptionalPermission.COMMAND_LIST)
+                        ? Set.of()
+                        : onAny(view, source::modulesMissingOn));
     }
 
     private static Set<String> onAny(ClusterView view, Function<Profile, Set<String>> missing) {

@@ -37,8 +37,8 @@ final class LostKeysReport {
     }
 
     private static void add(ConditionList conditions, Stream<String> seen, boolean startsAgain) {
-        Stream<String> earlier =
-                conditions.before(ConditionType.KeysLost).filter(c -> !startsAgain).stream().flatMap(LostKeysReport::sentences);
+        Stream<String> earlier = conditions.before(ConditionType.KeysLost).filter(c -> !startsAgain).stream()
+                .flatMap(LostKeysReport::sentences);
         Map<String, String> byPod = new LinkedHashMap<>();
         Stream.concat(earlier, seen).forEach(sentence -> byPod.putIfAbsent(sentence.split(RESTARTED, 2)[0], sentence));
         if (!byPod.isEmpty()) {

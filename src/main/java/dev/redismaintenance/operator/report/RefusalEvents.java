@@ -22,7 +22,9 @@ public record RefusalEvents(Kubernetes kubernetes) {
         try {
             for (String pod : pods) {
                 kubernetes.controllerEvent(
-                        namespace, pod, EventReason.ApiServerRefuses.event(consequence + ": " + failure.getMessage(), ""));
+                        namespace,
+                        pod,
+                        EventReason.ApiServerRefuses.event(consequence + ": " + failure.getMessage(), ""));
             }
         } catch (KubernetesException e) {
             LOG.warn("nor can an event say so: {}", e.getMessage());

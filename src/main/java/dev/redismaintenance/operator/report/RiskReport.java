@@ -40,14 +40,17 @@ final class RiskReport {
     private RiskReport() {}
 
     /** @param dryRun the rehearsal, if only the plan was asked for */
-    static void entering(ConditionList conditions, Situation s, Request request, Decision decision, Optional<Rehearsal> dryRun) {
+    static void entering(
+            ConditionList conditions, Situation s, Request request, Decision decision, Optional<Rehearsal> dryRun) {
         Optional<Situation> end = dryRun.map(Rehearsal::last).or(() -> foreseen(s, request, decision));
         end.ifPresentOrElse(
-                last -> add(conditions, ReducedRedundancy, Risks.of(last, true)), () -> keep(conditions, ReducedRedundancy, s));
+                last -> add(conditions, ReducedRedundancy, Risks.of(last, true)),
+                () -> keep(conditions, ReducedRedundancy, s));
         // a node that is away cannot be compared
         end.filter(last -> last.target().filter(Member::reachable).isPresent())
                 .ifPresentOrElse(
-                        last -> add(conditions, NodesDiffer, risks(TakeoverNotes.entering(last))), () -> keep(conditions, NodesDiffer, s));
+                        last -> add(conditions, NodesDiffer, risks(TakeoverNotes.entering(last))),
+                        () -> keep(conditions, NodesDiffer, s));
     }
 
     /** Returns the situation in maintenance, or empty if this decision tells nothing new about it. */
@@ -55,7 +58,8 @@ final class RiskReport {
         if (decision instanceof Decision.Act act && DECIDING.contains(act.step().kind())) {
             return Optional.of(Rehearsal.of(s, request, true).last());
         }
-        return Optional.of(s).filter(reached -> decision instanceof Decision.Done || decision.reason() == Reason.WaitingForRelease);
+        return Optional.of(s)
+                .filter(reached -> decision instanceof Decision.Done || decision.reason() == Reason.WaitingForRelease);
     }
 
     private static void keep(ConditionList conditions, ConditionType type, Situation s) {
@@ -77,10 +81,15 @@ final class RiskReport {
                 .map(pod -> pod.rehearsal().last())
                 .toList();
         join(conditions, ReducedRedundancy, seen, ends.stream().flatMap(last -> Risks.of(last, true).stream()));
-        join(conditions, NodesDiffer, seen, ends.stream().flatMap(last -> risks(TakeoverNotes.entering(last)).stream()));
+        join(
+                conditions,
+                NodesDiffer,
+                seen,
+                ends.stream().flatMap(last -> risks(TakeoverNotes.entering(last)).stream()));
     }
 
-    private static void join(ConditionList conditions, ConditionType type, MachineObservation seen, Stream<Risk> foreseen) {
+    private static void join(
+            ConditionList conditions, ConditionType type, MachineObservation seen, Stream<Risk> foreseen) {
         Stream<Risk> reported = seen.children().stream()
                 .flatMap(pod -> ConditionList.find(pod, type).stream())
                 .flatMap(RiskReport::risks);
@@ -94,7 +103,9 @@ final class RiskReport {
     }
 
     private static List<Risk> risks(List<TakeoverNotes.Note> notes) {
-        return notes.stream().map(note -> new Risk(note.compared() ? Finding.NotAlike : Finding.NotCompared, note.sentence())).toList();
+        return notes.stream()
+                .map(note -> new Risk(note.compared() ? Finding.NotAlike : Finding.NotCompared, note.sentence()))
+                .toList();
     }
 
     private static Stream<String> sentences(String message) {
@@ -102,10 +113,14 @@ final class RiskReport {
     }
 
     private static void add(ConditionList conditions, ConditionType type, List<Risk> risks) {
-        List<Risk> worstFirst = risks.stream().sorted(Comparator.comparing(Risk::kind)).toList();
+        List<Risk> worstFirst =
+                risks.stream().sorted(Comparator.comparing(Risk::kind)).toList();
         if (!worstFirst.isEmpty()) {
-            String message =
-                    worstFirst.stream().map(Risk::sentence).distinct().limit(MOST_SENTENCES).collect(Collectors.joining(SEPARATOR));
+            String message = worstFirst.stream()
+                    .map(Risk::sentence)
+                    .distinct()
+                    .limit(MOST_SENTENCES)
+                    .collect(Collectors.joining(SEPARATOR));
             conditions.add(type, ConditionStatus.True, worstFirst.get(0).kind(), message);
         }
     }

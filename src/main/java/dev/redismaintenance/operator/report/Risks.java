@@ -49,7 +49,12 @@ final class Risks {
     }
 
     private List<Risk> all() {
-        return Stream.of(fewerVoters().stream(), primariesTogether(), slotsOnOthers(), fewerReplicas(), onlyReplica().stream())
+        return Stream.of(
+                        fewerVoters().stream(),
+                        primariesTogether(),
+                        slotsOnOthers(),
+                        fewerReplicas(),
+                        onlyReplica().stream())
                 .flatMap(risks -> risks)
                 .toList();
     }
@@ -63,7 +68,8 @@ final class Risks {
         String cost = survives(are) == 0
                 ? "if one of them fails, no replica is promoted, so its slots are unavailable until it is back, and its keys are "
                         + "lost if it comes back empty"
-                : "replicas are promoted after " + Plural.of(survives(are), "failure") + " at a time instead of " + survives(were);
+                : "replicas are promoted after " + Plural.of(survives(are), "failure") + " at a time instead of "
+                        + survives(were);
         return Optional.of(new Risk(Finding.FewerVoters, "Only " + are + " of " + were + " primaries vote: " + cost));
     }
 
@@ -73,7 +79,9 @@ final class Risks {
         long survived = survives(votersBefore().count());
         // a cluster that survives no failure at all has the first risk
         return countEach(s.view().voters().flatMap(m -> m.machine().stream())).entrySet().stream()
-                .filter(on -> on.getValue() > 1 && on.getValue() > survives(voters) && were.getOrDefault(on.getKey(), 0L) <= survived)
+                .filter(on -> on.getValue() > 1
+                        && on.getValue() > survives(voters)
+                        && were.getOrDefault(on.getKey(), 0L) <= survived)
                 .map(on -> new Risk(
                         Finding.PrimariesTogether,
                         "Kubernetes Node " + on.getKey() + " has " + on.getValue() + " of " + voters
@@ -81,7 +89,9 @@ final class Risks {
     }
 
     private Stream<Risk> slotsOnOthers() {
-        List<Member> takers = s.ownersOfShard().stream().filter(m -> !m.id().equals(recorded.node())).toList();
+        List<Member> takers = s.ownersOfShard().stream()
+                .filter(m -> !m.id().equals(recorded.node()))
+                .toList();
         if (s.transfers().isEmpty() || takers.isEmpty()) {
             return Stream.empty();
         }
@@ -93,26 +103,31 @@ final class Risks {
                 + ": a failure there affects these slots too, and can lose keys and writes that have just moved"
                 + (alone.isEmpty() ? "" : "; no replica has a copy of those on " + names(alone)));
         if (!withoutAof.isEmpty()) {
-            sentences.add("A primary without AOF (" + names(withoutAof) + ") loses the keys that have moved to it if it restarts before "
-                    + "it has saved them");
+            sentences.add("A primary without AOF (" + names(withoutAof)
+                    + ") loses the keys that have moved to it if it restarts before " + "it has saved them");
         }
         // a node that imports a slot ignores what others say of its owner (clusterUpdateSlotsConfigWith)
         if (ends.stream().flatMap(m -> Room.way(m).stream()).anyMatch(MoveWay.KEY_BY_KEY::equals)) {
-            sentences.add("While slots move key by key, a failover at either end leaves slots unavailable until the operator has "
-                    + "completed their move, or the failed node is back");
+            sentences.add(
+                    "While slots move key by key, a failover at either end leaves slots unavailable until the operator has "
+                            + "completed their move, or the failed node is back");
         }
         return sentences.stream().map(sentence -> new Risk(Finding.SlotsOnOthers, sentence));
     }
 
     private static boolean hasNoAof(Member node) {
-        return node.report().flatMap(r -> r.setting(Setting.APPEND_ONLY)).filter("no"::equals).isPresent();
+        return node.report()
+                .flatMap(r -> r.setting(Setting.APPEND_ONLY))
+                .filter("no"::equals)
+                .isPresent();
     }
 
     /** A shard without replicas waits for its primary, and loses nothing that is in the AOF. A failover is faster, but can lose writes. */
     private Optional<Risk> onlyReplica() {
         return Optional.of(new Risk(
                         Finding.TemporaryReplica,
-                        "The shard of " + recorded.podName() + " has a replica only during the maintenance: if its primary fails, the "
+                        "The shard of " + recorded.podName()
+                                + " has a replica only during the maintenance: if its primary fails, the "
                                 + "replica is promoted, and the last writes can be lost"))
                 .filter(risk -> hasTemporaryReplica());
     }
@@ -122,13 +137,16 @@ final class Risks {
     }
 
     private long replicasBefore(NodeId primary) {
-        return before.values().stream().filter(p -> p.primary().equals(Optional.of(primary))).count();
+        return before.values().stream()
+                .filter(p -> p.primary().equals(Optional.of(primary)))
+                .count();
     }
 
     /** Only the shards of this maintenance count: those on its machine, and those that have lent it a replica. */
     private Stream<Risk> fewerReplicas() {
         Stream<NodeId> lenders = s.loans().stream().flatMap(loan -> loan.former().stream());
-        Stream<NodeId> leaving = Stream.concat(Stream.of(recorded.node()), down.stream().sorted());
+        Stream<NodeId> leaving =
+                Stream.concat(Stream.of(recorded.node()), down.stream().sorted());
         return Stream.concat(leaving, lenders)
                 .flatMap(node -> s.view().primaryOf(node).stream())
                 .filter(primary -> primary.voter() && !down.contains(primary.id()))
@@ -149,16 +167,22 @@ final class Risks {
         boolean byMachine = has < s.view().replicasOf(primary.id()).size();
         String subject = (byMachine ? "While the machine is down, " : "Primary ") + primary.name();
         // the copy on the node's own volume is replaced by that of the spare, even if the spare has restarted empty
-        boolean dependsOnSpare = has == 0 && hasTemporaryReplica() && s.ownersOfShard().contains(primary);
-        return has < had || dependsOnSpare ? Optional.of(new Risk(Finding.FewerReplicas, subject + " has " + cost)) : Optional.empty();
+        boolean dependsOnSpare =
+                has == 0 && hasTemporaryReplica() && s.ownersOfShard().contains(primary);
+        return has < had || dependsOnSpare
+                ? Optional.of(new Risk(Finding.FewerReplicas, subject + " has " + cost))
+                : Optional.empty();
     }
 
     private long staying(Member primary) {
-        return s.view().replicasOf(primary.id()).stream().filter(m -> !down.contains(m.id())).count();
+        return s.view().replicasOf(primary.id()).stream()
+                .filter(m -> !down.contains(m.id()))
+                .count();
     }
 
     private Stream<Position> votersBefore() {
-        return before.values().stream().filter(p -> p.role() == Role.PRIMARY && !p.slots().isEmpty());
+        return before.values().stream()
+                .filter(p -> p.role() == Role.PRIMARY && !p.slots().isEmpty());
     }
 
     /** Returns how many voters may fail at a time, so that more than half remain. */

@@ -19,7 +19,8 @@ public final class CascadingDeletion {
 
     /** Returns the NodeMaintenances of a namespace without the changes of the garbage collector. The given objects stay unchanged. */
     public static List<NodeMaintenance> ignoredIn(List<NodeMaintenance> all) {
-        List<NodeMaintenance> owners = all.stream().filter(m -> Intent.hasNodeName(m) && isDeleted(m)).toList();
+        List<NodeMaintenance> owners =
+                all.stream().filter(m -> Intent.hasNodeName(m) && isDeleted(m)).toList();
         return all.stream()
                 .map(m -> owners.stream()
                         .filter(owner -> Children.ownedBy(m, owner) || Children.orphanOf(m, owner))
@@ -52,7 +53,9 @@ public final class CascadingDeletion {
 
     /** A pod that began to return before its owner was deleted goes on. Its status has the condition Restored from then on. */
     private static boolean hasTurn(NodeMaintenance child) {
-        return !child.getSpec().getMode().enters() || isDeleted(child) && ConditionList.find(child, ConditionType.Restored).isPresent();
+        return !child.getSpec().getMode().enters()
+                || isDeleted(child)
+                        && ConditionList.find(child, ConditionType.Restored).isPresent();
     }
 
     private static boolean isDeleted(NodeMaintenance m) {

@@ -42,7 +42,8 @@ final class ArrivedKeys {
         if (!stopped && !pending.isEmpty()) {
             return due;
         }
-        List<NodeId> all = Stream.concat(due.stream(), sources.stream()).distinct().toList();
+        List<NodeId> all =
+                Stream.concat(due.stream(), sources.stream()).distinct().toList();
         sources.clear();
         return all;
     }

@@ -158,8 +158,10 @@ final class EvictionPlanner {
     private Optional<Decision> evict(Part p, Purpose purpose, String why) {
         return p.seat()
                 .map(location -> location.terminating()
-                        ? Decisions.wait(Reason.EvictingPods, "pod " + p.pod() + " is being deleted. If its Kubernetes Node is down "
-                                + "for good, delete the Node or give it the taint node.kubernetes.io/out-of-service")
+                        ? Decisions.wait(
+                                Reason.EvictingPods,
+                                "pod " + p.pod() + " is being deleted. If its Kubernetes Node is down "
+                                        + "for good, delete the Node or give it the taint node.kubernetes.io/out-of-service")
                         : Decisions.act(
                                 new Step.EvictPod(p.pod(), location.uid(), purpose),
                                 Reason.EvictingPods,

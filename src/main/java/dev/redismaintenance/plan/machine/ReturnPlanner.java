@@ -24,13 +24,19 @@ final class ReturnPlanner {
                 .filter(p -> p.state() == State.ENDING)
                 .findFirst()
                 .map(p -> Decisions.wait(Reason.LeavingNodes, quoted(p)))
-                .or(() -> left.stream().filter(p -> !p.state().ending()).findFirst().map(p -> end(s, p, left.size())))
-                .or(() -> left.stream().findFirst().map(p -> Decisions.refuse(p.reason().orElse(Reason.CannotRestore), quoted(p))));
+                .or(() -> left.stream()
+                        .filter(p -> !p.state().ending())
+                        .findFirst()
+                        .map(p -> end(s, p, left.size())))
+                .or(() -> left.stream()
+                        .findFirst()
+                        .map(p -> Decisions.refuse(p.reason().orElse(Reason.CannotRestore), quoted(p))));
     }
 
     private static Decision end(MachineSituation s, Part p, int left) {
         // a pod whose maintenance is switched off may serve again, and then must not be evicted
-        Optional<Decision> eviction = p.state() == State.OFF ? Optional.empty() : new EvictionPlanner(s).evictToReturn(p);
+        Optional<Decision> eviction =
+                p.state() == State.OFF ? Optional.empty() : new EvictionPlanner(s).evictToReturn(p);
         return eviction.orElseGet(() -> Decisions.act(
                 new Step.EndPod(p.pod()),
                 Reason.LeavingNodes,

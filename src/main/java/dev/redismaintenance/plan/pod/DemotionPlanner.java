@@ -224,7 +224,9 @@ final class DemotionPlanner {
                         ? whyNoHandover(slots.reason() != Reason.GateRefused)
                         : Optional.empty();
         return why.<Decision>map(w -> new Decision.Refuse(
-                        slots.reason(), w + ". The slots cannot move either: " + slots.message() + standIn.passedOver(), slots.gates()))
+                        slots.reason(),
+                        w + ". The slots cannot move either: " + slots.message() + standIn.passedOver(),
+                        slots.gates()))
                 .orElse(slots);
     }
 

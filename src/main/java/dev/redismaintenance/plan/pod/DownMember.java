@@ -42,7 +42,8 @@ public final class DownMember {
             return lastCopy(s)
                     .or(() -> Optional.of(Decisions.wait(
                             Reason.WaitingForFailover,
-                            trouble.message() + ". The maintenance starts when a majority of the primaries has marked it as failed"
+                            trouble.message()
+                                    + ". The maintenance starts when a majority of the primaries has marked it as failed"
                                     + (node.voter() ? ", and " + takeover(view, node) : ""))));
         }
         return lastCopy(s)
@@ -64,14 +65,17 @@ public final class DownMember {
     /** Returns the refusal for a failed node whose shard has no living copy. */
     static Optional<Decision> lastCopy(Situation s) {
         ClusterView view = s.view();
-        return s.target().filter(node -> !alive(node)).flatMap(node -> possibleShards(view, node).stream()
-                .filter(primary -> view.shardOf(primary.id()).noneMatch(DownMember::alive))
-                .findFirst()
-                .map(primary -> Decisions.refuse(
-                        Reason.LastCopy,
-                        "pod " + node.name() + " is down, and no other copy of the slots " + primary.slots()
-                                + " is alive. Its volume may hold the last copy, so keep it and its machine. Bring back "
-                                + (primary.id().equals(node.id()) ? "" : primary.name() + " or ") + "this server")));
+        return s.target()
+                .filter(node -> !alive(node))
+                .flatMap(node -> possibleShards(view, node).stream()
+                        .filter(primary -> view.shardOf(primary.id()).noneMatch(DownMember::alive))
+                        .findFirst()
+                        .map(primary -> Decisions.refuse(
+                                Reason.LastCopy,
+                                "pod " + node.name() + " is down, and no other copy of the slots " + primary.slots()
+                                        + " is alive. Its volume may hold the last copy, so keep it and its machine. Bring back "
+                                        + (primary.id().equals(node.id()) ? "" : primary.name() + " or ")
+                                        + "this server")));
     }
 
     /** The other nodes remember a primary that failed over as a primary without slots, so it may have the data of any shard. */
@@ -100,7 +104,8 @@ public final class DownMember {
         }
         return Decisions.refuse(
                 Reason.NoEligibleReplica,
-                "pod " + s.target().orElseThrow().name() + " was down when its maintenance began, and now owns slots that no replica "
+                "pod " + s.target().orElseThrow().name()
+                        + " was down when its maintenance began, and now owns slots that no replica "
                         + "can take over. Bring a replica back. To move the slots instead, delete this NodeMaintenance and create it "
                         + "again");
     }
@@ -128,7 +133,8 @@ public final class DownMember {
     public static List<String> remarks(Situation s) {
         return s.target().filter(Member::reachable).isPresent()
                 ? List.of()
-                : List.of(s.recorded().orElseThrow().placement().podName()
-                        + " does not answer; it was down when its maintenance began, so nothing was changed on its server");
+                : List.of(
+                        s.recorded().orElseThrow().placement().podName()
+                                + " does not answer; it was down when its maintenance began, so nothing was changed on its server");
     }
 }

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  */
 public final class RepeatedCopies {
     /** Redis refuses CLUSTER NODES while it loads, so the same wait has several reasons in turn. */
-    private static final Set<Reason> WAITS = Set.of(Reason.WaitingForReplica, Reason.WaitingForPod, Reason.ServerLoading);
+    private static final Set<Reason> WAITS =
+            Set.of(Reason.WaitingForReplica, Reason.WaitingForPod, Reason.ServerLoading);
 
     private RepeatedCopies() {}
 
@@ -28,18 +29,24 @@ public final class RepeatedCopies {
                 .filter(primary -> reported || s.remembered().repeatedCopies().contains(primary.id()))
                 .filter(primary -> !copying(s, primary).isEmpty())
                 .findFirst()
-                .<Decision>map(primary -> new Decision.Refuse(Reason.CopyRestarts, message(s, primary), planned.gates()))
+                .<Decision>map(
+                        primary -> new Decision.Refuse(Reason.CopyRestarts, message(s, primary), planned.gates()))
                 .orElse(planned);
     }
 
     private static List<String> copying(Situation s, Member primary) {
-        return s.view().replicasOf(primary.id()).stream().filter(r -> !r.inSync() && !r.failing()).map(Member::name).sorted().toList();
+        return s.view().replicasOf(primary.id()).stream()
+                .filter(r -> !r.inSync() && !r.failing())
+                .map(Member::name)
+                .sorted()
+                .toList();
     }
 
     private static String message(Situation s, Member primary) {
         return primary.name() + " has begun several full copies, but " + String.join(" and ", copying(s, primary))
                 + " did not get in sync. Most likely the writes during a copy exceed client-output-buffer-limit for replicas: raise it on "
-                + primary.name() + ", or reduce the writes. Other causes are repl-timeout and a replica that runs out of memory. The "
+                + primary.name()
+                + ", or reduce the writes. Other causes are repl-timeout and a replica that runs out of memory. The "
                 + "logs of both servers say which";
     }
 }

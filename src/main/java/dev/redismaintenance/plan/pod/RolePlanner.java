@@ -62,11 +62,20 @@ final class RolePlanner {
     private Decision failOver(PrimarySpread.Failover f) {
         String why = "so that the cluster can still lose any one Kubernetes Node: " + relocation.message();
         if (!f.to().available()) {
-            return Decisions.wait(Reason.WaitingForReplica, "pod " + f.to().name() + " is not ready yet. It has to become a primary, " + why
-                    + ". If this does not change, set skipShardsRestore: true");
+            return Decisions.wait(
+                    Reason.WaitingForReplica,
+                    "pod " + f.to().name() + " is not ready yet. It has to become a primary, " + why
+                            + ". If this does not change, set skipShardsRestore: true");
         }
-        return Candidates.handOver(s, f.from(), f.to(), s.awayWithoutTarget(), f.from().id(), Reason.RestoringShards,
-                "failing over the shard (slots " + f.from().slots() + ") from " + f.from().name() + " to " + f.to().name() + ", " + why);
+        return Candidates.handOver(
+                s,
+                f.from(),
+                f.to(),
+                s.awayWithoutTarget(),
+                f.from().id(),
+                Reason.RestoringShards,
+                "failing over the shard (slots " + f.from().slots() + ") from "
+                        + f.from().name() + " to " + f.to().name() + ", " + why);
     }
 
     /** A replica with a broken link is not waited for: the end of a maintenance must not depend on another shard's repair. */
@@ -77,13 +86,16 @@ final class RolePlanner {
         }
         return s.view().replicasOf(primary.id()).stream()
                 .filter(replica -> replica.receivesStream() && mayTakeOver(replica, primary))
-                .sorted(Comparator.comparing((Member m) -> !relocation.wasPrimary(m)).thenComparing(Member::id))
+                .sorted(Comparator.comparing((Member m) -> !relocation.wasPrimary(m))
+                        .thenComparing(Member::id))
                 .toList();
     }
 
     private boolean mayTakeOver(Member replica, Member primary) {
-        // the users and modules in use are read only for the node's own shard, so elsewhere any difference may break the application
-        if (Mismatches.exist(primary, replica) && s.ownersOfShard().stream().noneMatch(owner -> owner.id().equals(primary.id()))) {
+        // the users and modules in use are read only for the node's own shard, so elsewhere any difference may break
+        // the application
+        if (Mismatches.exist(primary, replica)
+                && s.ownersOfShard().stream().noneMatch(owner -> owner.id().equals(primary.id()))) {
             return false;
         }
         Set<NodeId> others = s.view().replicasOf(primary.id()).stream()
@@ -93,6 +105,7 @@ final class RolePlanner {
         Candidates only = new Candidates(s, primary, others, false);
         // the node's own pod may have just copied its data, and is then unready until its next probe
         return only.best(any -> true).isPresent()
-                || s.node().equals(Optional.of(replica.id())) && only.returning().isPresent();
+                || s.node().equals(Optional.of(replica.id()))
+                        && only.returning().isPresent();
     }
 }

@@ -57,19 +57,24 @@ public final class Mismatches {
         }
         Profile from = source.profile().orElseThrow();
         Profile to = taker.profile().orElseThrow();
-        Optional<String> unread = from.usage().failure().map(why -> "which may be in use on " + source.name() + " (" + why + ")");
+        Optional<String> unread =
+                from.usage().failure().map(why -> "which may be in use on " + source.name() + " (" + why + ")");
         Stream<Mismatch> users = lacking(
                 "user",
                 from.usersMissingOn(to),
                 from.usage().users(),
-                unread.orElse("with which clients are connected to " + source.name()) + ": create it with ACL SETUSER on " + taker.name());
+                unread.orElse("with which clients are connected to " + source.name())
+                        + ": create it with ACL SETUSER on " + taker.name());
         Stream<Mismatch> modules = lacking(
                 "module",
                 from.modulesMissingOn(to),
                 from.usage().modules(),
                 unread.orElse("whose commands have run on " + source.name()) + ": load it on " + taker.name()
                         + ", or run CONFIG RESETSTAT on " + source.name() + " if it is no longer used");
-        return Stream.of(users, modules, new SettingMismatches(source, taker.report().orElseThrow()).all())
+        return Stream.of(
+                        users,
+                        modules,
+                        new SettingMismatches(source, taker.report().orElseThrow()).all())
                 .flatMap(some -> some);
     }
 

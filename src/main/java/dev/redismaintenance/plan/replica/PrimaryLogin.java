@@ -18,13 +18,17 @@ public final class PrimaryLogin {
             return Optional.empty();
         }
         if (!hasAuth(node)) {
-            return Optional.of("has no " + prefix(node) + "auth, unlike " + primary.name() + ", so it will probably be unable to replicate "
-                            + primary.name() + ": set it with CONFIG SET and in its configuration")
+            return Optional.of("has no " + prefix(node) + "auth, unlike " + primary.name()
+                            + ", so it will probably be unable to replicate " + primary.name()
+                            + ": set it with CONFIG SET and in its configuration")
                     .filter(text -> hasAuth(primary));
         }
         return node.setting(Setting.PRIMARY_USER)
                 .filter(user -> !user.isEmpty())
-                .filter(user -> primary.profile().flatMap(Profile::users).filter(users -> !users.contains(user)).isPresent())
+                .filter(user -> primary.profile()
+                        .flatMap(Profile::users)
+                        .filter(users -> !users.contains(user))
+                        .isPresent())
                 .map(user -> "cannot replicate " + primary.name() + ", which lacks the user in its " + prefix(node)
                         + "user: create that user, or correct the setting");
     }
@@ -33,14 +37,18 @@ public final class PrimaryLogin {
     public static String adviceIfDown(Member replica, Member primary) {
         boolean down = replica.replicaOf(primary.id())
                 && replica.report()
-                        .filter(r -> !r.loading() && !r.replication().linkUp() && !r.replication().syncing())
+                        .filter(r -> !r.loading()
+                                && !r.replication().linkUp()
+                                && !r.replication().syncing())
                         .isPresent();
         if (!down) {
             return "";
         }
         String log = "If the link stays down, the log of pod " + replica.name() + " gives the reason";
         String login = ", such as a wrong " + prefix(replica) + "auth or " + prefix(replica) + "user";
-        return doubt(replica, primary).map(why -> ". " + replica.name() + " " + why + ". " + log).orElse(". " + log + login);
+        return doubt(replica, primary)
+                .map(why -> ". " + replica.name() + " " + why + ". " + log)
+                .orElse(". " + log + login);
     }
 
     private static boolean hasAuth(Member m) {
@@ -49,7 +57,9 @@ public final class PrimaryLogin {
 
     /** Valkey 8 has renamed the settings, and still accepts the old names. */
     private static String prefix(Member m) {
-        boolean renamed = m.report().filter(r -> r.flavour().equals("valkey") && !r.version().startsWith("7.")).isPresent();
+        boolean renamed = m.report()
+                .filter(r -> r.flavour().equals("valkey") && !r.version().startsWith("7."))
+                .isPresent();
         return renamed ? "primary" : "master";
     }
 }

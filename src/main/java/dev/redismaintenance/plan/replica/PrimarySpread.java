@@ -62,7 +62,9 @@ public final class PrimarySpread {
                 return Optional.empty();
             }
             for (Edge edge : path) {
-                on(edge.source()).removeIf(shard -> shard.id().equals(edge.failover().from().id()));
+                on(edge.source())
+                        .removeIf(shard ->
+                                shard.id().equals(edge.failover().from().id()));
                 on(edge.target()).add(edge.failover().from());
                 plan.add(edge.failover());
             }
@@ -82,7 +84,8 @@ public final class PrimarySpread {
                     open.add(edge.target());
                 }
                 if (on(edge.target()).size() < most) {
-                    return Stream.iterate(edge, e -> e != null, e -> reachedBy.get(e.source())).toList();
+                    return Stream.iterate(edge, e -> e != null, e -> reachedBy.get(e.source()))
+                            .toList();
                 }
             }
         }
@@ -104,7 +107,10 @@ public final class PrimarySpread {
     }
 
     private List<String> overloaded() {
-        return shards.entrySet().stream().filter(e -> e.getValue().size() > most).map(Map.Entry::getKey).toList();
+        return shards.entrySet().stream()
+                .filter(e -> e.getValue().size() > most)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private List<Member> on(String machine) {

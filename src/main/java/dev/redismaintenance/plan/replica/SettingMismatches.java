@@ -33,7 +33,8 @@ final class SettingMismatches {
                 differs(Setting.KEYSPACE_EVENTS, SettingMismatches::lacksEvents),
                 differs(Setting.MAXMEMORY_POLICY, (theirs, own) -> to.memory().limit() > 0),
                 outputBuffers());
-        Stream<Optional<Mismatch>> limits = Setting.CLIENT_LIMITS.stream().map(name -> differs(name, SettingMismatches::isLower));
+        Stream<Optional<Mismatch>> limits =
+                Setting.CLIENT_LIMITS.stream().map(name -> differs(name, SettingMismatches::isLower));
         Stream<Optional<Mismatch>> others = Setting.NOTICED.stream().map(name -> differs(name, (theirs, own) -> true));
         return Stream.of(single, limits, others).flatMap(some -> some).flatMap(Optional::stream);
     }
@@ -49,8 +50,7 @@ final class SettingMismatches {
         int inUse = from.profile().databasesInUse();
         boolean tooFew = isBelow(Setting.CLUSTER_DATABASES, inUse);
         String fix = "and " + source + " has keys in database " + (inUse - 1) + ": restart it with the same number";
-        return differs(Setting.CLUSTER_DATABASES, SettingMismatches::isLower)
-                .map(m -> m.breakingIf(tooFew, fix));
+        return differs(Setting.CLUSTER_DATABASES, SettingMismatches::isLower).map(m -> m.breakingIf(tooFew, fix));
     }
 
     private boolean isBelow(String name, long needed) {
@@ -61,12 +61,15 @@ final class SettingMismatches {
         if (appends(to)) {
             return differs(
                     Setting.APPEND_FSYNC,
-                    (theirs, own) -> appends(from) && FSYNC_FROM_WEAK_TO_STRONG.indexOf(own) < FSYNC_FROM_WEAK_TO_STRONG.indexOf(theirs));
+                    (theirs, own) -> appends(from)
+                            && FSYNC_FROM_WEAK_TO_STRONG.indexOf(own) < FSYNC_FROM_WEAK_TO_STRONG.indexOf(theirs));
         }
         boolean savesNothing = to.setting(Setting.SAVE).filter(String::isEmpty).isPresent();
         return differs(Setting.APPEND_ONLY, (theirs, own) -> true)
                 .or(() -> differs(Setting.SAVE, (theirs, own) -> savesNothing))
-                .map(m -> Mismatch.of(m.subject(), m.text() + ", so a crash loses " + (savesNothing ? "all its keys" : "more writes")));
+                .map(m -> Mismatch.of(
+                        m.subject(),
+                        m.text() + ", so a crash loses " + (savesNothing ? "all its keys" : "more writes")));
     }
 
     private static boolean appends(NodeReport server) {
@@ -77,14 +80,18 @@ final class SettingMismatches {
     private Optional<Mismatch> outputBuffers() {
         String ofReplicas = "(slave|replica)( \\d+){3} ?";
         return differs(
-                Setting.OUTPUT_BUFFER_LIMIT, (theirs, own) -> !theirs.replaceAll(ofReplicas, "").equals(own.replaceAll(ofReplicas, "")));
+                Setting.OUTPUT_BUFFER_LIMIT,
+                (theirs, own) -> !theirs.replaceAll(ofReplicas, "").equals(own.replaceAll(ofReplicas, "")));
     }
 
     /** @param matters is given the different values of the source and of the taker */
     private Optional<Mismatch> differs(String name, BiPredicate<String, String> matters) {
-        return from.setting(name).flatMap(theirs -> to.setting(name)
-                .filter(own -> !own.equals(theirs) && matters.test(theirs, own))
-                .map(own -> Mismatch.of(name, "has " + name + " " + shown(own) + " where " + source + " has " + shown(theirs))));
+        return from.setting(name)
+                .flatMap(theirs -> to.setting(name)
+                        .filter(own -> !own.equals(theirs) && matters.test(theirs, own))
+                        .map(own -> Mismatch.of(
+                                name,
+                                "has " + name + " " + shown(own) + " where " + source + " has " + shown(theirs))));
     }
 
     private static String shown(String value) {

@@ -31,21 +31,24 @@ final class SpareLibraries {
         }
         Optional<Map<String, String>> ofShard = primary.profile().flatMap(Profile::libraries);
         if (own.libraries().isEmpty() || ofShard.isEmpty() || own.denied().contains(OptionalPermission.FUNCTION_LOAD)) {
-            return Optional.of("would lose its function libraries as a replica: grant +" + OptionalPermission.FUNCTION_LIST.right() + " +"
-                    + OptionalPermission.FUNCTION_LOAD.right() + ", so that the operator can restore them");
+            return Optional.of("would lose its function libraries as a replica: grant +"
+                    + OptionalPermission.FUNCTION_LIST.right() + " +" + OptionalPermission.FUNCTION_LOAD.right()
+                    + ", so that the operator can restore them");
         }
         List<String> unique = own.libraries().get().entrySet().stream()
                 .filter(library -> !library.getValue().equals(ofShard.get().get(library.getKey())))
                 .map(Map.Entry::getKey)
                 .toList();
         if (!unique.isEmpty()) {
-            return Optional.of("has function libraries that " + primary.name() + " lacks or has with other code (" + Mismatches.some(unique)
-                    + "), and would lose them as a replica: load them on " + primary.name() + ", or delete them");
+            return Optional.of("has function libraries that " + primary.name() + " lacks or has with other code ("
+                    + Mismatches.some(unique) + "), and would lose them as a replica: load them on " + primary.name()
+                    + ", or delete them");
         }
         // FUNCTION LOAD is a write, and an empty primary has no replicas
         return spare.setting(Setting.MIN_REPLICAS_TO_WRITE)
                 .filter(demanded -> !demanded.equals("0"))
-                .map(demanded -> "would lose its function libraries as a replica, and its " + Setting.MIN_REPLICAS_TO_WRITE
-                        + " prevents loading them again: set that to 0 there, or delete them");
+                .map(demanded ->
+                        "would lose its function libraries as a replica, and its " + Setting.MIN_REPLICAS_TO_WRITE
+                                + " prevents loading them again: set that to 0 there, or delete them");
     }
 }

@@ -37,7 +37,9 @@ public final class TakeoverNotes {
 
     /** Returns the differences as the end of the message of a step that moves slots. */
     public static String remarks(ClusterView view, List<Transfer> transfers) {
-        return remarks(transfers.stream().flatMap(t -> between(view.members().get(t.from()), view.members().get(t.to()))));
+        return remarks(transfers.stream()
+                .flatMap(t ->
+                        between(view.members().get(t.from()), view.members().get(t.to()))));
     }
 
     static String remarks(Member source, Member taker) {
@@ -45,12 +47,17 @@ public final class TakeoverNotes {
     }
 
     private static String remarks(Stream<Note> notes) {
-        return bounded(notes.filter(Note::compared)).stream().map(note -> ". " + note.sentence()).collect(Collectors.joining());
+        return bounded(notes.filter(Note::compared)).stream()
+                .map(note -> ". " + note.sentence())
+                .collect(Collectors.joining());
     }
 
     private static Stream<Member> successors(Situation s, Member node) {
-        boolean wasPrimary = s.recorded().filter(r -> r.slotsMoved() || r.placement().own().role() == Role.PRIMARY).isPresent();
-        return s.ownersOfShard().stream().filter(owner -> wasPrimary && !owner.id().equals(node.id()));
+        boolean wasPrimary = s.recorded()
+                .filter(r -> r.slotsMoved() || r.placement().own().role() == Role.PRIMARY)
+                .isPresent();
+        return s.ownersOfShard().stream()
+                .filter(owner -> wasPrimary && !owner.id().equals(node.id()));
     }
 
     private static List<Note> bounded(Stream<Note> notes) {
@@ -67,11 +74,15 @@ public final class TakeoverNotes {
                         lacks("user", from.usersMissingOn(to), source, OptionalPermission.CLIENT_LIST),
                         lacks("module", from.modulesMissingOn(to), source, OptionalPermission.COMMAND_LIST))
                 .flatMap(Optional::stream);
-        Stream<String> settings = new SettingMismatches(source, taker.report().orElseThrow()).all().map(Mismatch::difference);
+        Stream<String> settings = new SettingMismatches(source, taker.report().orElseThrow())
+                .all()
+                .map(Mismatch::difference);
         Stream<String> ofTaker = Stream.concat(lacking, settings).map(text -> taker.name() + " " + text);
-        Stream<Note> differences = Stream.concat(login(source, taker).stream(), ofTaker).map(text -> new Note(true, text));
+        Stream<Note> differences =
+                Stream.concat(login(source, taker).stream(), ofTaker).map(text -> new Note(true, text));
         boolean usersKnown = from.users().isPresent() && to.users().isPresent();
-        Note unknown = new Note(false, "The users of the servers were not compared: grant +" + OptionalPermission.ACL_USERS.right());
+        Note unknown = new Note(
+                false, "The users of the servers were not compared: grant +" + OptionalPermission.ACL_USERS.right());
         return usersKnown ? differences : Stream.concat(differences, Stream.of(unknown));
     }
 
@@ -84,7 +95,9 @@ public final class TakeoverNotes {
     private static Optional<String> lacks(String kind, Set<String> names, Member source, OptionalPermission toCheck) {
         boolean unchecked = source.profile().orElseThrow().denied().contains(toCheck);
         return Optional.of("lacks " + Mismatches.named(kind, names) + " of " + source.name()
-                        + (unchecked ? " (grant +" + toCheck.right() + ", and the operator checks whether clients need that)" : ""))
+                        + (unchecked
+                                ? " (grant +" + toCheck.right() + ", and the operator checks whether clients need that)"
+                                : ""))
                 .filter(text -> !names.isEmpty());
     }
 }

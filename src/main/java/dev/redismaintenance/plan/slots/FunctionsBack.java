@@ -41,12 +41,12 @@ public final class FunctionsBack {
 
     /** Returns why a replica must not leave its shard in order to take its slots back, with the next step. */
     static Optional<String> wouldBeLost(Member node) {
-        boolean lost = node.profile()
-                .filter(p -> p.hasLibraries() && !mayRestore(p))
-                .isPresent();
+        boolean lost =
+                node.profile().filter(p -> p.hasLibraries() && !mayRestore(p)).isPresent();
         // the atomic migration of Redis brings the libraries back with the slots
         return lost && node.report().filter(r -> r.way().bringsLibraries()).isEmpty()
-                ? Optional.of(node.name() + " must stop replicating to take its slots back, which deletes its function libraries: grant +"
+                ? Optional.of(node.name()
+                        + " must stop replicating to take its slots back, which deletes its function libraries: grant +"
                         + OptionalPermission.FUNCTION_LIST.right() + " +" + OptionalPermission.FUNCTION_LOAD.right()
                         + ", so that the operator can restore them")
                 : Optional.empty();
@@ -54,8 +54,11 @@ public final class FunctionsBack {
 
     /** A former replica that was promoted has exactly the target's libraries. Without one, the target gets those that all primaries have. */
     private Optional<Decision> ofTarget(boolean slotsReturn) {
-        boolean emptyAgain = placement.own().role() == Role.PRIMARY && placement.own().slots().isEmpty() && !s.loans().isEmpty();
-        Optional<Member> target = s.target().filter(node -> node.profile().filter(FunctionsBack::mayRestore).isPresent());
+        boolean emptyAgain = placement.own().role() == Role.PRIMARY
+                && placement.own().slots().isEmpty()
+                && !s.loans().isEmpty();
+        Optional<Member> target = s.target()
+                .filter(node -> node.profile().filter(FunctionsBack::mayRestore).isPresent());
         return target.filter(node -> slotsReturn || emptyAgain).flatMap(node -> {
             List<Member> promoted = s.view().all().stream()
                     .filter(m -> m.role() == Role.PRIMARY && wasReplicaOf(m, node.id()))
@@ -72,26 +75,54 @@ public final class FunctionsBack {
     }
 
     private Stream<String> onAllPrimaries() {
-        List<Set<String>> each = s.view().voters().filter(Member::reachable).map(FunctionsBack::libraries).toList();
-        return each.stream().limit(1).flatMap(Set::stream).filter(name -> each.stream().allMatch(names -> names.contains(name)));
+        List<Set<String>> each = s.view()
+                .voters()
+                .filter(Member::reachable)
+                .map(FunctionsBack::libraries)
+                .toList();
+        return each.stream()
+                .limit(1)
+                .flatMap(Set::stream)
+                .filter(name -> each.stream().allMatch(names -> names.contains(name)));
     }
 
     /** The permission was there when the spare was lent. If it is gone, the step fails and names it. */
     private Optional<Decision> ofSpares() {
         return s.loans().stream()
-                .flatMap(loan -> s.view().member(loan.spare()).flatMap(spare -> copy(spare, loan.libraries(), List.of())).stream())
+                .flatMap(
+                        loan -> s
+                                .view()
+                                .member(loan.spare())
+                                .flatMap(spare -> copy(spare, loan.libraries(), List.of()))
+                                .stream())
                 .findFirst();
     }
 
     /** A library that no primary has any more was deleted by its owner, and stays deleted. */
     private Optional<Decision> copy(Member node, Collection<String> wanted, List<Member> firstChoice) {
-        if (node.role() != Role.PRIMARY || node.voter() || node.profile().flatMap(Profile::libraries).isEmpty()) {
+        if (node.role() != Role.PRIMARY
+                || node.voter()
+                || node.profile().flatMap(Profile::libraries).isEmpty()) {
             return Optional.empty();
         }
-        List<String> missing = wanted.stream().filter(name -> !libraries(node).contains(name)).distinct().sorted().toList();
-        return Stream.of(firstChoice.stream(), s.ownersOfShard().stream(), s.view().voters())
+        List<String> missing = wanted.stream()
+                .filter(name -> !libraries(node).contains(name))
+                .distinct()
+                .sorted()
+                .toList();
+        return Stream.of(
+                        firstChoice.stream(),
+                        s.ownersOfShard().stream(),
+                        s.view().voters())
                 .flatMap(donors -> donors)
-                .flatMap(donor -> step(donor, node, missing.stream().filter(libraries(donor)::contains).toList()).stream())
+                .flatMap(donor ->
+                        step(
+                                donor,
+                                node,
+                                missing.stream()
+                                        .filter(libraries(donor)::contains)
+                                        .toList())
+                                .stream())
                 .findFirst();
     }
 
@@ -101,7 +132,8 @@ public final class FunctionsBack {
                 : Optional.of(Decisions.act(
                         new Step.CopyFunctions(from.id(), to.id(), names),
                         Reason.RestoringShards,
-                        "restoring function libraries on " + to.name() + " from " + from.name() + ": " + String.join(", ", names)));
+                        "restoring function libraries on " + to.name() + " from " + from.name() + ": "
+                                + String.join(", ", names)));
     }
 
     private static boolean mayRestore(Profile profile) {

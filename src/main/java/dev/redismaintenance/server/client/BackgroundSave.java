@@ -28,7 +28,8 @@ final class BackgroundSave {
     private static final Duration POLL = Duration.ofMillis(50);
 
     /** A server has one child process at a time ({@code bgsaveCommand}). */
-    private static final List<String> BUSY = List.of("ERR Background save already in progress", "ERR Another child process is active");
+    private static final List<String> BUSY =
+            List.of("ERR Background save already in progress", "ERR Another child process is active");
 
     private final Line line;
     private final SlotWork.Listener listener;
@@ -41,14 +42,16 @@ final class BackgroundSave {
 
     /** Returns false for a server that appends each write, or whose owner wants no saves. Throws if a save is due but not possible. */
     static boolean isDue(Endpoint server, NodeReport report, Predicate<NodeReport> roomToFork) throws ServerException {
-        if (report.setting(Setting.SAVE).orElse("").isEmpty() || report.setting(Setting.APPEND_ONLY).orElse("").equals("yes")) {
+        if (report.setting(Setting.SAVE).orElse("").isEmpty()
+                || report.setting(Setting.APPEND_ONLY).orElse("").equals("yes")) {
             return false;
         }
         if (report.profile().denied().contains(OptionalPermission.BGSAVE)) {
             throw Refusals.notPermitted(server, List.of(OptionalPermission.BGSAVE.right()));
         }
         if (!roomToFork.test(report)) {
-            throw new ServerException(Kind.OutOfMemory, server + " has no room for a fork within its container memory limit");
+            throw new ServerException(
+                    Kind.OutOfMemory, server + " has no room for a fork within its container memory limit");
         }
         return true;
     }
@@ -81,14 +84,17 @@ final class BackgroundSave {
         boolean ended = info.number("rdb_bgsave_in_progress").orElse(0L) == 0;
         if (ended && info.field("rdb_last_bgsave_status").filter("err"::equals).isPresent()) {
             throw new ServerException(
-                    Kind.Refused, "the background save of " + line.server() + " failed: check its log for a lack of disk space or memory");
+                    Kind.Refused,
+                    "the background save of " + line.server()
+                            + " failed: check its log for a lack of disk space or memory");
         }
         return ended;
     }
 
     private void pause() throws ServerException {
         if (System.nanoTime() - deadline > 0) {
-            throw new ServerException(Kind.Refused, line.server() + " has not saved within " + LONGEST.toMinutes() + " minutes");
+            throw new ServerException(
+                    Kind.Refused, line.server() + " has not saved within " + LONGEST.toMinutes() + " minutes");
         }
         AtomicMove.sleep(POLL);
     }

@@ -22,16 +22,20 @@ final class LibraryCopy {
             return;
         }
         Object answer = target.ask(Line.bytes("FUNCTION"), Line.bytes("LOAD"), code.get());
-        if (Reply.of(answer) instanceof Reply.Failure failure && !failure.text().equals("ERR Library '" + name + "' already exists")) {
+        if (Reply.of(answer) instanceof Reply.Failure failure
+                && !failure.text().equals("ERR Library '" + name + "' already exists")) {
             throw Answers.unexpected(target, Command.of("FUNCTION", "LOAD"), answer);
         }
     }
 
     /** {@code LIBRARYNAME} ignores case, but names that differ only in case are different libraries. */
     private static Optional<byte[]> code(Line source, String name) throws ServerException {
-        for (Object library : Answers.list(source, LIST, source.ask("FUNCTION", "LIST", "LIBRARYNAME", name, "WITHCODE"))) {
+        for (Object library :
+                Answers.list(source, LIST, source.ask("FUNCTION", "LIST", "LIBRARYNAME", name, "WITHCODE"))) {
             List<?> fields = Answers.list(source, LIST, library);
-            if (field(fields, "library_name").filter(found -> Arrays.equals(found, Line.bytes(name))).isPresent()) {
+            if (field(fields, "library_name")
+                    .filter(found -> Arrays.equals(found, Line.bytes(name)))
+                    .isPresent()) {
                 return field(fields, "library_code");
             }
         }
@@ -40,7 +44,9 @@ final class LibraryCopy {
 
     private static Optional<byte[]> field(List<?> fields, String name) {
         for (int i = 0; i + 1 < fields.size(); i += 2) {
-            if (fields.get(i) instanceof byte[] key && Arrays.equals(key, Line.bytes(name)) && fields.get(i + 1) instanceof byte[] value) {
+            if (fields.get(i) instanceof byte[] key
+                    && Arrays.equals(key, Line.bytes(name))
+                    && fields.get(i + 1) instanceof byte[] value) {
                 return Optional.of(value);
             }
         }

@@ -34,7 +34,11 @@ final class UsageReader {
         Set<String> connected = new HashSet<>();
         for (String type : CLIENT_TYPES) {
             String clients = Answers.text(line, "CLIENT LIST", line.ask("CLIENT", "LIST", "TYPE", type));
-            connected.addAll(USER.matcher(clients).results().map(m -> m.group(1)).filter(users::contains).collect(Collectors.toSet()));
+            connected.addAll(USER.matcher(clients)
+                    .results()
+                    .map(m -> m.group(1))
+                    .filter(users::contains)
+                    .collect(Collectors.toSet()));
         }
         return connected;
     }
@@ -45,10 +49,12 @@ final class UsageReader {
         InfoText calls = InfoText.parse(statistics.toLowerCase(Locale.ROOT));
         Set<String> called = new HashSet<>();
         for (String module : modules) {
-            boolean used = Answers.keys(line, "COMMAND LIST", line.ask("COMMAND", "LIST", "FILTERBY", "MODULE", module)).stream()
-                    .map(command -> new String(command, StandardCharsets.UTF_8).toLowerCase(Locale.ROOT))
-                    .flatMap(command -> calls.field("cmdstat_" + command).stream())
-                    .anyMatch(counts -> !counts.startsWith("calls=0,"));
+            boolean used =
+                    Answers.keys(line, "COMMAND LIST", line.ask("COMMAND", "LIST", "FILTERBY", "MODULE", module))
+                            .stream()
+                            .map(command -> new String(command, StandardCharsets.UTF_8).toLowerCase(Locale.ROOT))
+                            .flatMap(command -> calls.field("cmdstat_" + command).stream())
+                            .anyMatch(counts -> !counts.startsWith("calls=0,"));
             if (used) {
                 called.add(module);
             }

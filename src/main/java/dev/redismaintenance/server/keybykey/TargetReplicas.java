@@ -35,7 +35,8 @@ final class TargetReplicas implements AutoCloseable {
         this.listener = listener;
         List<NodeRow> rows = target.successorForgetsOpenSlots() ? Answers.nodes(this.target) : List.of();
         rows.stream()
-                .filter(row -> !row.failing() && row.primary().equals(Optional.of(order.transfer().to())))
+                .filter(row -> !row.failing()
+                        && row.primary().equals(Optional.of(order.transfer().to())))
                 .flatMap(row -> Optional.ofNullable(order.members().get(row.id())).stream())
                 .forEach(replica -> connect(replica, exchange).ifPresent(replicas::add));
     }
@@ -62,10 +63,11 @@ final class TargetReplicas implements AutoCloseable {
                     return Optional.empty();
                 }
                 if (System.nanoTime() - end > 0) {
-                    return Optional.of(new ServerException(
-                            ServerException.Kind.Refused,
-                            "replica " + replica.server() + " lags behind " + target.server()
-                                    + ", so a failover would lose the keys that move there. The migration continues when it has caught up"));
+                    return Optional.of(
+                            new ServerException(
+                                    ServerException.Kind.Refused,
+                                    "replica " + replica.server() + " lags behind " + target.server()
+                                            + ", so a failover would lose the keys that move there. The migration continues when it has caught up"));
                 }
                 LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
             }

@@ -23,7 +23,8 @@ public final class LibrariesText {
         Map<String, String> digests = new HashMap<>();
         for (Reply library : libraries.items()) {
             String digest = field(library, "library_code")
-                    .map(code -> UUID.nameUUIDFromBytes(code.getBytes(StandardCharsets.UTF_8)).toString())
+                    .map(code -> UUID.nameUUIDFromBytes(code.getBytes(StandardCharsets.UTF_8))
+                            .toString())
                     .orElse(Profile.CODE_NOT_READ);
             field(library, "library_name").ifPresent(name -> digests.put(name, digest));
         }

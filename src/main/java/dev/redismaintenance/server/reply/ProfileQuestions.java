@@ -41,7 +41,9 @@ public final class ProfileQuestions {
     public ProfileQuestions(List<Reply> replies) {
         List<Reply> own = replies.subList(ReportQuestions.COMMANDS.size(), replies.size());
         this.infoText = textOrNothing(replies.get(ReportQuestions.INFO));
-        this.hasPrimaryAuth = own.get(0) instanceof Reply.Items pair && pair.items().size() == 2 && !pair.items().get(1).isEmpty();
+        this.hasPrimaryAuth = own.get(0) instanceof Reply.Items pair
+                && pair.items().size() == 2
+                && !pair.items().get(1).isEmpty();
         this.hasLibraries = SOME_LIBRARIES.matcher(infoText).find();
         Stream.of(OptionalPermission.values())
                 .filter(permission -> !own.get(1 + permission.ordinal()).equals(new Reply.Text("OK")))
@@ -64,9 +66,12 @@ public final class ProfileQuestions {
     /** Returns the {@linkplain ReportQuestions#COMMANDS commands of a report}, followed by those of the first round. */
     public static List<Command> first(String user) {
         Stream<Command> dryRuns = Stream.of(OptionalPermission.values())
-                .map(permission -> Stream.concat(Stream.of("ACL", "DRYRUN", user), permission.example().stream()).toList())
+                .map(permission -> Stream.concat(Stream.of("ACL", "DRYRUN", user), permission.example().stream())
+                        .toList())
                 .map(Command::new);
-        return Stream.of(ReportQuestions.COMMANDS.stream(), Stream.of(PRIMARY_AUTH), dryRuns).flatMap(some -> some).toList();
+        return Stream.of(ReportQuestions.COMMANDS.stream(), Stream.of(PRIMARY_AUTH), dryRuns)
+                .flatMap(some -> some)
+                .toList();
     }
 
     public List<Command> second() {
@@ -81,14 +86,17 @@ public final class ProfileQuestions {
     /** Returns the profile. A part that the server has answered with an error is unknown. */
     public Profile profile() {
         InfoText info = InfoText.parse(infoText);
-        Optional<Set<String>> users = !denied.contains(OptionalPermission.ACL_USERS) && secondReplies.get(0) instanceof Reply.Items names
-                ? Optional.of(Set.copyOf(names.items()))
-                : Optional.empty();
+        Optional<Set<String>> users =
+                !denied.contains(OptionalPermission.ACL_USERS) && secondReplies.get(0) instanceof Reply.Items names
+                        ? Optional.of(Set.copyOf(names.items()))
+                        : Optional.empty();
         Optional<Map<String, String>> digests = hasLibraries
                 ? libraries.flatMap(asked -> LibrariesText.digests(secondReplies.get(secondReplies.size() - 1)))
                 : Optional.of(Map.of());
-        long connections = info.number("connected_clients").orElse(0L) + info.number("cluster_connections").orElse(0L);
-        int databases = info.databases().stream().mapToInt(number -> number + 1).max().orElse(0);
+        long connections = info.number("connected_clients").orElse(0L)
+                + info.number("cluster_connections").orElse(0L);
+        int databases =
+                info.databases().stream().mapToInt(number -> number + 1).max().orElse(0);
         return new Profile(users, modules(), connections, databases, hasPrimaryAuth, digests, denied, Usage.NONE);
     }
 

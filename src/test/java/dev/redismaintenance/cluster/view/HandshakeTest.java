@@ -23,7 +23,14 @@ class HandshakeTest {
     @CsvSource({"10.0.0.9, 6379, true", "10.0.0.2, 7000, true", "10.0.0.2, 6379, false"})
     void a_handshake_is_waited_for_only_if_a_server_answers_at_its_address(String host, int port, boolean agreed) {
         NodeRow handshake = Values.nodeRow(
-                id(9), new Address(host, port), Set.of("handshake"), Optional.empty(), 0, false, SlotRanges.NONE, Set.of());
+                id(9),
+                new Address(host, port),
+                Set.of("handshake"),
+                Optional.empty(),
+                0,
+                false,
+                SlotRanges.NONE,
+                Set.of());
 
         ClusterView view = ViewBuilder.build(
                 List.of(

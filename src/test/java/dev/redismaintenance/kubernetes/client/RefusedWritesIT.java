@@ -63,8 +63,9 @@ class RefusedWritesIT {
     @BeforeEach
     void store() throws IOException, KubernetesException {
         try (InputStream file = getClass().getResourceAsStream("/released/6dd4899-slots-snapshot.yaml")) {
-            placement = SnapshotMap.placement(
-                    (ConfigMap) Serialization.unmarshal(file, KubernetesList.class).getItems().get(0));
+            placement = SnapshotMap.placement((ConfigMap) Serialization.unmarshal(file, KubernetesList.class)
+                    .getItems()
+                    .get(0));
         }
         LonePod.pending(ground.client, namespace, POD);
         pod = kubernetes.pod(namespace, POD).orElseThrow();
@@ -106,11 +107,14 @@ class RefusedWritesIT {
                 Map.entry("create nodemaintenances", () -> kubernetes.createMaintenance(maintenance("new"))),
                 Map.entry("patch nodemaintenances", () -> kubernetes.changeMaintenance(changed)),
                 Map.entry("delete nodemaintenances", () -> kubernetes.deleteMaintenance(stored)),
-                Map.entry("patch nodemaintenances/status", () -> kubernetes.writeStatus(stored, new NodeMaintenanceStatus())),
+                Map.entry(
+                        "patch nodemaintenances/status",
+                        () -> kubernetes.writeStatus(stored, new NodeMaintenanceStatus())),
                 Map.entry("create events", () -> kubernetes.event(stored, EventReason.BigKeys.event("some", ""))),
                 Map.entry(
                         "create leases.coordination.k8s.io",
-                        () -> kubernetes.writeLease(namespace, NamespaceLease.NAME, new LeaseState("a", Duration.ofSeconds(1), "", ""))));
+                        () -> kubernetes.writeLease(
+                                namespace, NamespaceLease.NAME, new LeaseState("a", Duration.ofSeconds(1), "", ""))));
     }
 
     private void assertAllRefused(String sentence, String advice) {
@@ -133,7 +137,9 @@ class RefusedWritesIT {
                 webhook.denyWith(code);
                 int before = webhook.requests();
 
-                assertAllRefused("\"guard.example.com\" denied the request: no changes on Fridays", "Ask the owner of that webhook");
+                assertAllRefused(
+                        "\"guard.example.com\" denied the request: no changes on Fridays",
+                        "Ask the owner of that webhook");
 
                 assertEquals(writes().size(), webhook.requests() - before, "code " + code);
             }
@@ -171,14 +177,21 @@ class RefusedWritesIT {
     void a_quota_that_is_used_up_is_quoted_and_can_be_read(String resource, String call) throws KubernetesException {
         admission.quota(resource, 1000, 1000);
 
-        assertRefused(call, writes().get(call), "exceeded quota: objects, requested: " + resource + "=1", "Raise that ResourceQuota");
+        assertRefused(
+                call,
+                writes().get(call),
+                "exceeded quota: objects, requested: " + resource + "=1",
+                "Raise that ResourceQuota");
         assertEquals(List.of(new Quota("objects", resource, 1000, 1000)), kubernetes.quotas(namespace));
     }
 
     @Test
     void an_invalid_and_a_too_large_object_are_told_apart() {
         assertRefused(
-                "create nodemaintenances", () -> kubernetes.createMaintenance(maintenance("No Name")), "metadata.name", "Check that the CRD");
+                "create nodemaintenances",
+                () -> kubernetes.createMaintenance(maintenance("No Name")),
+                "metadata.name",
+                "Check that the CRD");
         for (int size : List.of(300_000, 4_000_000)) {
             Executable write = () -> kubernetes.annotateMaintenance(stored, "note", "x".repeat(size));
             assertRefused("patch nodemaintenances", write, "", "Shorten the labels and annotations");
@@ -188,16 +201,21 @@ class RefusedWritesIT {
     @Test
     void a_terminating_namespace_and_a_missing_permission_keep_their_own_messages() {
         KubernetesException forbidden = assertThrows(
-                KubernetesException.class, () -> kubernetes.createSnapshot("default", "new", SnapshotMap.MAINTENANCE, placement));
+                KubernetesException.class,
+                () -> kubernetes.createSnapshot("default", "new", SnapshotMap.MAINTENANCE, placement));
         assertTrue(forbidden.forbidden() && !forbidden.refused());
-        assertTrue(forbidden.getMessage().startsWith("the operator may not create configmaps; grant it"), forbidden.getMessage());
+        assertTrue(
+                forbidden.getMessage().startsWith("the operator may not create configmaps; grant it"),
+                forbidden.getMessage());
         assertTrue(forbidden.getMessage().endsWith("in the namespace \"default\""), forbidden.getMessage());
 
         ground.client.namespaces().withName(namespace).delete();
         Awaitility.await("terminating").atMost(Duration.ofSeconds(20)).until(() -> kubernetes.ends(namespace));
 
         KubernetesException ending = assertThrows(KubernetesException.class, this::createSnapshot);
-        assertTrue(ending.namespaceEnds() && ending.getMessage().endsWith("because it is being terminated"), ending.getMessage());
+        assertTrue(
+                ending.namespaceEnds() && ending.getMessage().endsWith("because it is being terminated"),
+                ending.getMessage());
     }
 
     @Test
@@ -219,7 +237,9 @@ class RefusedWritesIT {
 
         kubernetes.writeLease(namespace, NamespaceLease.NAME, new LeaseState("another", Duration.ofSeconds(1), "", ""));
         kubernetes.tryWrite(namespace, new PlannedWrite.TakeLease(NamespaceLease.NAME));
-        assertEquals("another", kubernetes.lease(namespace, NamespaceLease.NAME).orElseThrow().holder());
+        assertEquals(
+                "another",
+                kubernetes.lease(namespace, NamespaceLease.NAME).orElseThrow().holder());
     }
 
     private List<Object> state() throws KubernetesException {

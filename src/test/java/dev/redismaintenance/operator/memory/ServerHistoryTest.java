@@ -33,9 +33,30 @@ class ServerHistoryTest {
     private static NodeReport changed(NodeReport r, String runId, long keyCount, long fullCopies) {
         Replication was = r.replication();
         Replication replication = new Replication(
-                was.role(), was.linkUp(), was.syncing(), was.offset(), 0, 0, 0, was.replicas(), was.from(), false, true, fullCopies);
+                was.role(),
+                was.linkUp(),
+                was.syncing(),
+                was.offset(),
+                0,
+                0,
+                0,
+                was.replicas(),
+                was.from(),
+                false,
+                true,
+                fullCopies);
         return Values.nodeReport(
-                r.flavour(), r.version(), runId, true, r.currentEpoch(), keyCount, false, replication, r.memory(), r.settings(), r.rows());
+                r.flavour(),
+                r.version(),
+                runId,
+                true,
+                r.currentEpoch(),
+                keyCount,
+                false,
+                replication,
+                r.memory(),
+                r.settings(),
+                r.rows());
     }
 
     @ParameterizedTest
@@ -58,7 +79,8 @@ class ServerHistoryTest {
     void a_new_primary_that_restarts_empty_is_noticed_although_it_was_last_seen_as_a_replica() {
         keys.lost(seen(replica, "first", 300, 0), true);
         assertEquals(
-                List.of(new LostKeys("cache-3", 300, 0)), keys.lost(seen(replica, "second", 0, 0).afterHandover(primary, replica), true));
+                List.of(new LostKeys("cache-3", 300, 0)),
+                keys.lost(seen(replica, "second", 0, 0).afterHandover(primary, replica), true));
     }
 
     @Test

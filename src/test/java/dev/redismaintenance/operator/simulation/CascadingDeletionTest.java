@@ -57,7 +57,9 @@ class CascadingDeletionTest {
         }
 
         void collect(Policy policy) {
-            for (String child : world.kubernetes.names().stream().filter(name -> !name.equals("patch")).toList()) {
+            for (String child : world.kubernetes.names().stream()
+                    .filter(name -> !name.equals("patch"))
+                    .toList()) {
                 if (policy == Policy.FOREGROUND) {
                     world.kubernetes.delete(child);
                 } else if (policy == Policy.ORPHAN) {
@@ -79,7 +81,8 @@ class CascadingDeletionTest {
 
         void assertAsBefore() {
             assertEquals(before, world.state());
-            assertEquals(List.of(NODE, NODE), List.of(world.pods.machineOf("cache-0"), world.pods.machineOf("cache-4")));
+            assertEquals(
+                    List.of(NODE, NODE), List.of(world.pods.machineOf("cache-0"), world.pods.machineOf("cache-4")));
             assertFalse(world.pods.cordoned(NODE));
         }
     }
@@ -115,8 +118,12 @@ class CascadingDeletionTest {
         Drained drained = new Drained();
         World world = drained.world;
         world.kubernetes.change("patch", spec -> spec.setMode(Mode.Off));
-        world.until(drained.operator, "returning", () -> world.kubernetes.names().stream()
-                .anyMatch(name -> !name.equals("patch") && world.condition(name, ConditionType.Restored).isPresent()));
+        world.until(
+                drained.operator,
+                "returning",
+                () -> world.kubernetes.names().stream()
+                        .anyMatch(name -> !name.equals("patch")
+                                && world.condition(name, ConditionType.Restored).isPresent()));
         drained.steps.clear();
         drained.delete(Policy.FOREGROUND).untilGone().assertAsBefore();
         assertTrue(drained.steps.stream().noneMatch(Step.TakeSnapshot.class::isInstance), drained.steps::toString);
@@ -129,7 +136,8 @@ class CascadingDeletionTest {
         world.until(drained.operator, "a turn", () -> drained.steps.stream().anyMatch(Step.EndPod.class::isInstance));
         world.kubernetes.change("patch", spec -> spec.setReason("another reason"));
         drained.untilGone().assertAsBefore();
-        assertEquals(2, drained.steps.stream().filter(Step.EndPod.class::isInstance).count(), drained.steps::toString);
+        assertEquals(
+                2, drained.steps.stream().filter(Step.EndPod.class::isInstance).count(), drained.steps::toString);
     }
 
     @Test

@@ -74,7 +74,8 @@ class EarlierVersionTest {
     /** Version 498532b had drained worker n1 automatically. Its resources, snapshots, marks and settings are put back as they were. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void an_automatic_maintenance_of_498532b_goes_on_and_ends_with_the_cordon(boolean seenBeforeTheUncordon) throws Exception {
+    void an_automatic_maintenance_of_498532b_goes_on_and_ends_with_the_cordon(boolean seenBeforeTheUncordon)
+            throws Exception {
         ReleasedDrain drain = new ReleasedDrain();
         World world = drain.world();
         String placement = world.cluster.placement();
@@ -83,7 +84,8 @@ class EarlierVersionTest {
         MaintenanceLoop today = world.operator();
         if (seenBeforeTheUncordon) {
             MachineScene.turns(world, today, 10);
-            assertEquals("True " + Reason.InMaintenance, world.ready(ReleasedDrain.NODE), world.message(ReleasedDrain.NODE));
+            assertEquals(
+                    "True " + Reason.InMaintenance, world.ready(ReleasedDrain.NODE), world.message(ReleasedDrain.NODE));
             assertEquals(List.of("n1", "n1-cache-0", "n1-cache-5"), world.kubernetes.names());
             assertEquals("no", world.cluster.setting("cache-0", Setting.REPLICA_NO_FAILOVER));
             assertEquals("no", world.cluster.setting("cache-5", Setting.REPLICA_NO_FAILOVER));

@@ -30,17 +30,31 @@ class ReducedRedundancyTest {
 
     static Stream<Arguments> costs() {
         return Stream.of(
-                Arguments.of(Topology.of(3, 0, 0), "FewerVoters", "Only 2 of 3 primaries vote: if one of them fails, no replica"),
+                Arguments.of(
+                        Topology.of(3, 0, 0),
+                        "FewerVoters",
+                        "Only 2 of 3 primaries vote: if one of them fails, no replica"),
                 Arguments.of(Topology.of(5, 0, 0), "FewerVoters", "after 1 failure at a time instead of 2"),
-                Arguments.of(Topology.of(4, 0, 0), "SlotsOnOthers", "no replica has a copy of those on cache-0, cache-2, cache-3"),
-                Arguments.of(Topology.of(3, 1, 0), "FewerReplicas", "While the machine is down, cache-4 has no replica"),
+                Arguments.of(
+                        Topology.of(4, 0, 0),
+                        "SlotsOnOthers",
+                        "no replica has a copy of those on cache-0, cache-2, cache-3"),
+                Arguments.of(
+                        Topology.of(3, 1, 0), "FewerReplicas", "While the machine is down, cache-4 has no replica"),
                 Arguments.of(
                         Topology.of(3, 1, 0).onMachine("shared", "cache-0", "cache-4"),
                         "PrimariesTogether",
                         "Kubernetes Node shared has 2 of 3 voting primaries"),
-                Arguments.of(Topology.of(3, 0, 1), "TemporaryReplica", "The shard of cache-1 has a replica only during the maintenance"),
-                Arguments.of(Topology.of(3, 0, 1), "TemporaryReplica", "While the machine is down, cache-3 has no replica"),
-                Arguments.of(Topology.of(List.of(2, 1, 1), 0), "FewerReplicas", "Primary cache-0 has 1 replica instead of 2"));
+                Arguments.of(
+                        Topology.of(3, 0, 1),
+                        "TemporaryReplica",
+                        "The shard of cache-1 has a replica only during the maintenance"),
+                Arguments.of(
+                        Topology.of(3, 0, 1), "TemporaryReplica", "While the machine is down, cache-3 has no replica"),
+                Arguments.of(
+                        Topology.of(List.of(2, 1, 1), 0),
+                        "FewerReplicas",
+                        "Primary cache-0 has 1 replica instead of 2"));
     }
 
     private void start(Topology topology) {
@@ -58,7 +72,8 @@ class ReducedRedundancyTest {
 
     @ParameterizedTest
     @MethodSource("costs")
-    void the_dry_run_and_the_status_before_the_first_change_name_the_cost_that_arises(Topology topology, String reason, String words) {
+    void the_dry_run_and_the_status_before_the_first_change_name_the_cost_that_arises(
+            Topology topology, String reason, String words) {
         start(topology);
         world.kubernetes.apply("patch", "cache-1", spec -> spec.setDryRun(true));
         world.until(operator, "planned", () -> world.ready("patch").equals("False " + Reason.Planned));
@@ -108,7 +123,10 @@ class ReducedRedundancyTest {
         world.cluster.configure("cache-2", Setting.APPEND_ONLY, "no");
         world.kubernetes.apply("patch", "cache-1", spec -> {});
         world.until(operator, "begun", () -> !world.kubernetes.snapshotNames().isEmpty());
-        assertTrue(cost().contains("A primary without AOF (cache-1, cache-2) loses") && cost().contains("While slots move key by key"), cost());
+        assertTrue(
+                cost().contains("A primary without AOF (cache-1, cache-2) loses")
+                        && cost().contains("While slots move key by key"),
+                cost());
     }
 
     @Test

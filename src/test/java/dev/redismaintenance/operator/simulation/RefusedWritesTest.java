@@ -74,7 +74,10 @@ class RefusedWritesTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"0 | exceeded quota", "1 | it limits configmaps to 1, with 0 in use, and this maintenance needs 2 more"})
+            value = {
+                "0 | exceeded quota",
+                "1 | it limits configmaps to 1, with 0 in use, and this maintenance needs 2 more"
+            })
     void a_worker_is_not_cordoned_until_the_quota_has_room_for_all_snapshots(int limit, String message) {
         world.kubernetes.limitConfigMaps(limit);
         MachineScene.apply(world, spec -> {});
@@ -97,14 +100,20 @@ class RefusedWritesTest {
 
         awaitRefusal("dry run: it would be refused: ");
         assertNothingChanged();
-        assertFalse(world.kubernetes.get("patch").orElseThrow().getStatus().getPlan().isEmpty());
+        assertFalse(world.kubernetes
+                .get("patch")
+                .orElseThrow()
+                .getStatus()
+                .getPlan()
+                .isEmpty());
 
         world.kubernetes.limitConfigMaps(2);
         world.until(operator, "planned", () -> world.ready("patch").endsWith(Reason.Planned.name()));
     }
 
     @Test
-    void an_automatic_maintenance_hands_no_shard_over_while_the_quota_has_room_for_one_snapshot_only() throws KubernetesException {
+    void an_automatic_maintenance_hands_no_shard_over_while_the_quota_has_room_for_one_snapshot_only()
+            throws KubernetesException {
         world.kubernetes.limitConfigMaps(1);
         drain();
 
@@ -152,7 +161,16 @@ class RefusedWritesTest {
 
     /** The dry run of the write passes here, as it does when a policy comes into force after it. */
     @ParameterizedTest
-    @ValueSource(strings = {"writeLease", "changeCordon", "createMaintenance", "createSnapshot", "mark", "sayDrainable", "event"})
+    @ValueSource(
+            strings = {
+                "writeLease",
+                "changeCordon",
+                "createMaintenance",
+                "createSnapshot",
+                "mark",
+                "sayDrainable",
+                "event"
+            })
     void each_refused_write_is_named_in_the_status_until_it_is_allowed(String call) {
         refusedCalls.add(call);
         MachineScene.apply(world, spec -> {});
@@ -214,7 +232,8 @@ class RefusedWritesTest {
 
         MachineScene.turns(world, operator, 3);
 
-        assertEquals(List.of("the readiness gate of pod cache-1 is not set: invalid: sayInService"), controllerEvents());
+        assertEquals(
+                List.of("the readiness gate of pod cache-1 is not set: invalid: sayInService"), controllerEvents());
     }
 
     @Test
@@ -224,14 +243,19 @@ class RefusedWritesTest {
         MachineScene.apply(world, spec -> {});
 
         new MissingPermissions(kubernetes, operator.memory())
-                .failed(world.kubernetes.get("patch").orElseThrow(), new KubernetesClientException("Received: " + status, 403, status));
+                .failed(
+                        world.kubernetes.get("patch").orElseThrow(),
+                        new KubernetesClientException("Received: " + status, 403, status));
 
-        String message = "the API server refuses to patch nodemaintenances: " + sentence + ". " + Refusal.WEBHOOK.advice();
+        String message =
+                "the API server refuses to patch nodemaintenances: " + sentence + ". " + Refusal.WEBHOOK.advice();
         assertEquals(List.of(EventReason.ApiServerRefuses.event(message, "1")), world.kubernetes.events());
     }
 
     private List<String> controllerEvents() {
-        return world.kubernetes.controllerEvents().keySet().stream().map(Kubernetes.Event::message).toList();
+        return world.kubernetes.controllerEvents().keySet().stream()
+                .map(Kubernetes.Event::message)
+                .toList();
     }
 
     private void drain() throws KubernetesException {
@@ -240,6 +264,7 @@ class RefusedWritesTest {
         DrainLoop drains = new DrainLoop(kubernetes, operator.memory(), settings, world.clock());
         List<Machine> machines = List.of(new Machine(NODE, true, Set.of(), Optional.empty(), Set.of()));
         drains.see(machines);
-        drains.reconcile(InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-4"), Set.of()), machines);
+        drains.reconcile(
+                InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-4"), Set.of()), machines);
     }
 }

@@ -44,9 +44,14 @@ final class ReleasedDrain {
 
     private final World world = new World(
             new Topology(
-                    List.of(List.of("cache-0", "cache-4"), List.of("cache-1", "cache-3"), List.of("cache-2", "cache-5")),
+                    List.of(
+                            List.of("cache-0", "cache-4"),
+                            List.of("cache-1", "cache-3"),
+                            List.of("cache-2", "cache-5")),
                     List.of(),
-                    Map.of("cache-0", NODE, "cache-5", NODE, "cache-1", "n2", "cache-4", "n2", "cache-2", "n3", "cache-3", "n3"),
+                    Map.of(
+                            "cache-0", NODE, "cache-5", NODE, "cache-1", "n2", "cache-4", "n2", "cache-2", "n3",
+                            "cache-3", "n3"),
                     Map.of()),
             Flavour.VALKEY_9,
             Timing.PROMPT);
@@ -94,7 +99,11 @@ final class ReleasedDrain {
             world.pods.moveTo(pod, machine);
             world.cluster.tick(20);
         }
-        PodReader.read(new PodBuilder().withMetadata(metadata).withNewSpec().endSpec().build())
+        PodReader.read(new PodBuilder()
+                        .withMetadata(metadata)
+                        .withNewSpec()
+                        .endSpec()
+                        .build())
                 .mark()
                 .ifPresent(mark -> world.pods.mark(pod, mark));
     }
@@ -105,7 +114,10 @@ final class ReleasedDrain {
                 .map(line -> line.split(" "))
                 .collect(Collectors.toMap(words -> words[0], words -> words[3]));
         for (String pod : world.topology.pods()) {
-            String primary = world.cluster.primaryOf(pod).map(p -> world.cluster.id(p).value()).orElse("-");
+            String primary = world.cluster
+                    .primaryOf(pod)
+                    .map(p -> world.cluster.id(p).value())
+                    .orElse("-");
             assertEquals(stored.get(world.cluster.id(pod).value()), primary, pod);
         }
     }
@@ -117,7 +129,10 @@ final class ReleasedDrain {
         DrainLoop drains = new DrainLoop(world.kubernetes, operator.memory(), settings, world.clock());
         List<Machine> machines = List.of(new Machine(NODE, false, Set.of(), Optional.empty(), Set.of()));
         drains.see(machines);
-        drains.reconcile(InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(Set.copyOf(world.topology.pods()), Set.of()), machines);
+        drains.reconcile(
+                InMemoryKubernetes.NAMESPACE,
+                new DrainLoop.Asking(Set.copyOf(world.topology.pods()), Set.of()),
+                machines);
     }
 
     private static <T> List<T> items(String list, Class<T> kind) {

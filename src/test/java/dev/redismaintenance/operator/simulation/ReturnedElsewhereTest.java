@@ -62,7 +62,9 @@ class ReturnedElsewhereTest {
 
     private void start(Topology topology, Flavour flavour) {
         world = new World(topology, flavour, Timing.PROMPT).watchedBy((resource, decision) -> {
-            if (decision instanceof Decision.Act act && act.step() instanceof Step.Handover && act.reason() == Reason.RestoringShards) {
+            if (decision instanceof Decision.Act act
+                    && act.step() instanceof Step.Handover
+                    && act.reason() == Reason.RestoringShards) {
                 failovers.add(act.message());
             }
         });
@@ -91,7 +93,9 @@ class ReturnedElsewhereTest {
     }
 
     private List<String> primaries() {
-        return world.topology.pods().stream().filter(pod -> !world.cluster.slots(pod).isEmpty()).toList();
+        return world.topology.pods().stream()
+                .filter(pod -> !world.cluster.slots(pod).isEmpty())
+                .toList();
     }
 
     private void assertNoWarning() {
@@ -102,7 +106,8 @@ class ReturnedElsewhereTest {
     /** Returns what the metric shows after a check by a new process. */
     private Map<String, Set<String>> workersAtRisk() {
         Map<String, Set<String>> shown = new HashMap<>();
-        ClusterOverview overview = new ClusterOverview(world.kubernetes, new Knife(world.cluster, new CallCounter(0)), Runnable::run);
+        ClusterOverview overview =
+                new ClusterOverview(world.kubernetes, new Knife(world.cluster, new CallCounter(0)), Runnable::run);
         PlacementMonitor monitor = new PlacementMonitor(world.kubernetes, overview, shown::putAll);
         monitor.check();
         monitor.report();
@@ -118,8 +123,11 @@ class ReturnedElsewhereTest {
         String status = switchOff();
         assertEquals(List.of("cache-0", "cache-1", "cache-5"), primaries());
         assertEquals(2, failovers.size(), failovers::toString);
-        assertTrue(status.contains("the roles differ so that no Kubernetes Node has too many primaries: pod cache-0 now runs on Kubernetes "
-                + "Node worker-2 instead of worker-0. With the recorded roles, Kubernetes Node worker-2 has 2 of 3 primaries"), status);
+        assertTrue(
+                status.contains(
+                        "the roles differ so that no Kubernetes Node has too many primaries: pod cache-0 now runs on Kubernetes "
+                                + "Node worker-2 instead of worker-0. With the recorded roles, Kubernetes Node worker-2 has 2 of 3 primaries"),
+                status);
         assertNoWarning();
         int writes = world.kubernetes.writes();
         turns(world, operator, 30);
@@ -174,7 +182,9 @@ class ReturnedElsewhereTest {
         drainTo("cache-0", "worker-4");
         switchOff();
         assertEquals(RECORDED, primaries());
-        assertEquals("True AsRecorded", world.condition("patch", ConditionType.Restored).orElseThrow());
+        assertEquals(
+                "True AsRecorded",
+                world.condition("patch", ConditionType.Restored).orElseThrow());
         assertNoWarning();
     }
 
@@ -252,7 +262,8 @@ class ReturnedElsewhereTest {
         assertEquals(List.of(), world.kubernetes.names());
         assertTrue(keepsMajority(primaries()), primaries()::toString);
         assertEquals(curable ? 0 : 1, world.kubernetes.controllerEvents().size());
-        assertEquals(curable ? Map.of() : Map.of(NAMESPACE, Set.of("cache-0", "cache-3")), world.kubernetes.podsAtRisk());
+        assertEquals(
+                curable ? Map.of() : Map.of(NAMESPACE, Set.of("cache-0", "cache-3")), world.kubernetes.podsAtRisk());
     }
 
     @Test
@@ -273,13 +284,20 @@ class ReturnedElsewhereTest {
         start(topology, Flavour.values()[random.nextInt(Flavour.values().length)]);
         IntStream.range(0, workers).forEach(i -> world.pods.scheduler().add("worker-" + i));
         enter(world, operator);
-        for (String pod : topology.pods().stream().filter(p -> world.pods.machineOf(p).equals(NODE)).toList()) {
+        for (String pod : topology.pods().stream()
+                .filter(p -> world.pods.machineOf(p).equals(NODE))
+                .toList()) {
             drainTo(pod, "worker-" + (1 + random.nextInt(2)));
         }
         leave(world, operator);
         assertEquals(anyRolesKeepMajority(List.of()), keepsMajority(primaries()), world.cluster::placement);
-        boolean copies = topology.shards().stream().allMatch(shard -> shard.stream().map(world.pods::machineOf).distinct().count() > 1);
-        assertEquals(copies && keepsMajority(primaries()), world.kubernetes.controllerEvents().isEmpty(), world.cluster::placement);
+        boolean copies = topology.shards().stream()
+                .allMatch(shard ->
+                        shard.stream().map(world.pods::machineOf).distinct().count() > 1);
+        assertEquals(
+                copies && keepsMajority(primaries()),
+                world.kubernetes.controllerEvents().isEmpty(),
+                world.cluster::placement);
     }
 
     private boolean anyRolesKeepMajority(List<String> chosen) {
@@ -287,7 +305,8 @@ class ReturnedElsewhereTest {
         return chosen.size() == shards.size()
                 ? keepsMajority(chosen)
                 : shards.get(chosen.size()).stream()
-                        .anyMatch(pod -> anyRolesKeepMajority(Stream.concat(chosen.stream(), Stream.of(pod)).toList()));
+                        .anyMatch(pod -> anyRolesKeepMajority(
+                                Stream.concat(chosen.stream(), Stream.of(pod)).toList()));
     }
 
     private boolean keepsMajority(List<String> primaries) {
@@ -301,16 +320,20 @@ class ReturnedElsewhereTest {
         drainTo("cache-5", "worker-2");
         leave(world, operator);
         assertEquals(RECORDED, primaries());
-        Kubernetes.Event event = world.kubernetes.controllerEvents().keySet().iterator().next();
+        Kubernetes.Event event =
+                world.kubernetes.controllerEvents().keySet().iterator().next();
         assertEquals(Map.of(event, "cache-5"), world.kubernetes.controllerEvents());
         assertTrue(event.warning());
         assertEquals("PlacementAtRisk", event.reason());
-        assertTrue(event.message().contains("Kubernetes Node worker-2 has all copies of a shard (cache-2, cache-5)"), event.message());
+        assertTrue(
+                event.message().contains("Kubernetes Node worker-2 has all copies of a shard (cache-2, cache-5)"),
+                event.message());
         assertEquals(Map.of(NAMESPACE, Set.of("worker-2")), workersAtRisk());
 
         world.pods.moveTo("cache-5", "worker-2");
         turns(world, operator, 15);
-        assertEquals(Map.of(NAMESPACE, Set.of("worker-2")), workersAtRisk(), "a pod that was recreated in the same place");
+        assertEquals(
+                Map.of(NAMESPACE, Set.of("worker-2")), workersAtRisk(), "a pod that was recreated in the same place");
         assertEquals(Set.of("cache-2", "cache-5"), world.kubernetes.podsAtRisk().get(NAMESPACE));
 
         world.pods.moveTo("cache-5", NODE);
@@ -363,8 +386,12 @@ class ReturnedElsewhereTest {
         inMaintenance(THREE_WORKERS);
         drainTo("cache-5", "worker-2");
         Set<String> refused = Set.of("controllerEvent", "sayAtRisk");
-        leave(world, world.operator(
-                new CallCounter(0), FaultyKubernetes.of(world.kubernetes, call -> refused.contains(call) ? Fault.FORBIDDEN : Fault.NONE)));
+        leave(
+                world,
+                world.operator(
+                        new CallCounter(0),
+                        FaultyKubernetes.of(
+                                world.kubernetes, call -> refused.contains(call) ? Fault.FORBIDDEN : Fault.NONE)));
         assertNoWarning();
     }
 
@@ -377,7 +404,12 @@ class ReturnedElsewhereTest {
         String status = switchOff();
         assertEquals(
                 List.of("cache-1", "cache-2"),
-                Stream.of("cache-4", "cache-5").flatMap(p -> world.cluster.primaryOf(p).stream()).toList());
-        assertEquals("True AsRecorded", world.condition("patch", ConditionType.Restored).orElseThrow(), status);
+                Stream.of("cache-4", "cache-5")
+                        .flatMap(p -> world.cluster.primaryOf(p).stream())
+                        .toList());
+        assertEquals(
+                "True AsRecorded",
+                world.condition("patch", ConditionType.Restored).orElseThrow(),
+                status);
     }
 }

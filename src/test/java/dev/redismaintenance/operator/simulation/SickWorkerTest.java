@@ -46,7 +46,8 @@ class SickWorkerTest {
     private final Map<String, String> settings = world.settings();
 
     @Test
-    void a_crashing_replica_is_released_and_the_primary_beside_it_is_handed_over_and_restored_while_the_replica_stays_down() {
+    void
+            a_crashing_replica_is_released_and_the_primary_beside_it_is_handed_over_and_restored_while_the_replica_stays_down() {
         fail(REPLICA);
 
         MachineScene.enter(world, operator);
@@ -237,7 +238,9 @@ class SickWorkerTest {
                     .toList();
             drains.see(machines);
             drains.reconcile(
-                    InMemoryKubernetes.NAMESPACE, new DrainLoop.Asking(Set.copyOf(world.topology.pods()), Set.of()), machines);
+                    InMemoryKubernetes.NAMESPACE,
+                    new DrainLoop.Asking(Set.copyOf(world.topology.pods()), Set.of()),
+                    machines);
             world.turn(operator);
         }
     }
@@ -251,7 +254,11 @@ class SickWorkerTest {
     }
 
     private boolean drainable(String pod) {
-        return world.pods.find(pod).flatMap(PodFacts::mark).filter(Mark::drainable).isPresent();
+        return world.pods
+                .find(pod)
+                .flatMap(PodFacts::mark)
+                .filter(Mark::drainable)
+                .isPresent();
     }
 
     private void assertNamedOnceWithoutConnectionAdvice(String pod) {

@@ -66,7 +66,9 @@ class TakeoverTest {
     }
 
     private long clientLists() {
-        return cluster.calls().stream().filter(call -> call.what().equals("usage")).count();
+        return cluster.calls().stream()
+                .filter(call -> call.what().equals("usage"))
+                .count();
     }
 
     @Test
@@ -74,7 +76,11 @@ class TakeoverTest {
         start(Topology.of(3, 1, 0));
         applicationUses("shop", "cache-0");
         world.kubernetes.apply(NAME, "cache-0", spec -> {});
-        assertRefused(Reason.NoEligibleTaker, "cache-3: lacks the user shop", "ACL SETUSER on cache-3", "cache-1 lacks the user shop");
+        assertRefused(
+                Reason.NoEligibleTaker,
+                "cache-3: lacks the user shop",
+                "ACL SETUSER on cache-3",
+                "cache-1 lacks the user shop");
         assertFalse(world.message(NAME).contains("Update"), world.message(NAME));
         assertEquals(List.of(), cluster.changes());
 
@@ -177,7 +183,8 @@ class TakeoverTest {
         enter();
         world.service("cache-0");
         world.kubernetes.delete(NAME);
-        assertRefused(Reason.CannotRestore, "cache-0 lacks the user shop", "ACL SETUSER on cache-0", "skipShardsRestore");
+        assertRefused(
+                Reason.CannotRestore, "cache-0 lacks the user shop", "ACL SETUSER on cache-0", "skipShardsRestore");
         assertTrue(cluster.slots("cache-0").isEmpty());
 
         cluster.createUser("shop", "cache-0");

@@ -26,8 +26,14 @@ class UnreadableClusterTest {
     private static final String NAME = "patch";
     private static final String POD = "cache-0";
     private static final String CAUSE = "the cause as the client words it";
-    private static final List<String> CONCLUSIONS =
-            List.of("without an owner", "no owner", "--cluster fix", "no longer a member", "does not know the node", "Repair", "repair");
+    private static final List<String> CONCLUSIONS = List.of(
+            "without an owner",
+            "no owner",
+            "--cluster fix",
+            "no longer a member",
+            "does not know the node",
+            "Repair",
+            "repair");
 
     private final World world = new World(Topology.of(3, 1, 0).onMachine(NODE, POD, "cache-4"));
     private final MaintenanceLoop operator = world.operator();
@@ -43,7 +49,8 @@ class UnreadableClusterTest {
     static Stream<Arguments> causes() {
         return Stream.of(Moment.values())
                 .flatMap(moment -> Stream.of(Kind.AuthenticationFailed, Kind.TlsMismatch, Kind.Unreachable)
-                        .flatMap(kind -> Stream.of(Arguments.of(moment, kind, false), Arguments.of(moment, kind, true))));
+                        .flatMap(kind ->
+                                Stream.of(Arguments.of(moment, kind, false), Arguments.of(moment, kind, true))));
     }
 
     @ParameterizedTest

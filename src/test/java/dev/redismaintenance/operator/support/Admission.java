@@ -28,8 +28,13 @@ public final class Admission implements AutoCloseable {
     public void quota(String resource, int used, int limit) {
         Map<String, Quantity> hard = Map.of(resource, new Quantity(String.valueOf(limit)));
         ResourceQuota quota = new ResourceQuotaBuilder()
-                .withNewMetadata().withNamespace(ground.namespace).withName("objects").endMetadata()
-                .withNewSpec().withHard(hard).endSpec()
+                .withNewMetadata()
+                .withNamespace(ground.namespace)
+                .withName("objects")
+                .endMetadata()
+                .withNewSpec()
+                .withHard(hard)
+                .endSpec()
                 .build();
         ResourceQuota stored = ground.client.resource(quota).serverSideApply();
         stored.setStatus(new ResourceQuotaStatusBuilder()
@@ -75,14 +80,20 @@ public final class Admission implements AutoCloseable {
     }
 
     private String onlyTheOperator() {
-        return "{ name: operator, expression: \"request.userInfo.username.startsWith('system:serviceaccount:" + ground.namespace + ":')\" }";
+        return "{ name: operator, expression: \"request.userInfo.username.startsWith('system:serviceaccount:"
+                + ground.namespace + ":')\" }";
     }
 
     /** Returns when the API server refuses a ConfigMap without labels for that cause. */
     private void install(String yaml) {
         KubernetesClient account = ApiWrites.withoutRetries(ground.account());
         installed.addAll(ground.client.resourceList(yaml).create());
-        var probe = new ConfigMapBuilder().withNewMetadata().withNamespace(ground.namespace).withName("probe").endMetadata().build();
+        var probe = new ConfigMapBuilder()
+                .withNewMetadata()
+                .withNamespace(ground.namespace)
+                .withName("probe")
+                .endMetadata()
+                .build();
         Awaitility.await("admission is in force").atMost(Duration.ofSeconds(30)).until(() -> {
             try {
                 account.resource(probe).dryRun().create();

@@ -40,8 +40,21 @@ public final class DenyingWebhook implements AutoCloseable {
     public DenyingWebhook(Path directory) throws IOException, InterruptedException, GeneralSecurityException {
         Path file = directory.resolve("webhook.p12");
         Process keytool = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-keystore", file.toString(),
-                        "-storepass", PASSWORD, "-alias", "webhook", "-keyalg", "EC", "-dname", "CN=webhook", "-ext", "san=ip:" + HOST)
+                        Path.of(System.getProperty("java.home"), "bin", "keytool")
+                                .toString(),
+                        "-genkeypair",
+                        "-keystore",
+                        file.toString(),
+                        "-storepass",
+                        PASSWORD,
+                        "-alias",
+                        "webhook",
+                        "-keyalg",
+                        "EC",
+                        "-dname",
+                        "CN=webhook",
+                        "-ext",
+                        "san=ip:" + HOST)
                 .redirectErrorStream(true)
                 .start();
         String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -49,7 +62,8 @@ public final class DenyingWebhook implements AutoCloseable {
             throw new IllegalStateException(output);
         }
         KeyStore keys = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
-        certificate = Certificates.pem("CERTIFICATE", keys.getCertificate("webhook").getEncoded());
+        certificate =
+                Certificates.pem("CERTIFICATE", keys.getCertificate("webhook").getEncoded());
         KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         managers.init(keys, PASSWORD.toCharArray());
         SSLContext tls = SSLContext.getInstance("TLS");
@@ -83,11 +97,18 @@ public final class DenyingWebhook implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         requests.incrementAndGet();
-        JsonNode review = Serialization.unmarshal(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8), JsonNode.class);
+        JsonNode review = Serialization.unmarshal(
+                new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8), JsonNode.class);
         if (behaviour == Behaviour.DENIES) {
             Map<String, Object> response = Map.of(
-                    "uid", review.path("request").path("uid").asText(), "allowed", false, "status", Map.of("code", code, "message", MESSAGE));
-            byte[] body = Serialization.asJson(Map.of("apiVersion", "admission.k8s.io/v1", "kind", "AdmissionReview", "response", response))
+                    "uid",
+                    review.path("request").path("uid").asText(),
+                    "allowed",
+                    false,
+                    "status",
+                    Map.of("code", code, "message", MESSAGE));
+            byte[] body = Serialization.asJson(Map.of(
+                            "apiVersion", "admission.k8s.io/v1", "kind", "AdmissionReview", "response", response))
                     .getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().add("Content-Type", "application/json");
             exchange.sendResponseHeaders(200, body.length);

@@ -62,7 +62,8 @@ class MismatchesTest {
         "client-output-buffer-limit, normal 0 0 0 slave 1 1 1 pubsub 0 0 0, normal 0 0 0 slave 1 1 1 pubsub 9 9 9, true",
         "client-output-buffer-limit, normal 0 0 0 slave 1 1 1 pubsub 0 0 0, normal 0 0 0 replica 2 2 2 pubsub 0 0 0, false"
     })
-    void a_setting_is_named_only_if_clients_would_notice_and_is_no_obstacle(String name, String primary, String replica, boolean named) {
+    void a_setting_is_named_only_if_clients_would_notice_and_is_no_obstacle(
+            String name, String primary, String replica, boolean named) {
         set(name, primary, replica);
         assertEquals(named, remarks().contains("cache-3 has " + name), remarks());
         assertEquals(Optional.empty(), Mismatches.obstacle(member("cache-0"), member("cache-3")));
@@ -94,7 +95,10 @@ class MismatchesTest {
     @Test
     void a_missing_user_is_an_obstacle_while_the_clients_cannot_be_listed() {
         story.cluster().createUser("shop", "cache-0");
-        Profile unread = member("cache-0").profile().orElseThrow().with(new Usage(Set.of("shop"), Set.of(), Optional.of("timeout")));
+        Profile unread = member("cache-0")
+                .profile()
+                .orElseThrow()
+                .with(new Usage(Set.of("shop"), Set.of(), Optional.of("timeout")));
         String why = Mismatches.obstacle(primaryWith(unread), member("cache-3")).orElseThrow();
         assertTrue(why.contains("which may be in use on cache-0 (timeout)"), why);
     }
@@ -117,7 +121,9 @@ class MismatchesTest {
     void a_user_for_replication_that_the_new_primary_lacks_is_named() {
         set("masterauth", "secret", "secret");
         set(Setting.PRIMARY_USER, "replication", "");
-        assertTrue(remarks().contains("cache-0 cannot replicate cache-3, which lacks the user in its masteruser"), remarks());
+        assertTrue(
+                remarks().contains("cache-0 cannot replicate cache-3, which lacks the user in its masteruser"),
+                remarks());
         story.cluster().createUser("replication", "cache-3");
         assertEquals("", remarks());
     }

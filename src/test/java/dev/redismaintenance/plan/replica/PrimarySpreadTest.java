@@ -65,7 +65,9 @@ class PrimarySpreadTest {
             List<Member> shard = shardOf.get(to.id());
             assertEquals(shard.get(0), next.get().from());
             Collections.swap(shard, 0, shard.indexOf(to));
-            assertTrue(2 * primaries().stream().filter(to::onMachineOf).count() < shards.size(), "the new primary's worker is overloaded");
+            assertTrue(
+                    2 * primaries().stream().filter(to::onMachineOf).count() < shards.size(),
+                    "the new primary's worker is overloaded");
         }
         throw new AssertionError("the failovers do not end");
     }
@@ -85,7 +87,10 @@ class PrimarySpreadTest {
     }
 
     private static boolean isSafe(List<Member> primaries) {
-        return primaries.stream().collect(Collectors.groupingBy(Member::machine, Collectors.counting())).values().stream()
+        return primaries.stream()
+                .collect(Collectors.groupingBy(Member::machine, Collectors.counting()))
+                .values()
+                .stream()
                 .allMatch(lost -> 2 * (primaries.size() - lost) > primaries.size());
     }
 
@@ -101,11 +106,36 @@ class PrimarySpreadTest {
         List<Member> shard = new ArrayList<>();
         for (int worker : workers) {
             int number = shards.size() * 10 + shard.size();
-            PodFacts pod = new PodFacts("cache-" + number, "", Optional.empty(), Optional.of("worker-" + worker), Optional.empty(), false,
-                    true, true, false, List.of(), Optional.empty(), 0, Optional.empty(), InServiceGate.NOT_DECLARED, Reach.UNKNOWN,
+            PodFacts pod = new PodFacts(
+                    "cache-" + number,
+                    "",
+                    Optional.empty(),
+                    Optional.of("worker-" + worker),
+                    Optional.empty(),
+                    false,
+                    true,
+                    true,
+                    false,
+                    List.of(),
+                    Optional.empty(),
+                    0,
+                    Optional.empty(),
+                    InServiceGate.NOT_DECLARED,
+                    Reach.UNKNOWN,
                     Optional.empty());
-            Member node = new Member(new NodeId("%040x".formatted(number)), new Address("127.0.0.1", 6379), Role.PRIMARY, Optional.empty(),
-                    SlotRanges.NONE, 0, false, true, false, Optional.of(pod), Optional.empty(), Optional.empty());
+            Member node = new Member(
+                    new NodeId("%040x".formatted(number)),
+                    new Address("127.0.0.1", 6379),
+                    Role.PRIMARY,
+                    Optional.empty(),
+                    SlotRanges.NONE,
+                    0,
+                    false,
+                    true,
+                    false,
+                    Optional.of(pod),
+                    Optional.empty(),
+                    Optional.empty());
             shard.add(node);
             shardOf.put(node.id(), shard);
         }

@@ -30,7 +30,8 @@ class FunctionsBackTest {
 
     private static Story withLibraries(Topology topology, Flavour flavour, String target, String... primaries) {
         Story story = Story.of(topology, flavour, Timing.PROMPT, target);
-        Stream.of(primaries).forEach(pod -> BOTH.keySet().forEach(name -> story.cluster().loadLibrary(pod, name)));
+        Stream.of(primaries)
+                .forEach(pod -> BOTH.keySet().forEach(name -> story.cluster().loadLibrary(pod, name)));
         return story;
     }
 
@@ -60,7 +61,8 @@ class FunctionsBackTest {
         Story story = backAsReplica(Flavour.VALKEY_9).off().stopsBefore(Step.CopyFunctions.class);
         story.cluster().loadLibrary("cache-0", "sums", "newer code");
         story.leaves();
-        assertEquals(Map.of("carts", "code", "sums", "newer code"), story.cluster().libraries("cache-0"));
+        assertEquals(
+                Map.of("carts", "code", "sums", "newer code"), story.cluster().libraries("cache-0"));
     }
 
     @Test
@@ -73,7 +75,9 @@ class FunctionsBackTest {
     void without_the_permission_to_restore_them_they_are_not_deleted() {
         Story story = backAsReplica(Flavour.VALKEY_9);
         story.cluster().deny("cache-0", "function|load");
-        story.off().isRefused(Reason.CannotRestore, "deletes its function libraries", "+function|load", "skipShardsRestore");
+        story.off()
+                .isRefused(
+                        Reason.CannotRestore, "deletes its function libraries", "+function|load", "skipShardsRestore");
         assertEquals(BOTH, story.cluster().libraries("cache-0"));
         story.cluster().allowAll("cache-0");
         assertEquals(BOTH, story.leaves().cluster().libraries("cache-0"));
@@ -100,7 +104,8 @@ class FunctionsBackTest {
     void a_spare_with_a_library_that_the_shard_lacks_is_not_lent(String name, String code) {
         Story story = withSpare("cache-0");
         story.cluster().loadLibrary("cache-3", name, code);
-        story.isRefused(Reason.NoEligibleReplica, "cache-3 has function libraries", "(" + name + ")").nothingChanged();
+        story.isRefused(Reason.NoEligibleReplica, "cache-3 has function libraries", "(" + name + ")")
+                .nothingChanged();
     }
 
     @ParameterizedTest
@@ -108,21 +113,28 @@ class FunctionsBackTest {
     void a_spare_whose_libraries_could_not_be_restored_is_not_lent(String permission) {
         Story story = withSpare("cache-0", "cache-3");
         story.cluster().deny("cache-3", permission);
-        story.isRefused(Reason.NoEligibleReplica, "cache-3 would lose its function libraries", "+" + permission).nothingChanged();
+        story.isRefused(Reason.NoEligibleReplica, "cache-3 would lose its function libraries", "+" + permission)
+                .nothingChanged();
     }
 
     @Test
     void the_dry_run_foresees_the_copy() {
         Story story = backAsReplica(Flavour.VALKEY_9).off().stopsBefore(Step.LetGo.class);
-        Rehearsal rehearsal = Rehearsal.of(story.situation(), story.maintenance().request(), false);
-        assertEquals(1, rehearsal.steps().stream().filter(step -> step.step() instanceof Step.CopyFunctions).count());
+        Rehearsal rehearsal =
+                Rehearsal.of(story.situation(), story.maintenance().request(), false);
+        assertEquals(
+                1,
+                rehearsal.steps().stream()
+                        .filter(step -> step.step() instanceof Step.CopyFunctions)
+                        .count());
         assertTrue(rehearsal.end() instanceof Decision.Done, rehearsal.end()::toString);
     }
 
     @Test
     void the_libraries_of_a_spare_are_recorded_with_its_loan_and_older_records_are_read() {
         NodeId spare = new NodeId("a".repeat(40));
-        List<Loan> loans = List.of(new Loan(spare, Optional.empty(), List.of("carts", "sums_2")), new Loan(spare, Optional.of(spare)));
+        List<Loan> loans = List.of(
+                new Loan(spare, Optional.empty(), List.of("carts", "sums_2")), new Loan(spare, Optional.of(spare)));
         assertEquals(loans, LoansText.read(LoansText.write(loans)));
         assertEquals(List.of(new Loan(spare, Optional.empty())), LoansText.read(spare + "="));
     }

@@ -24,7 +24,8 @@ record RollingResult(
 
     /** The operator may choose other roles after pods have moved, so that the cluster can still lose any worker. */
     private boolean rolesChosen() {
-        return after.survivesAnyMachine() && after.backFrom(before) < after.machines().size();
+        return after.survivesAnyMachine()
+                && after.backFrom(before) < after.machines().size();
     }
 
     /** A plain drain is only measured, so it always passes. */

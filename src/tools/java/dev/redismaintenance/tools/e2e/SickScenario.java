@@ -63,14 +63,18 @@ final class SickScenario {
                 .findFirst()
                 .orElseThrow();
         Cli.say("# the AOF manifest of %s is damaged, and its server stops", replica);
-        shell(replica, "echo damaged > /data/appendonlydir/appendonly.aof.manifest; (sleep 1; kill 1) >/dev/null 2>&1 &");
+        shell(
+                replica,
+                "echo damaged > /data/appendonlydir/appendonly.aof.manifest; (sleep 1; kill 1) >/dev/null 2>&1 &");
         awaitFailed(1);
         Set<String> before = primaries();
         TrafficPod traffic = TrafficPod.start(options, cache.client());
         traffic.awaitWrites(500);
         Drain first = drainAndUncordon(machine);
         Waiting.untilNothing(
-                "a worker for " + replica, Drain.LONG, () -> workerOf(replica).isPresent() ? Optional.empty() : Optional.of("none"));
+                "a worker for " + replica,
+                Drain.LONG,
+                () -> workerOf(replica).isPresent() ? Optional.empty() : Optional.of("none"));
         Drain second = drainAndUncordon(workerOf(replica).orElseThrow());
         traffic.awaitWrites(500);
         return new SickResult(
@@ -121,12 +125,20 @@ final class SickScenario {
     /** Only a kubelet confirms that a pod has stopped. Without one, the drain waits until Kubernetes is told that the Node is off. */
     private Course drainWithoutKubelet() {
         CompletableFuture<Drain> drain = CompletableFuture.supplyAsync(() -> Drain.of(machine, Drain.LONG));
-        Waiting.untilNothing("the evictions", Drain.LONG, () -> cache.servers().on(machine).stream()
-                .filter(pod -> !evicted(pod))
-                .findFirst()
-                .map(pod -> name(pod) + " is not evicted: " + maintenances()));
+        Waiting.untilNothing(
+                "the evictions",
+                Drain.LONG,
+                () -> cache.servers().on(machine).stream()
+                        .filter(pod -> !evicted(pod))
+                        .findFirst()
+                        .map(pod -> name(pod) + " is not evicted: " + maintenances()));
         Kube.typedWithErrors(
-                "drain", machine, "--ignore-daemonsets", "--delete-emptydir-data", "--skip-wait-for-delete-timeout=1", "--timeout=120s");
+                "drain",
+                machine,
+                "--ignore-daemonsets",
+                "--delete-emptydir-data",
+                "--skip-wait-for-delete-timeout=1",
+                "--timeout=120s");
         boolean waited = !drain.isDone();
         Kube.typed("taint", "node", machine, OUT_OF_SERVICE + "=nodeshutdown:NoExecute");
         Drain result = drain.join();
@@ -138,7 +150,8 @@ final class SickScenario {
     /** Kubernetes also deletes the pods of an unreachable Node by itself, after five minutes. That is no eviction by the drain. */
     private static boolean evicted(Pod pod) {
         return pod.getMetadata().getDeletionTimestamp() != null
-                && pod.getStatus().getConditions().stream().anyMatch(c -> "EvictionByEvictionAPI".equals(c.getReason()));
+                && pod.getStatus().getConditions().stream()
+                        .anyMatch(c -> "EvictionByEvictionAPI".equals(c.getReason()));
     }
 
     private void uncordon(String worker) {
@@ -160,7 +173,9 @@ final class SickScenario {
 
     private void awaitFailed(int servers) {
         Waiting.untilNothing("the failure of " + servers + " servers, and any failover", Duration.ofMinutes(2), () -> {
-            List<String[]> failed = nodes().stream().filter(fields -> fields[2].endsWith(",fail")).toList();
+            List<String[]> failed = nodes().stream()
+                    .filter(fields -> fields[2].endsWith(",fail"))
+                    .toList();
             return failed.size() == servers && failed.stream().noneMatch(SickScenario::ownsSlots)
                     ? Optional.empty()
                     : Optional.of(failed.size() + " have failed");
@@ -169,7 +184,10 @@ final class SickScenario {
 
     /** Returns the IDs of the nodes that own slots. */
     private Set<String> primaries() {
-        return nodes().stream().filter(SickScenario::ownsSlots).map(fields -> fields[0]).collect(Collectors.toSet());
+        return nodes().stream()
+                .filter(SickScenario::ownsSlots)
+                .map(fields -> fields[0])
+                .collect(Collectors.toSet());
     }
 
     private static boolean ownsSlots(String[] fields) {
@@ -179,8 +197,10 @@ final class SickScenario {
     /** Returns the fields of {@code CLUSTER NODES}, from a ready server on another worker. */
     private List<String[]> nodes() {
         Pod witness = cache.servers().pods().stream()
-                .filter(pod -> !machine.equals(pod.getSpec().getNodeName()) && pod.getMetadata().getDeletionTimestamp() == null)
-                .filter(pod -> pod.getStatus().getContainerStatuses().stream().anyMatch(c -> Boolean.TRUE.equals(c.getReady())))
+                .filter(pod -> !machine.equals(pod.getSpec().getNodeName())
+                        && pod.getMetadata().getDeletionTimestamp() == null)
+                .filter(pod -> pod.getStatus().getContainerStatuses().stream()
+                        .anyMatch(c -> Boolean.TRUE.equals(c.getReady())))
                 .findFirst()
                 .orElseThrow();
         return shell(name(witness), "valkey-cli cluster nodes")

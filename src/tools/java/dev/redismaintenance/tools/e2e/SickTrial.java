@@ -26,7 +26,8 @@ record SickTrial(Fault fault, Way way) {
         return Stream.of(Fault.values())
                 .filter(fault -> options.stories().contains(ScenarioKind.SICK))
                 .filter(fault -> fault != Fault.NO_POWER || options.power().isPresent())
-                .flatMap(fault -> options.ways().stream().filter(way -> way != Way.OURS).map(way -> new SickTrial(fault, way)))
+                .flatMap(fault ->
+                        options.ways().stream().filter(way -> way != Way.OURS).map(way -> new SickTrial(fault, way)))
                 .toList();
     }
 

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 /** A quota and an admission policy stand in the way of the maintenance of a worker with two pods, on real servers. */
 class AdmissionIT {
     private static final String NAME = "worker";
-    private static final ExtraMetadata TEAM = new ExtraMetadata(Map.of("team", "caches"), Map.of("example.com/contact", "a@example.com"));
+    private static final ExtraMetadata TEAM =
+            new ExtraMetadata(Map.of("team", "caches"), Map.of("example.com/contact", "a@example.com"));
 
     @Test
     void the_worker_stays_schedulable_until_the_quota_has_room_for_both_snapshots() {
@@ -39,7 +40,8 @@ class AdmissionIT {
 
             scene.edit(NAME, spec -> spec.setDryRun(false));
             awaitRefusal(scene, "the API server refuses to create configmaps: configmaps \"maintenance-cache-");
-            assertTrue(message(scene).endsWith("limited: configmaps=3. Raise that ResourceQuota, or delete objects that it counts"));
+            assertTrue(message(scene)
+                    .endsWith("limited: configmaps=3. Raise that ResourceQuota, or delete objects that it counts"));
 
             admission.quota("configmaps", 3, 4);
             awaitRefusal(scene, "ResourceQuota objects has too little room for the snapshots");
@@ -64,7 +66,10 @@ class AdmissionIT {
                 CordonTape cordon = new CordonTape(scene.ground.client, worker(scene))) {
             Ground ground = scene.ground;
             admission.policy(
-                    "[CREATE]", "has(object.metadata.labels) && 'team' in object.metadata.labels", "Invalid", "the label team is required");
+                    "[CREATE]",
+                    "has(object.metadata.labels) && 'team' in object.metadata.labels",
+                    "Invalid",
+                    "the label team is required");
             scene.maintenances.on(NAME, null, spec -> spec.setNodeName(worker(scene)));
             awaitRefusal(scene, "the API server refuses to create ");
             assertTrue(message(scene).contains("denied request: the label team is required"), message(scene));
@@ -73,12 +78,21 @@ class AdmissionIT {
             scene.stopOperator();
 
             KubernetesClient account = ground.account();
-            try (RunningOperator operator =
-                    new RunningOperator(account, ground.namespace, plain -> new Fabric8Kubernetes(account, TEAM), s -> s, Scene.QUICK)) {
+            try (RunningOperator operator = new RunningOperator(
+                    account, ground.namespace, plain -> new Fabric8Kubernetes(account, TEAM), s -> s, Scene.QUICK)) {
                 scene.maintenances.awaitReady(NAME, Reason.InMaintenance);
                 assertExtra(scene.maintenances.snapshots());
-                assertExtra(ground.client.leases().inNamespace(ground.namespace).list().getItems());
-                assertExtra(ground.client.v1().events().inNamespace(ground.namespace).list().getItems());
+                assertExtra(ground.client
+                        .leases()
+                        .inNamespace(ground.namespace)
+                        .list()
+                        .getItems());
+                assertExtra(ground.client
+                        .v1()
+                        .events()
+                        .inNamespace(ground.namespace)
+                        .list()
+                        .getItems());
                 assertExtra(List.of(scene.maintenances.get(NAME + "-cache-0").orElseThrow()));
                 scene.maintenances.delete(NAME);
                 scene.maintenances.awaitGone(NAME);
@@ -91,21 +105,38 @@ class AdmissionIT {
         assertFalse(objects.isEmpty());
         for (HasMetadata object : objects) {
             assertEquals("caches", object.getMetadata().getLabels().get("team"), object::toString);
-            assertEquals("a@example.com", object.getMetadata().getAnnotations().get("example.com/contact"), object::toString);
+            assertEquals(
+                    "a@example.com",
+                    object.getMetadata().getAnnotations().get("example.com/contact"),
+                    object::toString);
         }
     }
 
     private static String worker(Scene scene) {
-        return scene.ground.client.pods().inNamespace(scene.ground.namespace).withName("cache-0").get().getSpec().getNodeName();
+        return scene.ground
+                .client
+                .pods()
+                .inNamespace(scene.ground.namespace)
+                .withName("cache-0")
+                .get()
+                .getSpec()
+                .getNodeName();
     }
 
     private static String message(Scene scene) {
-        return scene.maintenances.condition(NAME, ConditionType.Ready).orElseThrow().getMessage();
+        return scene.maintenances
+                .condition(NAME, ConditionType.Ready)
+                .orElseThrow()
+                .getMessage();
     }
 
     private static void awaitRefusal(Scene scene, String beginning) {
-        scene.maintenances.await(NAME, beginning, resource -> ConditionList.find(resource, ConditionType.Stalled)
-                .filter(c -> c.getReason().equals(Reason.ApiServerRefuses.name()) && c.getMessage().startsWith(beginning))
-                .isPresent());
+        scene.maintenances.await(
+                NAME,
+                beginning,
+                resource -> ConditionList.find(resource, ConditionType.Stalled)
+                        .filter(c -> c.getReason().equals(Reason.ApiServerRefuses.name())
+                                && c.getMessage().startsWith(beginning))
+                        .isPresent());
     }
 }

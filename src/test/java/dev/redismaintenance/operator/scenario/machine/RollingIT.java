@@ -133,7 +133,9 @@ class RollingIT {
 
     private static long workersOfPrimaries(Ground ground, RedisCluster cluster, Placement placement) {
         return ground.client.pods().inNamespace(ground.namespace).list().getItems().stream()
-                .filter(pod -> placement.of(cluster.nodeId(pod.getMetadata().getName())).primary())
+                .filter(pod -> placement
+                        .of(cluster.nodeId(pod.getMetadata().getName()))
+                        .primary())
                 .map(pod -> pod.getSpec().getNodeName())
                 .distinct()
                 .count();

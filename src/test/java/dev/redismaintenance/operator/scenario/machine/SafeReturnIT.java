@@ -69,7 +69,8 @@ class SafeReturnIT {
     }
 
     @Test
-    void failovers_spread_the_primaries_and_the_remaining_risk_is_reported_across_a_restart_until_it_ends() throws Exception {
+    void failovers_spread_the_primaries_and_the_remaining_risk_is_reported_across_a_restart_until_it_ends()
+            throws Exception {
         assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
         try (OperatorProcess first = startOperator();
                 Traffic traffic = Traffic.on(cluster).opsPerSecond(200).start()) {
@@ -90,17 +91,30 @@ class SafeReturnIT {
         Placement placement = cluster.placement();
         assertEquals(
                 List.of("cache-0", "cache-4", "cache-5"),
-                cluster.pods().stream().filter(pod -> !placement.of(cluster.nodeId(pod)).slots().isEmpty()).toList());
-        List<Event> events = ground.client.v1().events().inNamespace(ground.namespace)
-                .withField("involvedObject.kind", "StatefulSet").list().getItems();
+                cluster.pods().stream()
+                        .filter(pod ->
+                                !placement.of(cluster.nodeId(pod)).slots().isEmpty())
+                        .toList());
+        List<Event> events = ground.client
+                .v1()
+                .events()
+                .inNamespace(ground.namespace)
+                .withField("involvedObject.kind", "StatefulSet")
+                .list()
+                .getItems();
         assertEquals(
                 List.of("Warning PlacementAtRisk cache"),
-                events.stream().map(e -> e.getType() + " " + e.getReason() + " " + e.getInvolvedObject().getName()).toList());
+                events.stream()
+                        .map(e -> e.getType() + " " + e.getReason() + " "
+                                + e.getInvolvedObject().getName())
+                        .toList());
         assertEquals(List.of("cache-0", "cache-3"), labelled());
 
         try (OperatorProcess second = startOperator()) {
-            awaitMetric(second, List.of(
-                    Metric.PLACEMENT_AT_RISK.text() + "{namespace=\"" + ground.namespace + "\",target=\"node/worker-2\"} 1.0"));
+            awaitMetric(
+                    second,
+                    List.of(Metric.PLACEMENT_AT_RISK.text() + "{namespace=\"" + ground.namespace
+                            + "\",target=\"node/worker-2\"} 1.0"));
             move("cache-3", "worker-1");
             awaitMetric(second, List.of());
             assertEquals(List.of(), labelled());
@@ -117,13 +131,21 @@ class SafeReturnIT {
                 spec.setEvictPods(EvictPods.Always);
             });
             maintenances.awaitReady("patch", Reason.InMaintenance);
-            Awaitility.await("the pods run elsewhere").atMost(BOUND).ignoreExceptions()
-                    .until(() -> cluster.isReady("cache-0") && cluster.isReady("cache-5") && podsOn("worker-1").isEmpty());
+            Awaitility.await("the pods run elsewhere")
+                    .atMost(BOUND)
+                    .ignoreExceptions()
+                    .until(() -> cluster.isReady("cache-0")
+                            && cluster.isReady("cache-5")
+                            && podsOn("worker-1").isEmpty());
 
             NonNamespaceOperation<NodeMaintenance, ?, Resource<NodeMaintenance>> resources =
                     ground.client.resources(NodeMaintenance.class).inNamespace(ground.namespace);
-            resources.withName("patch").withPropagationPolicy(DeletionPropagation.FOREGROUND).delete();
-            // the garbage collector deletes the dependents, and then its finalizer, because none of them blocks its owner
+            resources
+                    .withName("patch")
+                    .withPropagationPolicy(DeletionPropagation.FOREGROUND)
+                    .delete();
+            // the garbage collector deletes the dependents, and then its finalizer, because none of them blocks its
+            // owner
             List.of("patch-cache-0", "patch-cache-5").forEach(maintenances::delete);
             Ground.edit(resources.withName("patch"), owner -> {
                 assertTrue(owner.removeFinalizer("foregroundDeletion"));
@@ -142,7 +164,11 @@ class SafeReturnIT {
     }
 
     private void move(String name, String worker) {
-        Pod pod = ground.client.pods().inNamespace(ground.namespace).withName(name).get();
+        Pod pod = ground.client
+                .pods()
+                .inNamespace(ground.namespace)
+                .withName(name)
+                .get();
         cluster.deletePod(name);
         ground.client
                 .resource(PodController.owned(new PodBuilder()
@@ -161,11 +187,21 @@ class SafeReturnIT {
     }
 
     private List<String> podsOn(String worker) {
-        return names(ground.client.pods().inNamespace(ground.namespace).withField("spec.nodeName", worker).list().getItems());
+        return names(ground.client
+                .pods()
+                .inNamespace(ground.namespace)
+                .withField("spec.nodeName", worker)
+                .list()
+                .getItems());
     }
 
     private List<String> labelled() {
-        return names(ground.client.pods().inNamespace(ground.namespace).withLabel(AtRiskLabel.NAME).list().getItems());
+        return names(ground.client
+                .pods()
+                .inNamespace(ground.namespace)
+                .withLabel(AtRiskLabel.NAME)
+                .list()
+                .getItems());
     }
 
     private static List<String> names(List<Pod> pods) {
@@ -175,14 +211,20 @@ class SafeReturnIT {
     private void awaitMetric(OperatorProcess operator, List<String> lines) throws IOException, InterruptedException {
         assertTrue(operator.awaitStarted(), "the operator has ended");
         Awaitility.await("listening").atMost(BOUND).until(() -> operator.http().isPresent());
-        HttpRequest request = HttpRequest.newBuilder(operator.http().orElseThrow().resolve("/q/metrics"))
+        HttpRequest request = HttpRequest.newBuilder(
+                        operator.http().orElseThrow().resolve("/q/metrics"))
                 .header("Accept", "text/plain")
                 .build();
-        Awaitility.await("the metric").atMost(BOUND).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertEquals(
-                lines,
-                http.send(request, HttpResponse.BodyHandlers.ofString()).body().lines()
-                        .filter(line -> line.startsWith(Metric.PLACEMENT_AT_RISK.text()))
-                        .map(line -> line.replace(",}", "}"))
-                        .toList()));
+        Awaitility.await("the metric")
+                .atMost(BOUND)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertEquals(
+                        lines,
+                        http.send(request, HttpResponse.BodyHandlers.ofString())
+                                .body()
+                                .lines()
+                                .filter(line -> line.startsWith(Metric.PLACEMENT_AT_RISK.text()))
+                                .map(line -> line.replace(",}", "}"))
+                                .toList()));
     }
 }

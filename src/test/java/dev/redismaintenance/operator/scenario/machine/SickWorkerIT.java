@@ -26,9 +26,11 @@ class SickWorkerIT {
     private static final String REPLICA = "cache-3";
 
     @Test
-    void a_worker_with_a_dead_replica_and_an_unrelated_server_is_maintained_and_restored_while_the_replica_stays_down() {
+    void
+            a_worker_with_a_dead_replica_and_an_unrelated_server_is_maintained_and_restored_while_the_replica_stays_down() {
         try (Scene scene = new Scene("valkey:9.1")) {
-            LonePod.running(scene.ground.client, scene.ground.namespace, "queue", "valkey:9.1", NODE, "--requirepass", "other");
+            LonePod.running(
+                    scene.ground.client, scene.ground.namespace, "queue", "valkey:9.1", NODE, "--requirepass", "other");
             scene.kill(REPLICA);
             scene.withLedger();
 
@@ -52,7 +54,8 @@ class SickWorkerIT {
     }
 
     @Test
-    void a_worker_whose_servers_are_frozen_in_running_pods_is_released_after_the_failover_and_they_return_as_replicas() {
+    void
+            a_worker_whose_servers_are_frozen_in_running_pods_is_released_after_the_failover_and_they_return_as_replicas() {
         try (Scene scene = new Scene("redis:7.0")) {
             List.of(PRIMARY, REPLICA).forEach(scene::freeze);
 
@@ -83,7 +86,8 @@ class SickWorkerIT {
                         .isPresent();
             });
 
-            List<Jedis> servers = scene.cluster.pods().stream().map(scene.cluster::jedis).toList();
+            List<Jedis> servers =
+                    scene.cluster.pods().stream().map(scene.cluster::jedis).toList();
             servers.forEach(server -> server.configSet("requirepass", "changed"));
             scene.maintenances.awaitStalled(NAME, Reason.AuthenticationFailed);
             assertFalse(message(scene).contains("slot") || message(scene).contains("--cluster fix"), message(scene));
@@ -105,7 +109,10 @@ class SickWorkerIT {
     }
 
     private static String message(Scene scene) {
-        return scene.maintenances.condition(NAME, ConditionType.Ready).orElseThrow().getMessage();
+        return scene.maintenances
+                .condition(NAME, ConditionType.Ready)
+                .orElseThrow()
+                .getMessage();
     }
 
     private static String role(Scene scene, String pod) {

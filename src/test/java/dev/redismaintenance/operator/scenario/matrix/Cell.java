@@ -99,7 +99,11 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
         // Nearly full primaries have no room for more slots, so these go to an empty node.
         boolean spare = way == Way.SPARE || (way == Way.SLOTS && failure == Failure.NEAR_MEMORY_LIMIT);
         Setup setup = new Setup(
-                value(Persistence.class, words[5]), Integer.parseInt(words[6]), Integer.parseInt(words[7]), spare ? 1 : 0, words[8]);
+                value(Persistence.class, words[5]),
+                Integer.parseInt(words[6]),
+                Integer.parseInt(words[7]),
+                spare ? 1 : 0,
+                words[8]);
         return new Cell(
                 value(Moment.class, words[0]),
                 way,
@@ -146,13 +150,19 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
         return Stream.of(
                         when(way == Way.REPLICA && replicas == 0, "no replica can take over"),
                         when(moment == Moment.HANDOVER && way == Way.SLOTS, "a migration has no handover"),
-                        when(moment == Moment.HANDOVER && way == Way.SPARE && replicas > 0, "a replica takes over before a spare does"),
+                        when(
+                                moment == Moment.HANDOVER && way == Way.SPARE && replicas > 0,
+                                "a replica takes over before a spare does"),
                         when(moment == Moment.SPARE_COPIES && way != Way.SPARE, "no spare is used"),
                         when(moment.movesSlots() && way != Way.SLOTS, "no slots move"),
                         when(moment.movesSlots() && moment != setup.slotMethod(), "the server has another method"),
                         when(moment == Moment.POD_AWAY && victim == Victim.SOURCE, "the source is away"),
-                        when(victim == Victim.OTHER_COPY && replicas < (way == Way.REPLICA ? 2 : 1), "there is no other copy"),
-                        when(failure == Failure.BACK_WITH_DATA && setup.persistence() == Persistence.NONE, "no data is saved"),
+                        when(
+                                victim == Victim.OTHER_COPY && replicas < (way == Way.REPLICA ? 2 : 1),
+                                "there is no other copy"),
+                        when(
+                                failure == Failure.BACK_WITH_DATA && setup.persistence() == Persistence.NONE,
+                                "no data is saved"),
                         when(failure.isLoad() != (victim == Victim.NOBODY), "only a failure has a victim"),
                         when(failure.isLoad() != (moment == Moment.THROUGHOUT), "only a failure has a moment"))
                 .flatMap(Optional::stream)

@@ -28,7 +28,8 @@ class CellsTest {
 
     @Test
     void every_pair_of_values_that_can_exist_occurs() {
-        Set<String> missing = pairs(combinations().filter(cell -> cell.obstacle().isEmpty()));
+        Set<String> missing =
+                pairs(combinations().filter(cell -> cell.obstacle().isEmpty()));
         missing.removeAll(pairs(Cells.PAIRWISE.stream()));
 
         assertEquals(Set.of(), missing);
@@ -111,7 +112,8 @@ class CellsTest {
                     .flatMap(line -> Stream.of(values.split(" ")).map(value -> line + " " + value))
                     .toList();
         }
-        return lines.stream().flatMap(line -> Servers.ALL.stream().map(image -> Cell.parse(line + " 3 " + image + " 1")));
+        return lines.stream()
+                .flatMap(line -> Servers.ALL.stream().map(image -> Cell.parse(line + " 3 " + image + " 1")));
     }
 
     private static Set<String> pairs(Stream<Cell> cells) {

@@ -17,18 +17,21 @@ record Comparison(Cell cell, Maintained.Result maintained, Control.Result contro
 
     List<Harm> unannounced() {
         return harms().stream()
-                .filter(harm -> maintained.announced().stream().noneMatch(cost -> cost.excuses(harm, cell, control.outcome())))
+                .filter(harm ->
+                        maintained.announced().stream().noneMatch(cost -> cost.excuses(harm, cell, control.outcome())))
                 .toList();
     }
 
     boolean passes() {
-        return unannounced().isEmpty() && (maintained.unfinished().isEmpty() || refusedForMemory(cell, maintained.unfinished()));
+        return unannounced().isEmpty()
+                && (maintained.unfinished().isEmpty() || refusedForMemory(cell, maintained.unfinished()));
     }
 
     /** A refusal that keeps a full server from evicting keys harms no client. It passes, but the page shows it. */
     static boolean refusedForMemory(Cell cell, Optional<String> ready) {
         return cell.failure() == Cell.Failure.NEAR_MEMORY_LIMIT
-                && ready.filter(text -> text.startsWith(Reason.InsufficientCapacity.name())).isPresent();
+                && ready.filter(text -> text.startsWith(Reason.InsufficientCapacity.name()))
+                        .isPresent();
     }
 
     String verdict() {

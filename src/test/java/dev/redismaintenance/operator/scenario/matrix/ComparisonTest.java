@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class ComparisonTest {
     private static final Cell FROZEN_TARGET = Cell.parse("ready slots target frozen running aof 1 3 redis:8.0 1");
     private static final Outcome UNHARMED = new Outcome(Set.of(), List.of(), List.of(), true, true);
-    private static final String VOTERS = "Only 2 of 3 primaries vote: if one of them fails, no replica is promoted, so its slots are gone";
+    private static final String VOTERS =
+            "Only 2 of 3 primaries vote: if one of them fails, no replica is promoted, so its slots are gone";
 
     @Test
     void a_key_that_the_control_has_kept_makes_a_cell_worse_even_if_the_control_loses_more() {
@@ -31,15 +32,21 @@ class ComparisonTest {
     void an_older_write_counts_whatever_last_writes_the_control_has_lost() {
         Outcome control = new Outcome(Set.of(), List.of(), List.of("list", "list"), true, true);
 
-        assertEquals("**worse**: writes", verdict(new Outcome(Set.of(), List.of("list"), List.of(), true, true), control, true, Set.of()));
+        assertEquals(
+                "**worse**: writes",
+                verdict(new Outcome(Set.of(), List.of("list"), List.of(), true, true), control, true, Set.of()));
     }
 
     @Test
     void a_cost_excuses_only_the_harm_that_it_names() {
         Set<Cost> voters = Set.of(Cost.FEWER_VOTERS);
 
-        assertEquals("announced: fewer-voters", verdict(new Outcome(Set.of(), List.of(), List.of(), false, true), UNHARMED, true, voters));
-        assertEquals("**worse**: down-after", verdict(new Outcome(Set.of(), List.of(), List.of(), false, false), UNHARMED, true, voters));
+        assertEquals(
+                "announced: fewer-voters",
+                verdict(new Outcome(Set.of(), List.of(), List.of(), false, true), UNHARMED, true, voters));
+        assertEquals(
+                "**worse**: down-after",
+                verdict(new Outcome(Set.of(), List.of(), List.of(), false, false), UNHARMED, true, voters));
         assertEquals("**worse**: keys", verdict(losingKeys("a"), UNHARMED, true, Set.of(Cost.values())));
     }
 
@@ -53,7 +60,8 @@ class ComparisonTest {
 
     @Test
     void a_cost_must_name_the_victim_and_apply_at_that_moment() {
-        List<String> said = List.of("While the machine is down, cache-10 has no replica: if it fails, its slots are unavailable");
+        List<String> said =
+                List.of("While the machine is down, cache-10 has no replica: if it fails, its slots are unavailable");
 
         assertEquals(Set.of(Cost.NO_REPLICA), Cost.namedIn(said, new Cost.Exposure("cache-10", true, true, true)));
         assertEquals(Set.of(), Cost.namedIn(said, new Cost.Exposure("cache-1", true, true, true)));
@@ -62,7 +70,8 @@ class ComparisonTest {
 
     @Test
     void a_maintenance_that_does_not_end_by_itself_fails_its_cell() {
-        assertFalse(compare(UNHARMED, UNHARMED, true, Set.of(), Optional.of("WaitingForReplica")).passes());
+        assertFalse(compare(UNHARMED, UNHARMED, true, Set.of(), Optional.of("WaitingForReplica"))
+                .passes());
     }
 
     private static Outcome losingKeys(String... keys) {
@@ -70,13 +79,16 @@ class ComparisonTest {
     }
 
     private static String verdict(Outcome maintained, Outcome control, boolean failsOver, Set<Cost> announced) {
-        return compare(maintained, control, failsOver, announced, Optional.empty()).verdict();
+        return compare(maintained, control, failsOver, announced, Optional.empty())
+                .verdict();
     }
 
     private static Comparison compare(
             Outcome maintained, Outcome control, boolean failsOver, Set<Cost> announced, Optional<String> unfinished) {
         Control same = new Control(FROZEN_TARGET.setup(), FROZEN_TARGET.failure(), false, Optional.empty());
         return new Comparison(
-                FROZEN_TARGET, new Maintained.Result(maintained, same, announced, unfinished), new Control.Result(control, failsOver));
+                FROZEN_TARGET,
+                new Maintained.Result(maintained, same, announced, unfinished),
+                new Control.Result(control, failsOver));
     }
 }

@@ -48,7 +48,8 @@ record Control(Setup setup, Failure failure, boolean podAway, Optional<Position>
         trial.await("a replica has replaced the deleted pod", () -> {
             String primary = trial.primaryOf(Trial.SOURCE_SHARD).orElseThrow();
             return trial.replicasOf(primary).stream()
-                            .filter(replica -> trial.info(replica, "master_link_status").equals("up"))
+                            .filter(replica ->
+                                    trial.info(replica, "master_link_status").equals("up"))
                             .count()
                     == setup.replicas() - 1;
         });
@@ -60,11 +61,15 @@ record Control(Setup setup, Failure failure, boolean podAway, Optional<Position>
     /** Without a maintenance, a shard may have no server in that role. Then the spare fails, or the only server of the shard. */
     private Optional<String> withRole(Trial trial, Position position) {
         Optional<String> primary = trial.primaryOf(position.shard());
-        return position.primary() ? primary : primary.flatMap(p -> trial.replicasOf(p).stream().findFirst());
+        return position.primary()
+                ? primary
+                : primary.flatMap(p -> trial.replicasOf(p).stream().findFirst());
     }
 
     private String pod(Trial trial, Position position) {
         return withRole(trial, position)
-                .orElseGet(() -> setup.spares() > 0 ? trial.spare() : trial.primaryOf(position.shard()).orElseThrow());
+                .orElseGet(() -> setup.spares() > 0
+                        ? trial.spare()
+                        : trial.primaryOf(position.shard()).orElseThrow());
     }
 }

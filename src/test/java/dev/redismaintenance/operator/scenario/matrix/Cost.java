@@ -12,8 +12,10 @@ import java.util.stream.Collectors;
 enum Cost {
     FEWER_VOTERS("Only \\d+ of \\d+ primaries vote: if one of them fails, no replica is promoted"),
     SLOTS_ON_OTHERS("The slots of cache-1 are on [^:]*VICTIM[^:]*: a failure there affects these slots too"),
-    JUST_MOVED("The slots of cache-1 are on [^:]*VICTIM[^:]*: a failure there [^.]*can lose keys and writes that have just moved"),
-    OPEN_SLOTS("While slots move key by key, a failover at either end leaves slots unavailable until the operator has completed"),
+    JUST_MOVED(
+            "The slots of cache-1 are on [^:]*VICTIM[^:]*: a failure there [^.]*can lose keys and writes that have just moved"),
+    OPEN_SLOTS(
+            "While slots move key by key, a failover at either end leaves slots unavailable until the operator has completed"),
     TEMPORARY_REPLICA("The shard of cache-1 has a replica only during the maintenance: .*the last writes can be lost"),
     NO_REPLICA("While the machine is down, VICTIM has no replica");
 
@@ -30,7 +32,8 @@ enum Cost {
     static Set<Cost> namedIn(List<String> messages, Exposure exposure) {
         return Arrays.stream(values())
                 .filter(cost -> cost.appliesTo(exposure))
-                .filter(cost -> messages.stream().allMatch(cost.pattern(exposure.victim()).asPredicate()))
+                .filter(cost -> messages.stream()
+                        .allMatch(cost.pattern(exposure.victim()).asPredicate()))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -55,7 +58,9 @@ enum Cost {
             case FEWER_VOTERS, NO_REPLICA -> harm == Harm.DOWN_DURING || lossOfAnEmptyServer;
             case JUST_MOVED -> cell.duringMigration() && !down;
             case OPEN_SLOTS ->
-                cell.duringMigration() && atAnEnd && (cell.operator() == Cell.Operator.STOPPED ? down : harm == Harm.DOWN_DURING);
+                cell.duringMigration()
+                        && atAnEnd
+                        && (cell.operator() == Cell.Operator.STOPPED ? down : harm == Harm.DOWN_DURING);
             case TEMPORARY_REPLICA -> harm == Harm.LAST_WRITES && atAnEnd;
             // The moved slots may share the fate of the victim's own slots, but no worse one.
             case SLOTS_ON_OTHERS ->

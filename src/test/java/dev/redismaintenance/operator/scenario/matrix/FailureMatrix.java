@@ -44,8 +44,8 @@ public final class FailureMatrix {
     private static int runInOwnNetwork() throws IOException, InterruptedException {
         List<String> lacking = OwnNetwork.lacking();
         if (!lacking.isEmpty()) {
-            System.err.println("Cells that cut a server off need a network of their own, and this is missing: " + lacking
-                    + ". CELLS='^(?!.*(cut-off|replicas-behind))' runs the others.");
+            System.err.println("Cells that cut a server off need a network of their own, and this is missing: "
+                    + lacking + ". CELLS='^(?!.*(cut-off|replicas-behind))' runs the others.");
             return 2;
         }
         List<String> command = new ArrayList<>(OwnNetwork.COMMAND);
@@ -74,7 +74,8 @@ public final class FailureMatrix {
                 MatrixPage.write(results, harness.controlRuns(), atOnce, Duration.between(began, Instant.now()));
             }
             long passed = results.stream().filter(Comparison::passes).count();
-            System.out.println(passed + " of " + cells.size() + " cells pass, and " + (cells.size() - results.size()) + " did not run.");
+            System.out.println(passed + " of " + cells.size() + " cells pass, and " + (cells.size() - results.size())
+                    + " did not run.");
             return passed == cells.size() ? 0 : 1;
         } finally {
             threads.shutdownNow();

@@ -28,7 +28,8 @@ class FailureMatrixIT {
         CELLS.forEach(cell -> Servers.installed(cell.setup().image()));
         try (Harness harness = new Harness()) {
             List<CompletableFuture<Comparison>> runs = CELLS.stream()
-                    .map(cell -> CompletableFuture.supplyAsync(() -> harness.run(cell), task -> new Thread(task).start()))
+                    .map(cell ->
+                            CompletableFuture.supplyAsync(() -> harness.run(cell), task -> new Thread(task).start()))
                     .toList();
             // Each test below reports the error of its own cell.
             runs.forEach(run -> run.handle((result, error) -> result).join());

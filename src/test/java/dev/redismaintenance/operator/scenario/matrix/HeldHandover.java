@@ -31,18 +31,19 @@ final class HeldHandover {
     }
 
     Servers around(Servers real) {
-        return (Servers) Proxy.newProxyInstance(Servers.class.getClassLoader(), new Class<?>[] {Servers.class}, (proxy, method, args) -> {
-            if (armed && method.getName().equals("failover")) {
-                armed = false;
-                hold(real, (Endpoint) args[0]);
-                return null;
-            }
-            try {
-                return method.invoke(real, args);
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
-        });
+        return (Servers) Proxy.newProxyInstance(
+                Servers.class.getClassLoader(), new Class<?>[] {Servers.class}, (proxy, method, args) -> {
+                    if (armed && method.getName().equals("failover")) {
+                        armed = false;
+                        hold(real, (Endpoint) args[0]);
+                        return null;
+                    }
+                    try {
+                        return method.invoke(real, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     private void hold(Servers real, Endpoint endpoint) throws Exception {
@@ -52,7 +53,9 @@ final class HeldHandover {
                 .orElseThrow();
         String primary = trial.primaryOf(Trial.SOURCE_SHARD).orElseThrow();
         trial.ask(pod, jedis -> jedis.clientPause(PAUSE_MILLIS, ClientPauseMode.WRITE));
-        trial.ask(primary, jedis -> jedis.set(SlotKeys.in(SlotKeys.SLOTS * 3 / (2 * trial.setup.primaries()), "lag"), "1"));
+        trial.ask(
+                primary,
+                jedis -> jedis.set(SlotKeys.in(SlotKeys.SLOTS * 3 / (2 * trial.setup.primaries()), "lag"), "1"));
         real.failover(endpoint);
         replica.complete(pod);
         released.await();

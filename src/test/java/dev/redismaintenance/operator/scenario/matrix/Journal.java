@@ -62,7 +62,8 @@ final class Journal implements AutoCloseable {
         try (client) {
             for (int number = 0; !closed; number++) {
                 String key = keys.get(number % keys.size());
-                Optional<ClusterClient.Answer> answer = client.call(Protocol.Command.RPUSH, key, String.valueOf(number));
+                Optional<ClusterClient.Answer> answer =
+                        client.call(Protocol.Command.RPUSH, key, String.valueOf(number));
                 if (answer.isPresent()) {
                     writes.add(new Write(key, number, answer.get().server(), Instant.now()));
                 } else {

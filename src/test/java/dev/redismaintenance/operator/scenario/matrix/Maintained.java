@@ -58,7 +58,13 @@ final class Maintained implements AutoCloseable {
             spec.setDemoteNode(cell.way() == Way.SLOTS ? Boolean.FALSE : null);
             spec.setMaxConcurrentMoves(cell.moves());
         });
-        trial.await("a plan", () -> maintenances.get(NAME).map(NodeMaintenance::getStatus).filter(s -> !s.getPlan().isEmpty()).isPresent());
+        trial.await(
+                "a plan",
+                () -> maintenances
+                        .get(NAME)
+                        .map(NodeMaintenance::getStatus)
+                        .filter(s -> !s.getPlan().isEmpty())
+                        .isPresent());
         String dryRun = costs("dry run");
         return cell.failure().isLoad() ? underLoad() : withFailure(dryRun);
     }
@@ -68,13 +74,15 @@ final class Maintained implements AutoCloseable {
         boolean during = trial.serves(trial.presentPods(), Trial.FAILOVER);
         Optional<String> unfinished = finish();
         Outcome outcome = Outcome.of(trial, write -> false, during, trial.serves(trial.presentPods(), Trial.RECOVERY));
-        return new Result(outcome, new Control(cell.setup(), cell.failure(), false, Optional.empty()), Set.of(), unfinished);
+        return new Result(
+                outcome, new Control(cell.setup(), cell.failure(), false, Optional.empty()), Set.of(), unfinished);
     }
 
     private Result withFailure(String dryRun) {
         String target = reachMoment();
         String victim = victim(target);
-        // A source that has given its slots away would have them in the control, but an unused spare has none there either.
+        // A source that has given its slots away would have them in the control, but an unused spare has none there
+        // either.
         boolean primary = victim.equals(SOURCE) ? !trial.isReplica(victim) : ownsSlots(victim);
         Control.Position position = new Control.Position(trial.shardOf(victim), primary);
         Outage outage = new Outage(trial, cell.failure(), victim);
@@ -106,8 +114,10 @@ final class Maintained implements AutoCloseable {
         }
         operator.start();
         Optional<String> unfinished = finish();
-        Outcome outcome = Outcome.of(trial, outage::atRisk, during, after && trial.serves(trial.presentPods(), Trial.RECOVERY));
-        Control control = new Control(cell.setup(), cell.failure(), cell.moment() == Moment.POD_AWAY, Optional.of(position));
+        Outcome outcome =
+                Outcome.of(trial, outage::atRisk, during, after && trial.serves(trial.presentPods(), Trial.RECOVERY));
+        Control control =
+                new Control(cell.setup(), cell.failure(), cell.moment() == Moment.POD_AWAY, Optional.of(position));
         return new Result(outcome, control, announced, unfinished);
     }
 
@@ -192,7 +202,9 @@ final class Maintained implements AutoCloseable {
     }
 
     private String awaitHandover(String replica) {
-        trial.await("the primary waits for " + replica, () -> trial.log(replica).contains("Received replication offset for paused"));
+        trial.await(
+                "the primary waits for " + replica,
+                () -> trial.log(replica).contains("Received replication offset for paused"));
         return replica;
     }
 
@@ -213,7 +225,8 @@ final class Maintained implements AutoCloseable {
             case SOURCE -> SOURCE;
             case TARGET -> target;
             case OTHER_COPY -> otherCopy(target);
-            case OTHER_PRIMARY -> trial.primaryOf(trial.shardOf(target) == 2 ? 0 : 2).orElseThrow();
+            case OTHER_PRIMARY ->
+                trial.primaryOf(trial.shardOf(target) == 2 ? 0 : 2).orElseThrow();
             case NOBODY -> throw new IllegalArgumentException(cell + " has no victim");
         };
     }
@@ -236,7 +249,8 @@ final class Maintained implements AutoCloseable {
             List<String> atEnd = cell.moment() == Moment.RETURN ? List.of(trial.slotsOfSource()) : List.of();
             return nodeSeen(SOURCE, victim, node -> !node.slots().equals(atEnd));
         }
-        return () -> cell.moment() != Moment.SPARE_COPIES || !trial.log(trial.spare()).contains("Finished with success");
+        return () -> cell.moment() != Moment.SPARE_COPIES
+                || !trial.log(trial.spare()).contains("Finished with success");
     }
 
     private BooleanSupplier nodeSeen(String pod, String victim, Predicate<Placement.Position> expected) {
@@ -246,17 +260,20 @@ final class Maintained implements AutoCloseable {
                 .filter(other -> trial.shardOf(other) != SOURCE_SHARD)
                 .reduce((first, second) -> second)
                 .orElseThrow();
-        return () -> expected.test(Placement.parse(trial.ask(witness, Jedis::clusterNodes)).of(id));
+        return () -> expected.test(
+                Placement.parse(trial.ask(witness, Jedis::clusterNodes)).of(id));
     }
 
     /** Lets the maintenance reach Ready and ends it, since the steps after a failure could lose data too. */
     private Optional<String> finish() {
         Optional<String> notReady = Optional.empty();
         if (cell.moment() != Moment.RETURN) {
-            notReady = unless("Ready", () -> maintenances.get(NAME).filter(this::isReady).isPresent());
+            notReady = unless(
+                    "Ready", () -> maintenances.get(NAME).filter(this::isReady).isPresent());
             maintenances.delete(NAME);
         }
-        Optional<String> notEnded = unless("the end", () -> maintenances.get(NAME).isEmpty() || lacksRoom())
+        Optional<String> notEnded = unless(
+                        "the end", () -> maintenances.get(NAME).isEmpty() || lacksRoom())
                 .or(this::readyCondition);
         return notEnded.isPresent() ? notEnded : notReady;
     }
@@ -267,7 +284,8 @@ final class Maintained implements AutoCloseable {
 
     private Optional<String> unless(String what, BooleanSupplier reached) {
         try {
-            Waiting.untilNothing(what, Trial.PATIENCE, () -> reached.getAsBoolean() ? Optional.empty() : Optional.of("not reached"));
+            Waiting.untilNothing(
+                    what, Trial.PATIENCE, () -> reached.getAsBoolean() ? Optional.empty() : Optional.of("not reached"));
             return Optional.empty();
         } catch (IllegalStateException e) {
             trial.note(e.getMessage());
@@ -276,7 +294,9 @@ final class Maintained implements AutoCloseable {
     }
 
     private Optional<String> readyCondition() {
-        return maintenances.condition(NAME, ConditionType.Ready).map(ready -> ready.getReason() + ": " + ready.getMessage());
+        return maintenances
+                .condition(NAME, ConditionType.Ready)
+                .map(ready -> ready.getReason() + ": " + ready.getMessage());
     }
 
     private boolean lacksRoom() {

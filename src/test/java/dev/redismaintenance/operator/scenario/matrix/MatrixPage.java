@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 final class MatrixPage {
     static final Path FILE = Path.of("docs", "failure-matrix.md");
     static final String MARK = "<!-- make failure-matrix writes the rest of this page -->\n";
-    private static final String HEAD = "| moment | way | victim | failure | operator | persistence | replicas | primaries | server | moves "
-            + "| maintenance | control | verdict |\n" + "| --- ".repeat(13) + "|\n";
+    private static final String HEAD =
+            "| moment | way | victim | failure | operator | persistence | replicas | primaries | server | moves "
+                    + "| maintenance | control | verdict |\n" + "| --- ".repeat(13) + "|\n";
 
     private MatrixPage() {}
 
@@ -24,7 +25,8 @@ final class MatrixPage {
         if (!page.contains(MARK)) {
             throw new IllegalStateException(FILE + " lacks the line " + MARK);
         }
-        long notWorse = results.stream().filter(r -> r.passes() && r.harms().isEmpty()).count();
+        long notWorse =
+                results.stream().filter(r -> r.passes() && r.harms().isEmpty()).count();
         long failed = results.stream().filter(r -> !r.passes()).count();
         String summary = String.format(
                 Locale.ROOT,
@@ -47,7 +49,9 @@ final class MatrixPage {
                 Machine.description());
         Files.writeString(
                 FILE,
-                page.substring(0, page.indexOf(MARK)) + MARK + summary
+                page.substring(0, page.indexOf(MARK))
+                        + MARK
+                        + summary
                         + table("Every pair of values", Cells.PAIRWISE, results)
                         + table("Chosen combinations", Cells.CHOSEN, results)
                         + table("Without a failure", Cells.WITHOUT_FAILURE, results));

@@ -28,7 +28,8 @@ final class Moments {
 
     void slowCopies() {
         // A server that loads from a socket answers only every 2 MB, which is more than the whole slowed copy.
-        Map<String, String> slow = Map.of("rdb-key-save-delay", MICROSECONDS_PER_KEY, "loading-process-events-interval-bytes", "1024");
+        Map<String, String> slow =
+                Map.of("rdb-key-save-delay", MICROSECONDS_PER_KEY, "loading-process-events-interval-bytes", "1024");
         trial.presentPods().forEach(pod -> trial.ask(pod, jedis -> jedis.configSet(slow)));
     }
 
@@ -44,7 +45,8 @@ final class Moments {
     private boolean sendsToSpare(String pod) {
         String spare = "ip=" + trial.cluster.ip(trial.spare()) + ",";
         String info = trial.ask(pod, Jedis::info);
-        return info.contains("rdb_bgsave_in_progress:1") && info.lines().anyMatch(line -> line.contains(spare) && !line.contains("online"));
+        return info.contains("rdb_bgsave_in_progress:1")
+                && info.lines().anyMatch(line -> line.contains(spare) && !line.contains("online"));
     }
 
     /** Returns the primary that exchanges slots with the source. */
@@ -53,9 +55,14 @@ final class Moments {
         if (method == Moment.KEY_BY_KEY) {
             trial.await("slots have moved", () -> Math.abs(trial.slots(Trial.SOURCE) - slotsOfSourceBefore) >= MOVED);
         } else {
-            trial.await("a fork for a migration", () -> primaries().stream().anyMatch(pod -> migrates(pod) && hasFork(pod)));
+            trial.await(
+                    "a fork for a migration",
+                    () -> primaries().stream().anyMatch(pod -> migrates(pod) && hasFork(pod)));
         }
-        return awaitPod("a migration", primaries().stream().filter(pod -> !pod.equals(Trial.SOURCE)).toList(), this::migrates);
+        return awaitPod(
+                "a migration",
+                primaries().stream().filter(pod -> !pod.equals(Trial.SOURCE)).toList(),
+                this::migrates);
     }
 
     private List<String> primaries() {
@@ -75,7 +82,8 @@ final class Moments {
                 yield ((List<?>) SafeEncoder.encodeObject(jobs))
                         .stream()
                                 .map(job -> (List<?>) job)
-                                .anyMatch(job -> !ENDED_JOB.contains(String.valueOf(job.get(job.indexOf("state") + 1))));
+                                .anyMatch(
+                                        job -> !ENDED_JOB.contains(String.valueOf(job.get(job.indexOf("state") + 1))));
             }
             default -> !trial.openSlots(pod).isEmpty();
         };

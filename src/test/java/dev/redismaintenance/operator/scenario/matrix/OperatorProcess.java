@@ -30,8 +30,8 @@ final class OperatorProcess implements AutoCloseable {
         if (stop.isPresent()) {
             return;
         }
-        RunningOperator operator =
-                new RunningOperator(ground.client, trial.cluster.namespace(), k -> k, handover::around, Pace.DEFAULT, LEASE);
+        RunningOperator operator = new RunningOperator(
+                ground.client, trial.cluster.namespace(), k -> k, handover::around, Pace.DEFAULT, LEASE);
         AtomicReference<String> last = new AtomicReference<>("");
         operator.tell((resource, decision) -> {
             String text = decision.getClass().getSimpleName() + " " + decision.reason() + ": " + decision.message();

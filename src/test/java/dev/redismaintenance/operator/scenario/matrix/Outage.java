@@ -56,7 +56,8 @@ final class Outage {
             case FROZEN -> trial.kubelet.freeze(pod);
             case BACK_WITH_DATA, BACK_EMPTY -> kill();
             case CUT_OFF ->
-                partition = Optional.of(Partition.of(address.getHost(), cutFrom, sendsKeys ? cutFrom : List.of(address.getHost())));
+                partition = Optional.of(
+                        Partition.of(address.getHost(), cutFrom, sendsKeys ? cutFrom : List.of(address.getHost())));
             case RESTARTED -> {
                 kill();
                 trial.kubelet.revive(pod);
@@ -66,7 +67,8 @@ final class Outage {
                 awaitTime(Instant.now().plus(BEHIND));
                 kill();
             }
-            case NEAR_MEMORY_LIMIT, HEAVY_WRITES -> throw new IllegalArgumentException(failure + " is no failure of a server");
+            case NEAR_MEMORY_LIMIT, HEAVY_WRITES ->
+                throw new IllegalArgumentException(failure + " is no failure of a server");
         }
         trial.note(victim + " fails: " + Cell.word(failure));
     }
@@ -109,13 +111,15 @@ final class Outage {
     }
 
     private void awaitRestart() {
-        trial.await(victim + " has restarted", () -> !trial.info(victim, "run_id").equals(runId));
+        trial.await(
+                victim + " has restarted", () -> !trial.info(victim, "run_id").equals(runId));
     }
 
     /** Keeps nodes.conf, because a server with a new ID is no member and always needs a person. */
     private void deleteData() {
         try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(f -> Files.isRegularFile(f) && !f.endsWith("nodes.conf")).toList()) {
+            for (Path file : files.filter(f -> Files.isRegularFile(f) && !f.endsWith("nodes.conf"))
+                    .toList()) {
                 Files.delete(file);
             }
         } catch (IOException e) {

@@ -14,7 +14,12 @@ import java.util.stream.Collectors;
  * @param servesDuring whether all slots were served while the victim was away
  * @param servesAfter whether they were served when it was back
  */
-record Outcome(Set<String> lostKeys, List<String> lostWrites, List<String> lostLastWrites, boolean servesDuring, boolean servesAfter) {
+record Outcome(
+        Set<String> lostKeys,
+        List<String> lostWrites,
+        List<String> lostLastWrites,
+        boolean servesDuring,
+        boolean servesAfter) {
 
     /** A way to be worse than the control. */
     enum Harm {
@@ -27,7 +32,8 @@ record Outcome(Set<String> lostKeys, List<String> lostWrites, List<String> lostL
 
     static Outcome of(Trial trial, Predicate<Journal.Write> atRisk, boolean servesDuring, boolean servesAfter) {
         var lost = trial.lostWrites().stream()
-                .collect(Collectors.partitioningBy(atRisk, Collectors.mapping(Journal.Write::key, Collectors.toList())));
+                .collect(
+                        Collectors.partitioningBy(atRisk, Collectors.mapping(Journal.Write::key, Collectors.toList())));
         trial.readKeys();
         return new Outcome(trial.lostKeys(), lost.get(false), lost.get(true), servesDuring, servesAfter);
     }

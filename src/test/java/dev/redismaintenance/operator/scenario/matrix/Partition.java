@@ -16,7 +16,8 @@ final class Partition implements AutoCloseable {
     private Partition(List<String> rules) {
         this.rules = rules;
         if (!inOwnNetwork()) {
-            throw new IllegalStateException("Packets are dropped only in a network that the test has made. Run make failure-matrix.");
+            throw new IllegalStateException(
+                    "Packets are dropped only in a network that the test has made. Run make failure-matrix.");
         }
         apply("-A");
     }
@@ -36,7 +37,8 @@ final class Partition implements AutoCloseable {
             rules.add("-s " + other + " -d " + server);
         }
         // MIGRATE ignores bind-source-addr, so only its content tells it from a client.
-        migrateTargets.forEach(target -> rules.add("-s 127.0.0.1 -d " + target + " -m string --algo bm --string RESTORE-ASKING"));
+        migrateTargets.forEach(
+                target -> rules.add("-s 127.0.0.1 -d " + target + " -m string --algo bm --string RESTORE-ASKING"));
         return new Partition(rules);
     }
 
@@ -45,7 +47,8 @@ final class Partition implements AutoCloseable {
         try {
             return Boolean.getBoolean(FailureMatrix.OWN_NETWORK)
                     && ProcessHandle.current().pid() == 1
-                    && NetworkInterface.networkInterfaces().allMatch(i -> i.getName().equals("lo"));
+                    && NetworkInterface.networkInterfaces()
+                            .allMatch(i -> i.getName().equals("lo"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

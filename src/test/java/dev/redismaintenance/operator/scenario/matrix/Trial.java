@@ -109,12 +109,20 @@ final class Trial implements AutoCloseable {
                 .replicasPerPrimary(setup.replicas())
                 .spares(setup.spares())
                 .layout(kubelet.nodes().toArray(String[]::new))
-                .args("--cluster-node-timeout", String.valueOf(NODE_TIMEOUT.toMillis()), "--repl-diskless-sync-delay", "0")
+                .args(
+                        "--cluster-node-timeout",
+                        String.valueOf(NODE_TIMEOUT.toMillis()),
+                        "--repl-diskless-sync-delay",
+                        "0")
                 .args(persistenceArguments())
                 .pods(pod -> new PodBuilder(pod)
                         .editSpec()
                         .editFirstContainer()
-                        .addToArgs("--logfile", logs.resolve(pod.getMetadata().getName() + ".log").toAbsolutePath().toString())
+                        .addToArgs(
+                                "--logfile",
+                                logs.resolve(pod.getMetadata().getName() + ".log")
+                                        .toAbsolutePath()
+                                        .toString())
                         .endContainer()
                         .endSpec()
                         .build())
@@ -133,7 +141,8 @@ final class Trial implements AutoCloseable {
 
     private boolean replicated() {
         return IntStream.range(setup.primaries(), setup.primaries() * (1 + setup.replicas()))
-                .allMatch(i -> ask("cache-" + i, Jedis::dbSize).equals(ask("cache-" + i % setup.primaries(), Jedis::dbSize)));
+                .allMatch(i ->
+                        ask("cache-" + i, Jedis::dbSize).equals(ask("cache-" + i % setup.primaries(), Jedis::dbSize)));
     }
 
     private void limitMemory() {
@@ -142,7 +151,8 @@ final class Trial implements AutoCloseable {
                 .mapToLong(pod -> Long.parseLong(info(pod, "used_memory")))
                 .max()
                 .orElseThrow();
-        Map<String, String> limit = Map.of("maxmemory", String.valueOf((long) (used / FULL)), "maxmemory-policy", "allkeys-lru");
+        Map<String, String> limit =
+                Map.of("maxmemory", String.valueOf((long) (used / FULL)), "maxmemory-policy", "allkeys-lru");
         cluster.pods().forEach(pod -> ask(pod, jedis -> jedis.configSet(limit)));
         note("maxmemory is " + limit.get("maxmemory"));
     }
@@ -227,7 +237,9 @@ final class Trial implements AutoCloseable {
 
     List<String> replicasOf(String primary) {
         String id = nodeId(primary);
-        return presentPods().stream().filter(pod -> ownLine(pod).get(3).equals(id)).toList();
+        return presentPods().stream()
+                .filter(pod -> ownLine(pod).get(3).equals(id))
+                .toList();
     }
 
     /** Returns the shard in which the pod began. A spare counts for the shard of the source. */
@@ -277,7 +289,9 @@ final class Trial implements AutoCloseable {
 
     /** Returns whether the server flags the node as {@code fail} or {@code fail?}. */
     boolean suspects(String pod, String nodeId) {
-        return ask(pod, Jedis::clusterNodes).lines().anyMatch(line -> line.startsWith(nodeId) && line.split(" ")[2].contains("fail"));
+        return ask(pod, Jedis::clusterNodes)
+                .lines()
+                .anyMatch(line -> line.startsWith(nodeId) && line.split(" ")[2].contains("fail"));
     }
 
     /** Returns whether these pods accept writes for all slots within the bound. */
@@ -309,7 +323,8 @@ final class Trial implements AutoCloseable {
             for (int slot : slots) {
                 Optional<ClusterClient.Answer> answer = client.call(Protocol.Command.DEL, SlotKeys.in(slot, "probe"));
                 if (answer.filter(a -> addresses.contains(a.server())).isEmpty()) {
-                    return Optional.of("slot " + slot + ": " + (answer.isEmpty() ? client.lastError() : "served by the victim"));
+                    return Optional.of(
+                            "slot " + slot + ": " + (answer.isEmpty() ? client.lastError() : "served by the victim"));
                 }
             }
         }
@@ -331,7 +346,8 @@ final class Trial implements AutoCloseable {
     /** Stops the writers, and returns the acknowledged writes that the cluster does not have. */
     List<Journal.Write> lostWrites() {
         stopWriters();
-        Map<String, List<Journal.Write>> writes = journal.writes().stream().collect(Collectors.groupingBy(Journal.Write::key));
+        Map<String, List<Journal.Write>> writes =
+                journal.writes().stream().collect(Collectors.groupingBy(Journal.Write::key));
         Map<String, Object> lists = read(List.copyOf(writes.keySet()), Protocol.Command.LRANGE, "0", "-1");
         List<Journal.Write> lost = new ArrayList<>();
         writes.forEach((key, acknowledged) -> {
@@ -354,7 +370,8 @@ final class Trial implements AutoCloseable {
                 client.refresh();
                 names.stream()
                         .filter(key -> !values.containsKey(key))
-                        .forEach(key -> client.call(command, key, arguments).ifPresent(answer -> values.put(key, answer.value())));
+                        .forEach(key -> client.call(command, key, arguments)
+                                .ifPresent(answer -> values.put(key, answer.value())));
                 return values.size() == names.size() ? Optional.empty() : Optional.of(client.lastError());
             });
         } catch (IllegalStateException e) {

@@ -20,7 +20,8 @@ class RepeatedCopyIT {
     @ParameterizedTest
     @Variants({"valkey:9.1", "redis:7.0"})
     void the_return_stalls_names_the_buffer_and_continues_when_that_is_raised(String image) {
-        try (Scene scene = new Scene(image, spec -> spec.args("--repl-backlog-size", "16384", "--cluster-node-timeout", "15000"))) {
+        try (Scene scene = new Scene(
+                image, spec -> spec.args("--repl-backlog-size", "16384", "--cluster-node-timeout", "15000"))) {
             scene.maintenances.on("patch", "cache-1");
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             try (Jedis primary = scene.cluster.jedis("cache-4");
@@ -31,16 +32,27 @@ class RepeatedCopyIT {
                 primary.configSet(LIMIT, "replica 100kb 0 0");
                 byte[] key = primary.randomKey().getBytes(StandardCharsets.UTF_8);
                 primary.set(key, new byte[5 << 20]);
-                scene.awaitThat("out of sync", () -> !replica.info("replication").contains("master_link_status:up"));
+                scene.awaitThat(
+                        "out of sync", () -> !replica.info("replication").contains("master_link_status:up"));
 
                 scene.maintenances.delete("patch");
-                Awaitility.await("stalled").pollInSameThread().atMost(Duration.ofSeconds(50)).until(() -> {
-                    primary.set(key, new byte[1 << 20]);
-                    return scene.maintenances.condition("patch", ConditionType.Stalled).isPresent();
-                });
-                var stalled = scene.maintenances.condition("patch", ConditionType.Stalled).orElseThrow();
+                Awaitility.await("stalled")
+                        .pollInSameThread()
+                        .atMost(Duration.ofSeconds(50))
+                        .until(() -> {
+                            primary.set(key, new byte[1 << 20]);
+                            return scene.maintenances
+                                    .condition("patch", ConditionType.Stalled)
+                                    .isPresent();
+                        });
+                var stalled = scene.maintenances
+                        .condition("patch", ConditionType.Stalled)
+                        .orElseThrow();
                 assertTrue(stalled.getReason().equals(Reason.CopyRestarts.name()), stalled::toString);
-                assertTrue(stalled.getMessage().contains(LIMIT) && stalled.getMessage().contains("cache-4"), stalled::toString);
+                assertTrue(
+                        stalled.getMessage().contains(LIMIT)
+                                && stalled.getMessage().contains("cache-4"),
+                        stalled::toString);
                 primary.configSet(LIMIT, "replica 256mb 64mb 60");
             }
             scene.maintenances.awaitGone("patch");

@@ -21,7 +21,8 @@ class RestartedEmptyIT {
     @Variants({"redis:8.0, cache-4", "redis:7.0, cache-0"})
     void the_loss_is_a_warning_and_stays_in_the_status_after_a_restart_of_the_operator(String image, String primary) {
         try (Scene scene = new Scene(
-                image, spec -> spec.args("--save", "", "--repl-diskless-load", "swapdb", "--cluster-node-timeout", "30000"))) {
+                image,
+                spec -> spec.args("--save", "", "--repl-diskless-load", "swapdb", "--cluster-node-timeout", "30000"))) {
             scene.maintenances.on("patch", "cache-1");
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             long keys;
@@ -32,13 +33,20 @@ class RestartedEmptyIT {
             scene.revive(primary);
 
             scene.maintenances.await(
-                    "patch", "the loss", m -> Maintenances.has(m, ConditionType.KeysLost, ConditionStatus.True, Finding.RestartedEmpty));
+                    "patch",
+                    "the loss",
+                    m -> Maintenances.has(m, ConditionType.KeysLost, ConditionStatus.True, Finding.RestartedEmpty));
             scene.awaitThat("a warning", () -> !warnings(scene).isEmpty());
             scene.stopOperator();
             scene.startOperator();
             scene.awaitLooks();
-            String message = scene.maintenances.condition("patch", ConditionType.KeysLost).orElseThrow().getMessage();
-            assertTrue(message.contains(primary + " restarted during the maintenance with 0 keys instead of " + keys), message);
+            String message = scene.maintenances
+                    .condition("patch", ConditionType.KeysLost)
+                    .orElseThrow()
+                    .getMessage();
+            assertTrue(
+                    message.contains(primary + " restarted during the maintenance with 0 keys instead of " + keys),
+                    message);
             assertEquals(List.of(message), warnings(scene));
         }
     }

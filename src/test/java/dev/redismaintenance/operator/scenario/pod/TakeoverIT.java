@@ -45,9 +45,12 @@ class TakeoverIT {
     }
 
     private void awaitMessage(ConditionType type, String part) {
-        scene.maintenances.await(NAME, type + " says " + part, m -> ConditionList.find(m, type)
-                .filter(condition -> condition.getMessage().contains(part))
-                .isPresent());
+        scene.maintenances.await(
+                NAME,
+                type + " says " + part,
+                m -> ConditionList.find(m, type)
+                        .filter(condition -> condition.getMessage().contains(part))
+                        .isPresent());
     }
 
     private void end() {
