@@ -26,6 +26,8 @@ public enum OptionalPermission {
 
     private final String right;
     private final String sentence;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
     private final List<String> example;
 
     OptionalPermission(String right, String sentence, String... example) {

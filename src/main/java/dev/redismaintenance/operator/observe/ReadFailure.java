@@ -44,11 +44,11 @@ record ReadFailure(
             return Optional.of(ConnectionDiagnosis.notRunning(name, hints.apply(name)));
         }
         if (survey.report(name).filter(ReadFailure::belongsNowhere).isPresent()) {
-            return Optional.of(
-                    new Trouble(
-                            Reason.NotAClusterMember,
-                            "the server in pod " + name
-                                    + " knows no other node, so it is not a member of a cluster. The maintenance starts when it has joined one"));
+            return Optional.of(new Trouble(
+                    Reason.NotAClusterMember,
+                    "the server in pod " + name
+                            + " knows no other node, so it is not a member of a cluster. The maintenance "
+                            + "starts when it has joined one"));
         }
         return survey.error(name).map(e -> {
             Trouble trouble = ConnectionDiagnosis.of(e, chosen, hints.apply(name));
@@ -72,12 +72,12 @@ record ReadFailure(
         }
         return node.address().port() != chosen.port() || e.turnedAway()
                 ? Optional.empty()
-                : Optional.of(
-                        new Trouble(
-                                Reason.NodeUnreachable,
-                                PodText.about(name, e.getMessage())
-                                        + ". The other nodes answer, and do not report it as failed. If its machine has just failed, they will "
-                                        + "after cluster-node-timeout. Otherwise check the NetworkPolicies between the operator and this pod"));
+                : Optional.of(new Trouble(
+                        Reason.NodeUnreachable,
+                        PodText.about(name, e.getMessage())
+                                + ". The other nodes answer, and do not report it as failed. If its machine has "
+                                + "just failed, they will after cluster-node-timeout. Otherwise check the "
+                                + "NetworkPolicies between the operator and this pod"));
     }
 
     /**

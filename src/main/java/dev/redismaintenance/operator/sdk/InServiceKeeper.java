@@ -43,7 +43,8 @@ public final class InServiceKeeper {
             try {
                 kubernetes.sayInService(namespace, pod.get(), write.get());
             } catch (KubernetesException e) {
-                new RefusalEvents(kubernetes).publish(namespace, List.of(podName), "the readiness gate of pod " + podName + " is not set", e);
+                new RefusalEvents(kubernetes)
+                        .publish(namespace, List.of(podName), "the readiness gate of pod " + podName + " is not set", e);
                 throw e;
             }
         }

@@ -52,7 +52,7 @@ public final class FunctionsBack {
                 : Optional.empty();
     }
 
-    /** A former replica that was promoted has exactly the target's libraries. Without one, the target gets those that all primaries have. */
+    /** A promoted replica has exactly the target's libraries. Without one, the target gets those that all primaries have. */
     private Optional<Decision> ofTarget(boolean slotsReturn) {
         boolean emptyAgain = placement.own().role() == Role.PRIMARY
                 && placement.own().slots().isEmpty()

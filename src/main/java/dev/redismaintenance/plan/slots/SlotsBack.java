@@ -131,7 +131,8 @@ public final class SlotsBack {
     /** Before the first slot is opened: one that the node turns out not to be able to take would stay half-way. */
     private Optional<Decision> unfit(SlotRanges missing) {
         Member node = s.target().orElseThrow();
-        List<String> why = Stream.concat(TakeoverChecks.cannotWrite(node).stream().map(w -> node.name() + " " + w + ": " + node.writeRepair()),
+        List<String> why = Stream.concat(
+                TakeoverChecks.cannotWrite(node).stream().map(w -> node.name() + " " + w + ": " + node.writeRepair()),
                 s.view().ownersOf(missing).stream().filter(m -> !TakeoverChecks.readsSlotsOf(node, m))
                         .map(m -> "slots " + m.slots().common(missing) + " are on " + m.name()
                         + ", which runs " + TakeoverChecks.version(m) + ", and " + node.name() + " with " + TakeoverChecks.version(node)

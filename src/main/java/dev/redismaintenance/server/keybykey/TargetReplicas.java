@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps a move from running ahead of the target's replicas. {@code MIGRATE} deletes a key as soon as the target has it, so a failover of the
- * target loses every moved key that its replica lacks, however old. Valkey waits for its replicas in each {@code SETSLOT}; Redis does not.
+ * Keeps a move from running ahead of the target's replicas. {@code MIGRATE} deletes a key as soon as the target has it, so a failover of
+ * the target loses every moved key that its replica lacks, however old. Valkey waits for its replicas in each {@code SETSLOT}; Redis does
+ * not.
  *
  * <p>The replicas are asked themselves, because they report to their primary only once a second, and {@code WAIT} covers only the writes
  * of its own connection.
@@ -63,11 +64,11 @@ final class TargetReplicas implements AutoCloseable {
                     return Optional.empty();
                 }
                 if (System.nanoTime() - end > 0) {
-                    return Optional.of(
-                            new ServerException(
-                                    ServerException.Kind.Refused,
-                                    "replica " + replica.server() + " lags behind " + target.server()
-                                            + ", so a failover would lose the keys that move there. The migration continues when it has caught up"));
+                    return Optional.of(new ServerException(
+                            ServerException.Kind.Refused,
+                            "replica " + replica.server() + " lags behind " + target.server()
+                                    + ", so a failover would lose the keys that move there. The migration "
+                                    + "continues when it has caught up"));
                 }
                 LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
             }

@@ -126,7 +126,8 @@ class ReturnedElsewhereTest {
         assertTrue(
                 status.contains(
                         "the roles differ so that no Kubernetes Node has too many primaries: pod cache-0 now runs on Kubernetes "
-                                + "Node worker-2 instead of worker-0. With the recorded roles, Kubernetes Node worker-2 has 2 of 3 primaries"),
+                                + "Node worker-2 instead of worker-0. With the recorded roles, Kubernetes Node "
+                                + "worker-2 has 2 of 3 primaries"),
                 status);
         assertNoWarning();
         int writes = world.kubernetes.writes();

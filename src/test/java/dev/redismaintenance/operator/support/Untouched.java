@@ -32,8 +32,8 @@ public final class Untouched {
     /** What looking needs, and what the servers and the kubelet say to each other all the time. */
     private static final Set<String> QUESTIONS = Set.of("info", "ping", "config|get", "cluster|nodes", "cluster|info", "cluster|myid",
             "cluster|slots", "cluster|getslotmigrations", "cluster|countkeysinslot", "cluster|getkeysinslot",
-            "memory|usage", "function|list", "acl|whoami", "acl|dryrun", "acl|list", "auth", "replconf", "psync", "dbsize", "role", "command", "client|setinfo", "hello",
-            "acl|users", "client|list", "command|list");
+            "memory|usage", "function|list", "acl|whoami", "acl|dryrun", "acl|list", "auth", "replconf", "psync", "dbsize", "role",
+            "command", "client|setinfo", "hello", "acl|users", "client|list", "command|list");
 
     private final KubernetesClient client;
     private final String namespace;
