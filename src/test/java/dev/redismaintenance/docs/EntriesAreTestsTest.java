@@ -80,7 +80,8 @@ class EntriesAreTestsTest {
     }
 
     private static boolean isTest(String source, String method) {
-        return Pattern.compile("@(?:Test|ParameterizedTest)\\b(?:(?!\\bvoid\\b).)*\\bvoid " + method + "\\(", Pattern.DOTALL).matcher(source).find();
+        return Pattern.compile("@(?:Test|ParameterizedTest)\\b(?:(?!\\bvoid\\b).)*\\bvoid\\s+" + method + "\\(", Pattern.DOTALL)
+                .matcher(source).find();
     }
 
     private static Optional<String> source(String testClass) throws IOException {
