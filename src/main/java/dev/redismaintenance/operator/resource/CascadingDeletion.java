@@ -54,8 +54,8 @@ public final class CascadingDeletion {
     /** A pod that began to return before its owner was deleted goes on. Its status has the condition Restored from then on. */
     private static boolean hasTurn(NodeMaintenance child) {
         return !child.getSpec().getMode().enters()
-                || isDeleted(child)
-                        && ConditionList.find(child, ConditionType.Restored).isPresent();
+                || (isDeleted(child)
+                        && ConditionList.find(child, ConditionType.Restored).isPresent());
     }
 
     private static boolean isDeleted(NodeMaintenance m) {

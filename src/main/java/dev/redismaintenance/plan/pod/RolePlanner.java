@@ -105,7 +105,7 @@ final class RolePlanner {
         Candidates only = new Candidates(s, primary, others, false);
         // the node's own pod may have just copied its data, and is then unready until its next probe
         return only.best(any -> true).isPresent()
-                || s.node().equals(Optional.of(replica.id()))
-                        && only.returning().isPresent();
+                || (s.node().equals(Optional.of(replica.id()))
+                        && only.returning().isPresent());
     }
 }

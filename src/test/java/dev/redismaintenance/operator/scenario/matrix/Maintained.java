@@ -33,7 +33,6 @@ final class Maintained implements AutoCloseable {
      */
     record Result(Outcome outcome, Control control, Set<Cost> announced, Optional<String> unfinished) {}
 
-    private final Ground ground;
     private final Cell cell;
     private final Trial trial;
     private final Maintenances maintenances;
@@ -42,7 +41,6 @@ final class Maintained implements AutoCloseable {
     private final OperatorProcess operator;
 
     Maintained(Ground ground, Cell cell, Trial trial) {
-        this.ground = ground;
         this.cell = cell;
         this.trial = trial;
         this.maintenances = new Maintenances(ground.client, trial.cluster.namespace());
