@@ -34,9 +34,7 @@ public record AssumedOutages(UnavailableNodes steps, UnavailableNodes release, S
     public static Set<NodeId> withoutDown(Situation s, Set<NodeId> nodes) {
         Set<NodeId> up = new TreeSet<>(nodes);
         up.removeIf(id -> s.view().member(id).filter(s.view()::down).isPresent()
-                && s.recorded()
-                        .filter(r -> r.placement().settings().containsKey(id))
-                        .isEmpty());
+                && s.recorded().map(r -> r.placement().wasDown(id)).orElse(true));
         return Collections.unmodifiableSet(up);
     }
 

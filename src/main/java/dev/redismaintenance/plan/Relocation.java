@@ -6,9 +6,7 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.gate.Peer;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,10 +26,8 @@ public final class Relocation {
     private final Set<NodeId> reserved;
 
     private Relocation(Situation s, Placement recorded) {
-        Map<NodeId, Position> positions = new HashMap<>(recorded.positions());
-        positions.putAll(recorded.afterwards());
         this.s = s;
-        this.before = positions.values().stream()
+        this.before = recorded.withoutMaintenances().values().stream()
                 .sorted(Comparator.comparing(Position::podName))
                 .toList();
         this.nodes = new RecordedNodes(recorded, s.view());

@@ -2,6 +2,7 @@ package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeReport;
@@ -15,6 +16,7 @@ import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.plan.Request;
@@ -138,6 +140,42 @@ public final class Values {
                 Optional.empty(),
                 InServiceGate.NOT_DECLARED,
                 Reach.UNKNOWN,
+                Optional.empty());
+    }
+
+    /** Returns a healthy member in a ready pod. It is a replica if it has a primary. */
+    public static Member member(
+            int number, String pod, Optional<String> worker, Reach reach, Optional<NodeId> primary, SlotRanges slots) {
+        PodFacts facts = new PodFacts(
+                pod,
+                "",
+                Optional.empty(),
+                worker,
+                Optional.empty(),
+                false,
+                true,
+                true,
+                false,
+                List.of(),
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                InServiceGate.NOT_DECLARED,
+                reach,
+                Optional.empty());
+        Role role = primary.isPresent() ? Role.REPLICA : Role.PRIMARY;
+        return new Member(
+                new NodeId("%040x".formatted(number)),
+                new Address("127.0.0.1", 6379),
+                role,
+                primary,
+                slots,
+                0,
+                false,
+                true,
+                false,
+                Optional.of(facts),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -2,18 +2,15 @@ package dev.redismaintenance.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.cluster.pod.Listening;
-import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.memory.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,35 +65,6 @@ class RecordedNodesTest {
                 List.of(),
                 Optional.of(new Reach.Controller(kind, "cache", kind.equals("StatefulSet"))),
                 Listening.UNSAID);
-        PodFacts facts = new PodFacts(
-                pod,
-                "",
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                true,
-                true,
-                false,
-                List.of(),
-                Optional.empty(),
-                0,
-                Optional.empty(),
-                InServiceGate.NOT_DECLARED,
-                reach,
-                Optional.empty());
-        return new Member(
-                new NodeId("%040x".formatted(number)),
-                new Address("127.0.0.1", 6379),
-                primary.isPresent() ? Role.REPLICA : Role.PRIMARY,
-                primary,
-                slots,
-                0,
-                false,
-                true,
-                false,
-                Optional.of(facts),
-                Optional.empty(),
-                Optional.empty());
+        return Values.member(number, pod, Optional.empty(), reach, primary, slots);
     }
 }

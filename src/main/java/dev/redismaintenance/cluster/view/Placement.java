@@ -89,6 +89,18 @@ public record Placement(NodeId node, String podName, String activation, String t
         return server.equals(DOWN);
     }
 
+    /** Returns whether this node did not answer. A snapshot without any settings, as a person may write it, does not tell that. */
+    public boolean wasDown(NodeId id) {
+        return id.equals(node) ? wasDown() : !settings.isEmpty() && !settings.containsKey(id);
+    }
+
+    /** Returns how all nodes stood before the first of the maintenances that overlap with this one. */
+    public Map<NodeId, Position> withoutMaintenances() {
+        Map<NodeId, Position> all = new HashMap<>(positions);
+        all.putAll(afterwards);
+        return all;
+    }
+
     /** Where the node itself stood. */
     public Position own() {
         return positions.get(node);

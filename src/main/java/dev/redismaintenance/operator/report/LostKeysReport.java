@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.report;
 
-import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
@@ -32,13 +31,13 @@ final class LostKeysReport {
     static void ofMachine(ConditionList conditions, List<NodeMaintenance> pods, boolean entering) {
         Stream<String> reported = pods.stream()
                 .flatMap(pod -> ConditionList.find(pod, ConditionType.KeysLost).stream())
-                .flatMap(LostKeysReport::sentences);
+                .flatMap(ConditionList::sentences);
         add(conditions, reported, entering && pods.isEmpty());
     }
 
     private static void add(ConditionList conditions, Stream<String> seen, boolean startsAgain) {
         Stream<String> earlier = conditions.before(ConditionType.KeysLost).filter(c -> !startsAgain).stream()
-                .flatMap(LostKeysReport::sentences);
+                .flatMap(ConditionList::sentences);
         Map<String, String> byPod = new LinkedHashMap<>();
         Stream.concat(earlier, seen).forEach(sentence -> byPod.putIfAbsent(sentence.split(RESTARTED, 2)[0], sentence));
         if (!byPod.isEmpty()) {
@@ -50,9 +49,5 @@ final class LostKeysReport {
     private static String sentence(LostKeys lost) {
         return "Primary " + lost.pod() + RESTARTED + Plural.of(lost.after(), "key") + " instead of " + lost.before()
                 + ", and its replicas copy that state: restore the shard from a backup, unless it is a cache";
-    }
-
-    private static Stream<String> sentences(Condition condition) {
-        return Stream.of(condition.getMessage().split("\\. "));
     }
 }

@@ -3,14 +3,11 @@ package dev.redismaintenance.plan.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
-import dev.redismaintenance.cluster.pod.InServiceGate;
-import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.tier.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -106,36 +103,13 @@ class PrimarySpreadTest {
         List<Member> shard = new ArrayList<>();
         for (int worker : workers) {
             int number = shards.size() * 10 + shard.size();
-            PodFacts pod = new PodFacts(
+            Member node = Values.member(
+                    number,
                     "cache-" + number,
-                    "",
-                    Optional.empty(),
                     Optional.of("worker-" + worker),
-                    Optional.empty(),
-                    false,
-                    true,
-                    true,
-                    false,
-                    List.of(),
-                    Optional.empty(),
-                    0,
-                    Optional.empty(),
-                    InServiceGate.NOT_DECLARED,
                     Reach.UNKNOWN,
-                    Optional.empty());
-            Member node = new Member(
-                    new NodeId("%040x".formatted(number)),
-                    new Address("127.0.0.1", 6379),
-                    Role.PRIMARY,
                     Optional.empty(),
-                    SlotRanges.NONE,
-                    0,
-                    false,
-                    true,
-                    false,
-                    Optional.of(pod),
-                    Optional.empty(),
-                    Optional.empty());
+                    SlotRanges.NONE);
             shard.add(node);
             shardOf.put(node.id(), shard);
         }
