@@ -25,7 +25,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +93,53 @@ class SickWorkerTest {
 
         assertEquals(before, world.cluster.placement());
         assertNoTraces();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {REPLICA, PRIMARY + " " + REPLICA})
+    void two_operators_that_take_turns_release_the_worker_and_leave_no_traces(String failing) {
+        List<MaintenanceLoop> operators = List.of(operator, world.operator());
+        Random random = new Random(1);
+        fail(failing.split(" "));
+        MachineScene.apply(world, spec -> {});
+
+        takeTurns(operators, random, () -> world.ready(NAME).equals("True InMaintenance"));
+        assertTrue(drainable(REPLICA) && drainable(PRIMARY));
+        world.kubernetes.delete(NAME);
+        takeTurns(operators, random, () -> world.kubernetes.names().isEmpty());
+
+        assertNoTraces();
+    }
+
+    private void takeTurns(List<MaintenanceLoop> operators, Random random, BooleanSupplier reached) {
+        for (int turn = 0; !reached.getAsBoolean(); turn++) {
+            assertTrue(turn < 400, () -> world.message(NAME));
+            world.turn(operators.get(random.nextInt(operators.size())));
+        }
+    }
+
+    @Test
+    void a_member_that_was_down_returns_and_is_promoted_keeps_its_slots() {
+        World lone = new World(Topology.of(3, 1, 0));
+        MaintenanceLoop loop = lone.operator();
+        lone.foreignHands();
+        lone.cluster.kill(REPLICA);
+        MachineScene.turns(lone, loop, 30);
+        lone.kubernetes.apply(NAME, REPLICA, spec -> {});
+        lone.untilReady(loop, NAME, Reason.InMaintenance);
+        lone.cluster.restart(REPLICA);
+        MachineScene.turns(lone, loop, 20);
+
+        lone.cluster.kill("cache-1");
+        lone.until(loop, "promoted", () -> lone.cluster.role(REPLICA) == Role.PRIMARY);
+        lone.cluster.personForgets("cache-1");
+        lone.until(
+                loop,
+                "refused",
+                () -> lone.message(NAME).contains("was down when its maintenance began, and now owns slots"));
+
+        assertEquals("False NoEligibleReplica", lone.ready(NAME));
+        assertFalse(drainable(lone, REPLICA));
     }
 
     @Test
@@ -254,6 +303,10 @@ class SickWorkerTest {
     }
 
     private boolean drainable(String pod) {
+        return drainable(world, pod);
+    }
+
+    private static boolean drainable(World world, String pod) {
         return world.pods
                 .find(pod)
                 .flatMap(PodFacts::mark)

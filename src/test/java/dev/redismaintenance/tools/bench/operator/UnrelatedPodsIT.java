@@ -100,6 +100,24 @@ class UnrelatedPodsIT {
         assertTrue(beside < 2 * bytesAlone, beside + " bytes beside unrelated pods, " + bytesAlone + " alone");
     }
 
+    /** A server that does not answer makes the operator ask the other pods who it is. */
+    @Test
+    void a_dead_replica_on_the_worker_does_not_make_the_operator_read_unrelated_pods() throws Exception {
+        String replica = KubernetesCluster.NAMESPACE + "/cache-5";
+        cluster.servers().awaitHealthy(START);
+        cluster.kubelet().kill(replica);
+        try {
+            long before = cluster.listedBytes() + cluster.watchedBytes();
+            cluster.enter();
+            cluster.leave();
+            long beside = cluster.listedBytes() + cluster.watchedBytes() - before;
+            assertTrue(beside < 2 * bytesAlone, beside + " bytes beside unrelated pods, " + bytesAlone + " alone");
+        } finally {
+            cluster.kubelet().revive(replica);
+            cluster.servers().awaitHealthy(START);
+        }
+    }
+
     /** The operator also looks on a timer. That can spoil some batches of changes, but a reaction to the changes spoils them all. */
     @Test
     void changes_of_unrelated_pods_cause_no_list_no_reconciliation_and_no_request_to_a_server() throws Exception {
