@@ -8,9 +8,10 @@ import dev.redismaintenance.cluster.view.Member;
 import java.util.Optional;
 
 /**
- * A primary begins to keep a replication backlog when it gets its first replica. The backlog fills under writes and counts against
- * {@code maxmemory} ({@code freeMemoryGetNotCountedMemory}), so a nearly full primary evicts keys for it or refuses writes (measured,
- * Valkey 9.1).
+ * A primary begins to keep a replication backlog when it gets its first replica. Redis also begins one when it sends slots atomically
+ * ({@code createReplicationBacklogIfNeeded}). The backlog fills under writes and counts against {@code maxmemory}
+ * ({@code freeMemoryGetNotCountedMemory}), so a nearly full primary evicts keys for it or refuses writes (measured, Valkey 9.1 and
+ * Redis 8.8).
  */
 public final class Backlog {
     private Backlog() {}

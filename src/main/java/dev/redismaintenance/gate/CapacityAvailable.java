@@ -4,6 +4,7 @@ import static dev.redismaintenance.gate.GateName.CapacityAvailable;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.cluster.view.Member;
@@ -49,8 +50,8 @@ final class CapacityAvailable implements Gate {
                 .collect(Collectors.joining(", "));
         if (missing > 0) {
             String away = question.now().all().stream().filter(m -> m.role() == Role.PRIMARY && !m.available()
-                    && !question.away().leaving().contains(m.id())).map(m -> m.name() + (m.reachable() ? " (its pod is not ready)"
-                    : " (it does not answer)")).sorted().collect(Collectors.joining(", "));
+                    && !question.away().leaving().contains(m.id()) && !incoming.containsKey(m.id()))
+                    .map(m -> m.name() + " (" + whyUnavailable(m) + ")").sorted().collect(Collectors.joining(", "));
             if (rooms.isEmpty() && !away.isEmpty()) {
                 return Verdict.refused(CapacityAvailable, Bytes.text(all) + " of data must move, and no other primary is available: " + away
                         + ". Get them ready first");
@@ -64,6 +65,16 @@ final class CapacityAvailable implements Gate {
         long lost = allowed == KeyLoss.NONE ? 0 : missing(question, KeyLoss.NONE);
         return Verdict.passed(CapacityAvailable, Bytes.text(all) + " of data must move. Free memory: " + rooms
                 + (lost == 0 ? "" : ". About " + Bytes.text(lost) + " of it will be lost, which allowKeyLoss permits"));
+    }
+
+    private static String whyUnavailable(Member primary) {
+        if (!primary.reachable()) {
+            return "it does not answer";
+        }
+        if (primary.pod().filter(PodFacts::closed).isPresent()) {
+            return "it is in maintenance";
+        }
+        return primary.failing() ? "other nodes report it as failing" : "its pod is not ready";
     }
 
     private static long missing(Question question, KeyLoss allowed) {

@@ -79,6 +79,12 @@ public final class Room {
                 .mapToLong(m -> room(m, data == Data.OF_OTHERS || m.id().equals(primary.id()), allowed, data)).min().orElseThrow();
     }
 
+    /** Returns how many bytes of its own slots the node could take back once it is empty. The node must have a report. */
+    public static long forReturn(ClusterView view, Member node, KeyLoss allowed) {
+        ClusterView emptied = view.withReport(node.id(), report -> report.with(report.memory().withoutData()));
+        return room(emptied.members().get(node.id()), true, allowed, Data.OWN);
+    }
+
     private static long room(Member m, boolean byMaxmemory, KeyLoss allowed, Data data) {
         if (m.report().isEmpty()) {
             return 0;
@@ -140,14 +146,20 @@ public final class Room {
         return cannotSend(source, forFork(source));
     }
 
-    /** How slots leave this server: key by key, which needs no fork, where it has no room for one. */
-    public static Optional<MoveWay> way(Member source) {
-        return source.report().map(report -> cannotFork(source).isPresent() ? MoveWay.KEY_BY_KEY : report.way());
+    /** Returns whether the server lacks the memory to send slots atomically: for the fork, or on Redis for the {@link Backlog}. */
+    public static boolean onlyKeyByKey(Member source, KeyLoss allowed) {
+        boolean startsBacklog = source.report().filter(report -> report.way() == MoveWay.ATOMIC_FROM_TARGET).isPresent();
+        return cannotFork(source).isPresent() || (startsBacklog && Backlog.doesNotFit(source, allowed).isPresent());
+    }
+
+    /** Returns how slots leave this server. */
+    public static Optional<MoveWay> way(Member source, KeyLoss allowed) {
+        return source.report().map(report -> onlyKeyByKey(source, allowed) ? MoveWay.KEY_BY_KEY : report.way());
     }
 
     /** Does the count tell what a move from this server needs to know? One that was made for an atomic move knows no big keys. */
-    public static boolean suffices(Inventory inventory, Member source) {
-        return inventory.exact() || source.report().isEmpty() || cannotFork(source).isEmpty();
+    public static boolean suffices(Inventory inventory, Member source, KeyLoss allowed) {
+        return inventory.exact() || source.report().isEmpty() || !onlyKeyByKey(source, allowed);
     }
 
     private static Optional<Memory> memory(Member m) {

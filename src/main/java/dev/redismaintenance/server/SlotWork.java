@@ -44,7 +44,7 @@ public interface SlotWork {
      * @param witnesses the other primaries, which are told the new owner
      * @param inventory what the slots hold, where it was counted
      * @param allowed   which keys may be lost where the target has no room for them
-     * @param mayFork   false where the source has no room for a fork: the slots go key by key
+     * @param mayFork   false where the source has no room for an atomic migration: the slots go key by key
      * @param members   all nodes that the operator can reach
      */
     record Order(Transfer transfer, Endpoint source, Endpoint target, List<Endpoint> witnesses, Optional<Inventory> inventory,

@@ -5,10 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Simulation;
+import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BacklogTest {
     private static final long MB = 1 << 20;
@@ -40,12 +47,31 @@ class BacklogTest {
                 doesNotFit(0, 95 * MB, 100 * MB, "noeviction", KeyLoss.DROPPED).isPresent());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "REDIS_8, 0, 95, NONE, KEY_BY_KEY",
+        "REDIS_8, 0, 85, NONE, ATOMIC_FROM_TARGET",
+        "REDIS_8, 1, 95, NONE, ATOMIC_FROM_TARGET",
+        "REDIS_8, 0, 95, EVICTED, ATOMIC_FROM_TARGET",
+        "VALKEY_9, 0, 95, NONE, ATOMIC_FROM_SOURCE"
+    })
+    void only_a_redis_without_room_for_a_backlog_sends_its_slots_key_by_key(
+            Flavour flavour, int replicas, long used, KeyLoss allowed, MoveWay way) {
+        assertEquals(
+                Optional.of(way), Room.way(primary(flavour, replicas, used * MB, 100 * MB, "allkeys-lru"), allowed));
+    }
+
     private static Optional<String> doesNotFit(int replicas, long used, long limit, String policy, KeyLoss allowed) {
-        Simulation simulation = new Simulation(Topology.of(3, replicas, 1));
+        return Backlog.doesNotFit(primary(Flavour.VALKEY_9, replicas, used, limit, policy), allowed);
+    }
+
+    private static Member primary(Flavour flavour, int replicas, long used, long limit, String policy) {
+        Topology topology = Topology.of(3, replicas, 1);
+        Simulation simulation = new Simulation(topology, new InMemoryCluster(topology, flavour, Timing.PROMPT));
         simulation.cluster().configure("cache-1", Setting.REPL_BACKLOG_SIZE, String.valueOf(10 * MB));
         simulation.cluster().configure("cache-1", Setting.MAXMEMORY_POLICY, policy);
         simulation.cluster().memory("cache-1", used, limit);
         simulation.cluster().tick(3);
-        return Backlog.doesNotFit(simulation.view().ofPod("cache-1").orElseThrow(), allowed);
+        return simulation.view().ofPod("cache-1").orElseThrow();
     }
 }

@@ -410,7 +410,7 @@ public final class Simulation {
         for (Transfer t : move.transfers()) {
             try {
                 work.move(new SlotWork.Order(t, endpoint(t.from()), endpoint(t.to()), List.of(), Optional.empty(), KeyLoss.NONE,
-                        view().member(t.from()).flatMap(Room::cannotFork).isEmpty()), new SlotWork.Listener() {
+                        view().member(t.from()).filter(m -> Room.onlyKeyByKey(m, KeyLoss.NONE)).isEmpty()), new SlotWork.Listener() {
                     @Override
                     public boolean stopped() {
                         return false;

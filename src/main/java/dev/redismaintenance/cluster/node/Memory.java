@@ -24,6 +24,11 @@ public record Memory(long dataset, long used, long limit, double evictable) {
         return allowed == KeyLoss.DROPPED && evictable == 0 ? limit / 10 * 9 : limit;
     }
 
+    /** Returns the memory of the same server when it has no keys. */
+    public Memory withoutData() {
+        return new Memory(0, Math.max(0, used - dataset), limit, evictable);
+    }
+
     /** Is there room for new keys of so many bytes if others may be evicted for them? */
     public boolean takesByEvicting(long bytes) {
         return limit == 0 || evictable == 1 || used + bytes <= limit + (long) (dataset * evictable);

@@ -54,6 +54,11 @@ public record NodeReport(String flavour, String version, String runId, boolean s
                 persistence, other);
     }
 
+    public NodeReport with(Memory other) {
+        return new NodeReport(flavour, version, runId, stateOk, currentEpoch, keys, loading, replication, other, settings, rows, way, jobs,
+                persistence, profile);
+    }
+
     /** The same server with another value of a setting. */
     public NodeReport with(String setting, String value) {
         Map<String, String> changed = new TreeMap<>(settings);

@@ -66,11 +66,11 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             // whoever still knows it could tell the others again when their ban is over
             forEach(s.by(), id -> servers.forget(endpoint(seen, id), s.dead()));
         } else if (step instanceof Step.CountSlots s) {
-            known.workers().count(pod, s.slots(), seen.endpoints(), noFork(seen));
+            known.workers().count(pod, s.slots(), seen.endpoints(), onlyKeyByKey(seen));
         } else if (step instanceof Step.MoveSlots s) {
             List<NodeId> primaries = seen.situation().view().all().stream().filter(m -> m.role() == Role.PRIMARY).map(Member::id).toList();
             known.workers().move(pod, s.transfers(),
-                    new SlotWorkers.Terms(resource.getSpec().getMaxConcurrentMoves(), allowed(s, seen.situation()), noFork(seen),
+                    new SlotWorkers.Terms(resource.getSpec().getMaxConcurrentMoves(), allowed(s, seen.situation()), onlyKeyByKey(seen),
                             report -> mayFork(seen, report)),
                     seen.endpoints(), primaries);
         } else if (step instanceof Step.Adopt s) {
@@ -107,8 +107,8 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
         return seen.situation().view().withReport(now.id(), before -> now).member(now.id()).flatMap(Room::cannotFork).isEmpty();
     }
 
-    private static Set<NodeId> noFork(Observation seen) {
-        return seen.situation().view().all().stream().filter(m -> Room.cannotFork(m).isPresent())
+    private static Set<NodeId> onlyKeyByKey(Observation seen) {
+        return seen.situation().view().all().stream().filter(m -> Room.onlyKeyByKey(m, seen.situation().rights().keyLoss()))
                 .map(Member::id).collect(Collectors.toSet());
     }
 

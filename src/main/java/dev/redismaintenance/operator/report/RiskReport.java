@@ -8,7 +8,7 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.observe.MachineObservation;
-import dev.redismaintenance.operator.report.Risks.Risk;
+import dev.redismaintenance.operator.report.MaintenanceRisks.Risk;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.plan.Decision;
@@ -44,7 +44,7 @@ final class RiskReport {
             ConditionList conditions, Situation s, Request request, Decision decision, Optional<Rehearsal> dryRun) {
         Optional<Situation> end = dryRun.map(Rehearsal::last).or(() -> foreseen(s, request, decision));
         end.ifPresentOrElse(
-                last -> add(conditions, ReducedRedundancy, Risks.of(last, true)),
+                last -> add(conditions, ReducedRedundancy, MaintenanceRisks.of(last, true)),
                 () -> keep(conditions, ReducedRedundancy, s));
         // a node that is away cannot be compared
         end.filter(last -> last.target().filter(Member::reachable).isPresent())
@@ -69,7 +69,7 @@ final class RiskReport {
     /** The risks end one by one on the way back. What remains after the restore is a difference, which {@code Restored} names. */
     static void leaving(ConditionList conditions, Situation s, Decision decision) {
         if (s.begun() && !(decision instanceof Decision.Done) && decision.reason() != Reason.CleaningUp) {
-            add(conditions, ReducedRedundancy, Risks.of(s, false));
+            add(conditions, ReducedRedundancy, MaintenanceRisks.of(s, false));
             add(conditions, NodesDiffer, risks(TakeoverNotes.leaving(s)));
         }
     }
@@ -80,7 +80,11 @@ final class RiskReport {
                 .flatMap(ahead -> ahead.parts().stream())
                 .map(pod -> pod.rehearsal().last())
                 .toList();
-        join(conditions, ReducedRedundancy, seen, ends.stream().flatMap(last -> Risks.of(last, true).stream()));
+        join(
+                conditions,
+                ReducedRedundancy,
+                seen,
+                ends.stream().flatMap(last -> MaintenanceRisks.of(last, true).stream()));
         join(
                 conditions,
                 NodesDiffer,
@@ -99,17 +103,13 @@ final class RiskReport {
     private static Stream<Risk> risks(Condition reported) {
         return Stream.of(Finding.values())
                 .filter(kind -> kind.name().equals(reported.getReason()))
-                .flatMap(kind -> sentences(reported.getMessage()).map(sentence -> new Risk(kind, sentence)));
+                .flatMap(kind -> ConditionList.sentences(reported).map(sentence -> new Risk(kind, sentence)));
     }
 
     private static List<Risk> risks(List<TakeoverNotes.Note> notes) {
         return notes.stream()
                 .map(note -> new Risk(note.compared() ? Finding.NotAlike : Finding.NotCompared, note.sentence()))
                 .toList();
-    }
-
-    private static Stream<String> sentences(String message) {
-        return Stream.of(message.split("\\. "));
     }
 
     private static void add(ConditionList conditions, ConditionType type, List<Risk> risks) {

@@ -82,6 +82,9 @@ public enum Finding {
     SlotsOnOthers("Other primaries hold the slots of the node, so their failure affects these slots too."),
     TemporaryReplica("A shard without replicas has one during the maintenance. Its promotion after a failure can lose the last writes."),
     FewerReplicas("A shard has fewer replicas than before: one is lent to another shard, or its machine may go down."),
+    NoRoomToReturn(
+            "The node is so full that it may lack room to take its slots back. They then stay where they are.",
+            "Raise its maxmemory or the memory limit of its container before the maintenance ends. For a cache, set allowKeyLoss."),
     // NodesDiffer
     NotAlike(
             "A node that takes over differs from the one that it replaces in something that does not replicate: users, modules or "

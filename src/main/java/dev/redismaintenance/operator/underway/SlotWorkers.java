@@ -78,7 +78,7 @@ public final class SlotWorkers {
      *
      * @param atOnce  how many transfers may run side by side
      * @param allowed which keys may be lost for want of room
-     * @param noFork  the servers that have no room for a fork
+     * @param noFork  the servers that have no room for an atomic migration
      * @param maySave whether a server has room for a fork, by its report after the keys have arrived
      */
     public record Terms(int atOnce, KeyLoss allowed, Set<NodeId> noFork, Predicate<NodeReport> maySave) {
@@ -145,7 +145,7 @@ public final class SlotWorkers {
     /**
      * Counts, several servers side by side, unless something is being done for this pod already.
      *
-     * @param noFork the servers that have no room for a fork, whose slots will move key by key
+     * @param noFork the servers that have no room for an atomic migration, whose slots will move key by key
      */
     public void count(String pod, Map<NodeId, SlotRanges> slots, Map<NodeId, Endpoint> endpoints, Set<NodeId> noFork) {
         Desk desk = desk(pod);

@@ -38,7 +38,7 @@ record Estimate(long bytes, long seconds) {
         boolean atomic = true;
         for (Transfer t : move.transfers()) {
             atomic &= way(s.view(), t.from()).equals(way(s.view(), t.to()))
-                    && s.view().member(t.from()).flatMap(Room::way).filter(MoveWay::atomic).isPresent();
+                    && s.view().member(t.from()).flatMap(m -> Room.way(m, s.rights().keyLoss())).filter(MoveWay::atomic).isPresent();
         }
         return of(bytes, atomic ? ATOMIC : KEY_BY_KEY);
     }

@@ -85,7 +85,8 @@ public enum MoveSetting {
         if (puttingBack || s.mark().isEmpty() && shared) {
             return Optional.empty();
         }
-        List<Transfer> forked = transfers.stream().filter(t -> s.view().member(t.from()).flatMap(Room::cannotFork).isEmpty()).toList();
+        List<Transfer> forked = transfers.stream()
+                .filter(t -> s.view().member(t.from()).filter(m -> Room.onlyKeyByKey(m, s.rights().keyLoss())).isEmpty()).toList();
         Set<NodeId> givers = forked.stream().map(Transfer::from).collect(Collectors.toCollection(TreeSet::new));
         Set<NodeId> takers = forked.stream().map(Transfer::to).filter(id -> !givers.contains(id))
                 .collect(Collectors.toCollection(TreeSet::new));

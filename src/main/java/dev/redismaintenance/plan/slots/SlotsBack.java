@@ -233,7 +233,8 @@ public final class SlotsBack {
         Map<NodeId, SlotRanges> uncounted = new TreeMap<>();
         s.view().ownersOf(missing).forEach(m -> uncounted.put(m.id(), m.slots().common(missing)));
         uncounted.entrySet().removeIf(e -> Optional.ofNullable(s.slots().counted().get(e.getKey()))
-                .filter(i -> i.covers(e.getValue()) && Room.suffices(i, s.view().members().get(e.getKey()))).isPresent());
+                .filter(i -> i.covers(e.getValue()) && Room.suffices(i, s.view().members().get(e.getKey()), s.rights().keyLoss()))
+                .isPresent());
         if (uncounted.isEmpty()) {
             return Optional.empty();
         }

@@ -196,7 +196,7 @@ public final class SlotsOut {
     }
 
     private boolean bringLibraries(NodeId taker) {
-        return Room.cannotFork(target).isEmpty() && Stream.of(target.id(), taker)
+        return !Room.onlyKeyByKey(target, s.rights().keyLoss()) && Stream.of(target.id(), taker)
                 .allMatch(id -> s.view().member(id).flatMap(Member::report).filter(report -> report.way().bringsLibraries()).isPresent());
     }
 
@@ -213,7 +213,7 @@ public final class SlotsOut {
     private boolean stillTrue(Inventory inventory) {
         long now = target.report().map(r -> r.keys()).orElse(0L);
         long then = inventory.keys(target.slots());
-        return s.slots().moving() || inventory.covers(target.slots()) && Room.suffices(inventory, target)
+        return s.slots().moving() || inventory.covers(target.slots()) && Room.suffices(inventory, target, s.rights().keyLoss())
                 && Math.abs(now - then) <= Math.max(MANY, then / 4);
     }
 

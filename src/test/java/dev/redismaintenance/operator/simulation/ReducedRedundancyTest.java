@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.api.AllowKeyLoss;
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The status and the dry run say which failures a maintenance makes worse, before it changes anything. */
@@ -127,6 +130,52 @@ class ReducedRedundancyTest {
                 cost().contains("A primary without AOF (cache-1, cache-2) loses")
                         && cost().contains("While slots move key by key"),
                 cost());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "allkeys-lru, 0.9, , true",
+        "allkeys-lru, 0.6, , false",
+        "noeviction, 0.95, , true",
+        "noeviction, 0.75, , false",
+        "allkeys-lru, 0.9, Evict, false"
+    })
+    void a_return_that_may_not_fit_is_announced(String policy, double full, AllowKeyLoss loss, boolean announced) {
+        start(Topology.of(3, 0, 0));
+        long data = world.cluster.slots("cache-1").count() * InMemoryCluster.BYTES_PER_SLOT;
+        world.cluster.configure("cache-1", Setting.MAXMEMORY_POLICY, policy);
+        world.cluster.memory("cache-1", data, (long) (data / full));
+        world.kubernetes.apply("patch", "cache-1", spec -> {
+            spec.setDryRun(true);
+            spec.setAllowKeyLoss(loss);
+        });
+        world.until(operator, "planned", () -> world.ready("patch").equals("False " + Reason.Planned));
+
+        assertEquals(announced, cost().contains("The return of the slots may be refused"), cost());
+    }
+
+    @Test
+    void a_primary_with_maxmemory_that_takes_slots_is_named() {
+        start(Topology.of(3, 0, 0));
+        world.cluster.memory("cache-2", 10 << 20, 100 << 20);
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.until(operator, "begun", () -> !world.kubernetes.snapshotNames().isEmpty());
+
+        assertTrue(cost().contains("beside its own (cache-2) reaches its maxmemory sooner"), cost());
+    }
+
+    @Test
+    void a_refused_return_does_not_call_the_node_unavailable() {
+        start(Topology.of(3, 0, 0));
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        world.cluster.memory("cache-1", 1 << 20, 2 << 20);
+
+        world.kubernetes.apply("patch", "cache-1", spec -> spec.setMode(Mode.Off));
+        world.until(operator, "refused", () -> world.ready("patch").equals("False " + Reason.InsufficientCapacity));
+
+        assertFalse(world.message("patch").contains("available:"), world.message("patch"));
+        assertTrue(cost().contains("The return of the slots may be refused"), cost());
     }
 
     @Test

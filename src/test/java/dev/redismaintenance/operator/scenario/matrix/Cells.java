@@ -76,6 +76,7 @@ final class Cells {
             throughout    replica nobody        near-memory-limit running none 1 3 redis:7.0  1
             throughout    spare   nobody        near-memory-limit running aof  0 3 valkey:9.1 1
             throughout    slots   nobody        near-memory-limit running none 0 3 redis:8.8  1
+            throughout    slots   nobody        near-memory-limit running aof  0 3 valkey:8.1 1
             throughout    replica nobody        heavy-writes      running aof  2 3 valkey:8.1 1
             throughout    spare   nobody        heavy-writes      running none 1 3 redis:8.8  1
             throughout    slots   nobody        heavy-writes      running none 0 3 redis:8.0  1

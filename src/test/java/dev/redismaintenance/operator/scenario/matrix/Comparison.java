@@ -1,18 +1,21 @@
 package dev.redismaintenance.operator.scenario.matrix;
 
 import dev.redismaintenance.operator.scenario.matrix.Outcome.Harm;
-import dev.redismaintenance.plan.Reason;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The verdict on a cell. */
-record Comparison(Cell cell, Maintained.Result maintained, Control.Result control) {
+record Comparison(Cell cell, CellRun.Result maintained, Control.Result control) {
 
     Set<Harm> harms() {
-        return maintained.outcome().worseThan(control.outcome(), control.failsOver());
+        Set<Harm> harms = new TreeSet<>(maintained.outcome().worseThan(control.outcome(), control.failsOver()));
+        if (maintained.returnRefused()) {
+            harms.add(Harm.RETURN_REFUSED);
+        }
+        return harms;
     }
 
     List<Harm> unannounced() {
@@ -23,23 +26,12 @@ record Comparison(Cell cell, Maintained.Result maintained, Control.Result contro
     }
 
     boolean passes() {
-        return unannounced().isEmpty()
-                && (maintained.unfinished().isEmpty() || refusedForMemory(cell, maintained.unfinished()));
-    }
-
-    /** A refusal that keeps a full server from evicting keys harms no client. It passes, but the page shows it. */
-    static boolean refusedForMemory(Cell cell, Optional<String> ready) {
-        return cell.failure() == Cell.Failure.NEAR_MEMORY_LIMIT
-                && ready.filter(text -> text.startsWith(Reason.InsufficientCapacity.name()))
-                        .isPresent();
+        return unannounced().isEmpty() && maintained.unfinished().isEmpty();
     }
 
     String verdict() {
         if (!unannounced().isEmpty()) {
             return "**worse**: " + words(unannounced());
-        }
-        if (refusedForMemory(cell, maintained.unfinished())) {
-            return "not worse, but the return is refused for lack of memory";
         }
         if (maintained.unfinished().isPresent()) {
             return "**unfinished**: " + maintained.unfinished().get();

@@ -74,6 +74,17 @@ class ComparisonTest {
                 .passes());
     }
 
+    @Test
+    void a_refused_return_passes_only_if_it_was_announced() {
+        Control same = new Control(FROZEN_TARGET.setup(), FROZEN_TARGET.failure(), false, Optional.empty());
+        for (Cost cost : Cost.values()) {
+            CellRun.Result refused = new CellRun.Result(UNHARMED, same, Set.of(cost), Optional.empty(), true);
+            assertEquals(
+                    cost == Cost.NO_ROOM_TO_RETURN ? "announced: no-room-to-return" : "**worse**: return-refused",
+                    new Comparison(FROZEN_TARGET, refused, new Control.Result(UNHARMED, false)).verdict());
+        }
+    }
+
     private static Outcome losingKeys(String... keys) {
         return new Outcome(Set.of(keys), List.of(), List.of(), true, true);
     }
@@ -88,7 +99,7 @@ class ComparisonTest {
         Control same = new Control(FROZEN_TARGET.setup(), FROZEN_TARGET.failure(), false, Optional.empty());
         return new Comparison(
                 FROZEN_TARGET,
-                new Maintained.Result(maintained, same, announced, unfinished),
+                new CellRun.Result(maintained, same, announced, unfinished, false),
                 new Control.Result(control, failsOver));
     }
 }

@@ -17,7 +17,8 @@ enum Cost {
     OPEN_SLOTS(
             "While slots move key by key, a failover at either end leaves slots unavailable until the operator has completed"),
     TEMPORARY_REPLICA("The shard of cache-1 has a replica only during the maintenance: .*the last writes can be lost"),
-    NO_REPLICA("While the machine is down, VICTIM has no replica");
+    NO_REPLICA("While the machine is down, VICTIM has no replica"),
+    NO_ROOM_TO_RETURN("The return of the slots may be refused: [^;]*VICTIM has room for");
 
     /** The victim at the moment of its failure. */
     record Exposure(String victim, boolean ownsSlots, boolean sourceIsEmpty, boolean podAway) {}
@@ -45,12 +46,15 @@ enum Cost {
         return exposure.ownsSlots()
                 && switch (this) {
                     case FEWER_VOTERS -> exposure.sourceIsEmpty();
-                    case SLOTS_ON_OTHERS, JUST_MOVED, OPEN_SLOTS, TEMPORARY_REPLICA -> true;
+                    case SLOTS_ON_OTHERS, JUST_MOVED, OPEN_SLOTS, TEMPORARY_REPLICA, NO_ROOM_TO_RETURN -> true;
                     case NO_REPLICA -> exposure.podAway();
                 };
     }
 
     boolean excuses(Harm harm, Cell cell, Outcome control) {
+        if (harm == Harm.RETURN_REFUSED) {
+            return this == NO_ROOM_TO_RETURN;
+        }
         boolean lossOfAnEmptyServer = harm != Harm.DOWN_AFTER && cell.failure() == Failure.BACK_EMPTY;
         boolean down = harm == Harm.DOWN_DURING || harm == Harm.DOWN_AFTER;
         boolean atAnEnd = cell.victim() == Cell.Victim.SOURCE || cell.victim() == Cell.Victim.TARGET;
@@ -62,12 +66,13 @@ enum Cost {
                         && atAnEnd
                         && (cell.operator() == Cell.Operator.STOPPED ? down : harm == Harm.DOWN_DURING);
             case TEMPORARY_REPLICA -> harm == Harm.LAST_WRITES && atAnEnd;
+            case NO_ROOM_TO_RETURN -> false;
             // The moved slots may share the fate of the victim's own slots, but no worse one.
             case SLOTS_ON_OTHERS ->
                 switch (harm) {
                     case KEYS -> !control.lostKeys().isEmpty();
                     case WRITES, LAST_WRITES -> !control.lostWrites().isEmpty();
-                    case DOWN_DURING, DOWN_AFTER -> false;
+                    case DOWN_DURING, DOWN_AFTER, RETURN_REFUSED -> false;
                 };
         };
     }

@@ -36,9 +36,9 @@ final class Harness implements AutoCloseable {
 
     Comparison run(Cell cell) {
         String name = cell.toString().replaceAll("[ :]", "_");
-        Maintained.Result result;
+        CellRun.Result result;
         try (Trial trial = new Trial(ground, cell.setup(), cell.failure(), logs.resolve(name));
-                Maintained maintained = new Maintained(ground, cell, trial)) {
+                CellRun maintained = new CellRun(ground, cell, trial)) {
             result = maintained.run();
         }
         return new Comparison(cell, result, control(result.control(), logs.resolve(name + "_control")));

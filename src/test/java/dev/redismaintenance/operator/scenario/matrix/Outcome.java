@@ -27,7 +27,9 @@ record Outcome(
         WRITES,
         LAST_WRITES,
         DOWN_DURING,
-        DOWN_AFTER
+        DOWN_AFTER,
+        /** The slots return only after a person has raised {@code maxmemory}. */
+        RETURN_REFUSED
     }
 
     static Outcome of(Trial trial, Predicate<Journal.Write> atRisk, boolean servesDuring, boolean servesAfter) {

@@ -31,6 +31,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
@@ -155,6 +156,16 @@ final class Trial implements AutoCloseable {
                 Map.of("maxmemory", String.valueOf((long) (used / FULL)), "maxmemory-policy", "allkeys-lru");
         cluster.pods().forEach(pod -> ask(pod, jedis -> jedis.configSet(limit)));
         note("maxmemory is " + limit.get("maxmemory"));
+        noteMemory();
+    }
+
+    void noteMemory() {
+        for (String pod : presentPods()) {
+            note(pod + " has"
+                    + Stream.of("used_memory", "used_memory_peak", "mem_replication_backlog", "evicted_keys")
+                            .map(field -> " " + field + "=" + info(pod, field))
+                            .collect(Collectors.joining()));
+        }
     }
 
     /** Appends a line to the timeline beside the servers' logs. */

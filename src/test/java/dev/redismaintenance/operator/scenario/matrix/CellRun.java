@@ -24,14 +24,20 @@ import java.util.function.Predicate;
 import redis.clients.jedis.Jedis;
 
 /** Runs a cell: a dry run, the maintenance up to the moment, the failure, and the rest of the maintenance. */
-final class Maintained implements AutoCloseable {
+final class CellRun implements AutoCloseable {
     private static final String NAME = "patch";
 
     /**
      * @param announced the costs of this failure that the dry run and the last status before it have both named
      * @param unfinished the condition {@code Ready} of a maintenance that did not finish by itself
+     * @param returnRefused the source lacked room for its slots, and its {@code maxmemory} was raised as the status advised
      */
-    record Result(Outcome outcome, Control control, Set<Cost> announced, Optional<String> unfinished) {}
+    record Result(
+            Outcome outcome,
+            Control control,
+            Set<Cost> announced,
+            Optional<String> unfinished,
+            boolean returnRefused) {}
 
     private final Cell cell;
     private final Trial trial;
@@ -40,7 +46,7 @@ final class Maintained implements AutoCloseable {
     private final HeldHandover handover;
     private final OperatorProcess operator;
 
-    Maintained(Ground ground, Cell cell, Trial trial) {
+    CellRun(Ground ground, Cell cell, Trial trial) {
         this.cell = cell;
         this.trial = trial;
         this.maintenances = new Maintenances(ground.client, trial.cluster.namespace());
@@ -64,16 +70,37 @@ final class Maintained implements AutoCloseable {
                         .filter(s -> !s.getPlan().isEmpty())
                         .isPresent());
         String dryRun = costs("dry run");
-        return cell.failure().isLoad() ? underLoad() : withFailure(dryRun);
+        return cell.failure().isLoad() ? underLoad(dryRun) : withFailure(dryRun);
     }
 
-    private Result underLoad() {
+    private Result underLoad(String dryRun) {
         enter();
+        trial.noteMemory();
         boolean during = trial.serves(trial.presentPods(), Trial.FAILOVER);
+        Set<Cost> announced =
+                Cost.namedIn(List.of(dryRun, costs("status")), new Cost.Exposure(SOURCE, true, false, false));
         Optional<String> unfinished = finish();
+        boolean refused = unfinished
+                .filter(ready -> ready.startsWith(Reason.InsufficientCapacity.name()))
+                .isPresent();
+        if (refused) {
+            trial.note(unfinished.get());
+            trial.ask(
+                    SOURCE,
+                    jedis -> jedis.configSet(
+                            "maxmemory", String.valueOf(2 * Long.parseLong(trial.info(SOURCE, "maxmemory")))));
+            unfinished = unless("the end", () -> maintenances.get(NAME).isEmpty());
+        }
         Outcome outcome = Outcome.of(trial, write -> false, during, trial.serves(trial.presentPods(), Trial.RECOVERY));
+        trial.noteMemory();
+        Control control = new Control(cell.setup(), cell.failure(), false, Optional.empty());
+        // the other costs are those of a failure, and there is none here
         return new Result(
-                outcome, new Control(cell.setup(), cell.failure(), false, Optional.empty()), Set.of(), unfinished);
+                outcome,
+                control,
+                announced.contains(Cost.NO_ROOM_TO_RETURN) ? Set.of(Cost.NO_ROOM_TO_RETURN) : Set.of(),
+                unfinished,
+                refused);
     }
 
     private Result withFailure(String dryRun) {
@@ -116,7 +143,7 @@ final class Maintained implements AutoCloseable {
                 Outcome.of(trial, outage::atRisk, during, after && trial.serves(trial.presentPods(), Trial.RECOVERY));
         Control control =
                 new Control(cell.setup(), cell.failure(), cell.moment() == Moment.POD_AWAY, Optional.of(position));
-        return new Result(outcome, control, announced, unfinished);
+        return new Result(outcome, control, announced, unfinished, false);
     }
 
     /** Open slots excuse an outage only until the operator has completed their move, which it must do while the victim is away. */
@@ -298,7 +325,10 @@ final class Maintained implements AutoCloseable {
     }
 
     private boolean lacksRoom() {
-        return Comparison.refusedForMemory(cell, readyCondition());
+        return cell.failure() == Cell.Failure.NEAR_MEMORY_LIMIT
+                && readyCondition()
+                        .filter(ready -> ready.startsWith(Reason.InsufficientCapacity.name()))
+                        .isPresent();
     }
 
     private String costs(String where) {

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
@@ -13,7 +14,6 @@ import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.WorkerLoss;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,9 +22,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the failures that would cost more than they did when the snapshot was taken. A pure function. */
-final class Risks {
+/** Finds what a further failure or a lack of memory would cost beyond what it did when the snapshot was taken. A pure function. */
+final class MaintenanceRisks {
     private static final int MOST_NAMES = 5;
+    /** The data grows meanwhile, and the return counts it key by key, which gives more than {@code used_memory_dataset}. */
+    private static final double GROWTH = 1.1;
 
     private final Situation s;
     private final Placement recorded;
@@ -33,18 +35,17 @@ final class Risks {
 
     record Risk(Finding kind, String sentence) {}
 
-    private Risks(Situation situation, Placement recorded, Set<NodeId> down) {
+    private MaintenanceRisks(Situation situation, Placement recorded, Set<NodeId> down) {
         this.s = situation;
         this.recorded = recorded;
         this.down = down;
-        this.before = new HashMap<>(recorded.positions());
-        before.putAll(recorded.afterwards());
+        this.before = recorded.withoutMaintenances();
     }
 
     /** @param machineDown the nodes on the target's machine count as gone */
     static List<Risk> of(Situation s, boolean machineDown) {
         return s.recorded()
-                .map(r -> new Risks(s, r.placement(), machineDown ? s.machineOfTarget() : Set.of()).all())
+                .map(r -> new MaintenanceRisks(s, r.placement(), machineDown ? s.machineOfTarget() : Set.of()).all())
                 .orElse(List.of());
     }
 
@@ -54,7 +55,8 @@ final class Risks {
                         primariesTogether(),
                         slotsOnOthers(),
                         fewerReplicas(),
-                        onlyReplica().stream())
+                        onlyReplica().stream(),
+                        noRoomToReturn().stream())
                 .flatMap(risks -> risks)
                 .toList();
     }
@@ -88,16 +90,35 @@ final class Risks {
                                 + " voting primaries: if it fails, no replica is promoted"));
     }
 
-    private Stream<Risk> slotsOnOthers() {
-        List<Member> takers = s.ownersOfShard().stream()
-                .filter(m -> !m.id().equals(recorded.node()))
+    /** Returns the primaries to which slots of the node have moved. */
+    private List<Member> takers() {
+        return s.ownersOfShard().stream()
+                .filter(m -> !s.transfers().isEmpty() && !m.id().equals(recorded.node()))
                 .toList();
-        if (s.transfers().isEmpty() || takers.isEmpty()) {
+    }
+
+    private Optional<Risk> noRoomToReturn() {
+        return s.target()
+                .filter(node -> node.reachable() && !takers().isEmpty())
+                .map(node -> Room.forReturn(s.view(), node, s.rights().keyLoss()))
+                .filter(room -> recorded.dataBytes() * GROWTH > room)
+                .map(room -> new Risk(
+                        Finding.NoRoomToReturn,
+                        "The return of the slots may be refused: they hold about " + Bytes.text(recorded.dataBytes())
+                                + ", and "
+                                + recorded.podName() + " has room for " + Bytes.text(room)
+                                + "; raise its maxmemory or the memory limit of its container before the end"));
+    }
+
+    private Stream<Risk> slotsOnOthers() {
+        List<Member> takers = takers();
+        if (takers.isEmpty()) {
             return Stream.empty();
         }
         List<Member> alone = takers.stream().filter(m -> staying(m) == 0).toList();
         List<Member> ends = Stream.concat(s.target().stream(), takers.stream()).toList();
-        List<Member> withoutAof = ends.stream().filter(Risks::hasNoAof).toList();
+        List<Member> withoutAof =
+                ends.stream().filter(MaintenanceRisks::hasNoAof).toList();
         List<String> sentences = new ArrayList<>();
         sentences.add("The slots of " + recorded.podName() + " are on " + names(takers)
                 + ": a failure there affects these slots too, and can lose keys and writes that have just moved"
@@ -106,13 +127,25 @@ final class Risks {
             sentences.add("A primary without AOF (" + names(withoutAof)
                     + ") loses the keys that have moved to it if it restarts before " + "it has saved them");
         }
+        List<Member> limited = takers.stream().filter(this::sharesMaxmemory).toList();
+        if (!limited.isEmpty()) {
+            sentences.add("A primary that has these slots beside its own (" + names(limited)
+                    + ") reaches its maxmemory sooner, and then evicts keys or refuses writes");
+        }
         // a node that imports a slot ignores what others say of its owner (clusterUpdateSlotsConfigWith)
-        if (ends.stream().flatMap(m -> Room.way(m).stream()).anyMatch(MoveWay.KEY_BY_KEY::equals)) {
+        if (ends.stream()
+                .flatMap(m -> Room.way(m, s.rights().keyLoss()).stream())
+                .anyMatch(MoveWay.KEY_BY_KEY::equals)) {
             sentences.add(
                     "While slots move key by key, a failover at either end leaves slots unavailable until the operator has "
                             + "completed their move, or the failed node is back");
         }
         return sentences.stream().map(sentence -> new Risk(Finding.SlotsOnOthers, sentence));
+    }
+
+    private boolean sharesMaxmemory(Member taker) {
+        return taker.report().filter(r -> r.memory().limit() > 0).isPresent()
+                && !taker.slots().minus(recorded.shardSlots(recorded.node())).isEmpty();
     }
 
     private static boolean hasNoAof(Member node) {
