@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.SlotJob;
 import java.util.Optional;
 import java.util.Set;
 
@@ -47,6 +48,14 @@ public record NodeRow(NodeId id, Address address, Set<String> flags, Optional<No
 
     public boolean failed() {
         return flags.contains("fail");
+    }
+
+    /**
+     * Returns whether this is the source of the job, and it is failing or has been replaced. A Redis target goes on waiting for such a
+     * source. If that wakes up, it hands over its old data, and all writes to its successor are lost (measured, 8.8).
+     */
+    public boolean isLostSourceOf(SlotJob job) {
+        return id.equals(job.source()) && (failing() || !job.slots().minus(slots).isEmpty());
     }
 
     public boolean handshake() {

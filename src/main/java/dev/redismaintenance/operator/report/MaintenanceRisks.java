@@ -140,7 +140,18 @@ final class MaintenanceRisks {
                     "While slots move key by key, a failover at either end leaves slots unavailable until the operator has "
                             + "completed their move, or the failed node is back");
         }
+        if (ends.stream().anyMatch(this::canHandOverOldData)) {
+            sentences.add(
+                    "While Redis moves slots atomically, a source that stalls and is replaced can still hand over its old data: "
+                            + "the writes since that failover are lost, unless the operator is running");
+        }
         return sentences.stream().map(sentence -> new Risk(Finding.SlotsOnOthers, sentence));
+    }
+
+    /** The replicas of the node count as they were, because a node without slots may have lost them. */
+    private boolean canHandOverOldData(Member end) {
+        return end.report().filter(r -> r.way() == MoveWay.ATOMIC_FROM_TARGET).isPresent()
+                && replicasBefore(end.id()) + s.view().replicasOf(end.id()).size() > 0;
     }
 
     private boolean sharesMaxmemory(Member taker) {

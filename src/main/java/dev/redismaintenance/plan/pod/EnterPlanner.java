@@ -24,6 +24,7 @@ import dev.redismaintenance.plan.member.Succession;
 import dev.redismaintenance.plan.replica.ChainedReplicas;
 import dev.redismaintenance.plan.replica.StandIn;
 import dev.redismaintenance.plan.slots.LeftOpen;
+import dev.redismaintenance.plan.slots.StaleImport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +44,7 @@ import java.util.stream.Stream;
  * <li>Take the snapshot, unless one is there.</li>
  * <li>Close: mark the pod, and keep the server from changing shards. Re-asserted whenever it is found missing (a restart loses both; since
  *     when is then as was noted before). The server can always be promoted: it may be the last copy of its shard ({@link Promotion}).</li>
- * <li>While no server can be read, the cause is told and nothing else is decided.</li>
+ * <li>While no server can be read, the cause is told and nothing else is decided. A {@link StaleImport} is cancelled.</li>
  * <li>Bring servers together again that all came back at new addresses ({@link Reunion}).</li>
  * <li>Bring the node back into the cluster, or make it tell its right address, where it came back changed. Finish slots that are half-way,
  *     its own and those that somebody has left so ({@link LeftOpen}).</li>
@@ -73,9 +74,9 @@ public final class EnterPlanner {
     public static Decision decide(Situation situation, Request request) {
         EnterPlanner planner = new EnterPlanner(situation, request);
         return Stream.<Supplier<Optional<Decision>>>of(
-                        planner::find, planner::admit, planner::snapshot, planner::close, planner::unreadable, planner::reunite,
-                        planner::mend, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots, planner::gatherReplicas,
-                        planner::moveReplicaDuty)
+                        planner::find, planner::admit, planner::snapshot, planner::close, planner::unreadable, planner::cancelImport,
+                        planner::reunite, planner::mend, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots,
+                        planner::gatherReplicas, planner::moveReplicaDuty)
                 .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
     }
 
@@ -176,6 +177,10 @@ public final class EnterPlanner {
     private Optional<Decision> unreadable() {
         return s.trouble().filter(cause -> s.view().blind()).map(cause -> Decisions.refuse(cause.reason(), cause.message()
                 + ". No server of the cluster can be read, so the operator cannot tell whether the machine may be shut down"));
+    }
+
+    private Optional<Decision> cancelImport() {
+        return StaleImport.cancel(s, Reason.MovingSlots);
     }
 
     private Optional<Decision> reunite() {

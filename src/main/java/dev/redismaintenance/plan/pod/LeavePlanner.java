@@ -35,6 +35,7 @@ import dev.redismaintenance.plan.settings.SettingsBack;
 import dev.redismaintenance.plan.slots.FunctionsBack;
 import dev.redismaintenance.plan.slots.LeftOpen;
 import dev.redismaintenance.plan.slots.SlotsBack;
+import dev.redismaintenance.plan.slots.StaleImport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -136,8 +137,8 @@ public final class LeavePlanner {
 
     /** Also where nothing is to be restored: no slot stays half-way. */
     private Optional<Decision> stopMoves() {
-        return outOfPatience ? Optional.empty() : s.recorded().filter(Recorded::slotsMoved).flatMap(r -> new SlotsBack(s, r)
-                .settleOutward());
+        return outOfPatience ? Optional.empty() : StaleImport.cancel(s, Reason.TakingSlotsBack)
+                .or(() -> s.recorded().filter(Recorded::slotsMoved).flatMap(r -> new SlotsBack(s, r).settleOutward()));
     }
 
     /** They would keep the node closed: nothing is given back in a cluster that is not in order. */

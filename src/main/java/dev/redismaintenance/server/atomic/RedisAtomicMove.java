@@ -2,6 +2,7 @@ package dev.redismaintenance.server.atomic;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.SlotJob;
@@ -39,12 +40,15 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * <li>A task that fails is cancelled, or the target would begin it anew each second with as much, and its error told by another one
  * ({@code Cancelled due to user request}). It is tried again with half as much, {@link AtomicMove#TRIES} times in a row at most: its stream
  * may have grown too long for the source's output buffer.
- * <li>Nothing but the target is told to cancel, and not when it {@linkplain SlotJobsText#handingOver may be handing over}.
+ * <li>Nothing but the target is told to cancel, and not when it {@linkplain SlotJobsText#handingOver may be handing over}. A task whose
+ * {@linkplain NodeRow#isLostSourceOf source is lost} is cancelled in every state.
  * <li>After each task: both servers say the target owns the slots, and {@link TargetGuard} counts what arrived.
  * </ol>
  */
 public final class RedisAtomicMove {
     private static final Duration LOOK_EVERY = Duration.ofMillis(10);
+    /** A replica waits at least 500 ms before its election ({@code clusterHandleSlaveFailover}), so ten looks are soon enough. */
+    private static final int LOOKS_PER_SOURCE_CHECK = 10;
     private static final Duration PAUSE = Duration.ofMillis(250);
     /** Of the target, when the source has closed the connection: it does so with a stream that grows faster than it can be sent. */
     private static final Pattern CUT = Pattern.compile("channel - (Connection is closed|Read error)");
@@ -112,10 +116,11 @@ public final class RedisAtomicMove {
         throw Answers.unexpected(target, Command.of("CLUSTER", "MIGRATION", "IMPORT"), answer);
     }
 
-    /** Until it has ended; cancels it when the work is to stop, or when it has failed. */
+    /** Until it has ended; cancels it when the work is to stop, or when it or its source has failed. */
     private void follow(String id, SlotRanges slots, long keys) throws ServerException {
         String why = "the server no longer knows it";
         boolean cancelled = false;
+        int looks = 0;
         for (Optional<SlotJob> task = task(target, id); task.isPresent(); task = task(target, id)) {
             String state = task.get().state();
             why = cancelled ? why : (state + " " + task.get().message()).strip();
@@ -128,9 +133,18 @@ public final class RedisAtomicMove {
                 cancelled = true;
                 why += failed ? toldBySource(id) : "";
             }
+            if (!cancelled && ++looks % LOOKS_PER_SOURCE_CHECK == 0 && hasLostSource(task.get())) {
+                cancel(id);
+                cancelled = true;
+                why = "the target reports the source as failing, or another owner of the slots";
+            }
             AtomicMove.sleep(LOOK_EVERY);
         }
         settle(slots, keys, why);
+    }
+
+    private boolean hasLostSource(SlotJob task) throws ServerException {
+        return Answers.nodes(target).stream().anyMatch(row -> row.isLostSourceOf(task));
     }
 
     private String toldBySource(String id) throws ServerException {

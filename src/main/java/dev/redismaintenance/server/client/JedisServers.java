@@ -261,7 +261,8 @@ public final class JedisServers implements Servers {
     /** Each by its id: one that begins meanwhile is somebody else's. */
     private void cancelInRedis(Endpoint server, Reply tasks) throws ServerException {
         for (SlotJob task : SlotJobsText.ofRedis(tasks)) {
-            if (!task.export() && task.active() && !SlotJobsText.handingOver(task.state())) {
+            if (!task.export() && task.active()
+                    && (!SlotJobsText.handingOver(task.state()) || rows(server).stream().anyMatch(row -> row.isLostSourceOf(task)))) {
                 Command cancel = Command.of("CLUSTER", "MIGRATION", "CANCEL", "ID", task.id());
                 if (exchange.with(server, List.of(cancel)).get(0) instanceof Reply.Failure failure) {
                     throw Refusals.of(server, cancel, failure);
@@ -271,14 +272,17 @@ public final class JedisServers implements Servers {
     }
 
     private NodeRow ownRow(Endpoint server) throws ServerException {
+        return rows(server).stream().filter(NodeRow::myself).findFirst().orElseThrow(
+                () -> ServerException.unreadable(server, new IllegalArgumentException("CLUSTER NODES has no line of the server itself")));
+    }
+
+    private List<NodeRow> rows(Endpoint server) throws ServerException {
         Reply reply = exchange.with(server, List.of(NODES)).get(0);
         if (reply instanceof Reply.Failure failure) {
             throw Refusals.of(server, NODES, failure);
         }
         try {
-            return exchange.nodesParser().parse(reply instanceof Reply.Text text ? text.text() : "").stream()
-                    .filter(NodeRow::myself).findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("CLUSTER NODES has no line of the server itself"));
+            return exchange.nodesParser().parse(reply instanceof Reply.Text text ? text.text() : "");
         } catch (IllegalArgumentException e) {
             throw ServerException.unreadable(server, e);
         }

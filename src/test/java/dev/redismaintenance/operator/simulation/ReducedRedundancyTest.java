@@ -133,6 +133,17 @@ class ReducedRedundancyTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"REDIS_8, 1, true", "REDIS_8, 0, false", "VALKEY_9, 1, false"})
+    void only_a_redis_with_replicas_can_hand_over_old_data(Flavour flavour, int replicas, boolean announced) {
+        world = new World(Topology.of(3, replicas, 0), flavour, Timing.PROMPT);
+        operator = world.operator();
+        world.kubernetes.apply("patch", "cache-1", spec -> spec.setDemoteNode(false));
+        world.until(operator, "begun", () -> !world.kubernetes.snapshotNames().isEmpty());
+
+        assertEquals(announced, cost().contains("can still hand over its old data"), cost());
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "allkeys-lru, 0.9, , true",
         "allkeys-lru, 0.6, , false",

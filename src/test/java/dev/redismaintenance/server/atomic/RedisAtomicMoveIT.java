@@ -132,6 +132,52 @@ class RedisAtomicMoveIT {
     }
 
     @Test
+    void a_task_whose_source_hangs_is_cancelled_before_that_can_hand_over_old_data() {
+        slowCopyAndQuickSuspicion();
+        CompletableFuture<Void> move = CompletableFuture.runAsync(
+                () -> Refused.as(Kind.Unreachable, () -> work.move(cluster.order(SLOTS), new Steps())));
+        freezeSourceDuringCopy();
+        try {
+            ThreePrimaries.eventually("cancelled", () -> !active(cluster.target));
+            move.join();
+        } finally {
+            cluster.source.thaw();
+        }
+        assertEquals(ThreePrimaries.OF_SOURCE, cluster.slots(cluster.target, cluster.source));
+    }
+
+    @Test
+    void a_task_that_waits_for_a_failing_source_can_be_cancelled_by_a_new_process() throws Exception {
+        slowCopyAndQuickSuspicion();
+        cluster.tell(cluster.target, "CLUSTER", "MIGRATION", "IMPORT", "0", "999");
+        freezeSourceDuringCopy();
+        try {
+            ThreePrimaries.eventually(
+                    "waiting for a source that is failing",
+                    () -> tasks(cluster.target).stream()
+                            .anyMatch(task -> task.state().equals("wait-stream-eof")
+                                    && cluster.rows(cluster.target).stream()
+                                            .anyMatch(row -> row.isLostSourceOf(task))));
+            servers.cancelJobs(cluster.target.endpoint());
+            assertFalse(active(cluster.target));
+        } finally {
+            cluster.source.thaw();
+        }
+    }
+
+    /** The fork of a frozen source completes the copy before the source is suspected, so the target then waits for the handover. */
+    private void slowCopyAndQuickSuspicion() {
+        cluster.servers().forEach(server -> cluster.tell(server, "CONFIG", "SET", "cluster-node-timeout", "3000"));
+        populate(0, 1000, 10);
+        slow("1500");
+    }
+
+    private void freezeSourceDuringCopy() {
+        ThreePrimaries.eventually("copying", () -> cluster.source.log().contains("Background RDB transfer started"));
+        cluster.source.freeze();
+    }
+
+    @Test
     void a_move_that_is_stopped_while_a_task_is_copied_leaves_the_slots_and_no_task() throws Exception {
         cluster.fill(SLOTS, 10, 10);
         slow("1000");

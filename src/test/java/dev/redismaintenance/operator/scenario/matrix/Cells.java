@@ -57,6 +57,9 @@ final class Cells {
             key-by-key    slots   target        replicas-behind   running aof  1 3 valkey:8.1 1
             key-by-key    slots   source        restarted         running rdb  0 3 redis:7.0  1
             atomic-valkey slots   source        cut-off           running aof  1 3 valkey:9.1 2
+            atomic-redis  slots   source        frozen            running aof  1 3 redis:8.8  1
+            atomic-redis  slots   source        cut-off           running none 1 3 redis:8.8  1
+            atomic-valkey slots   source        frozen            stopped aof  1 3 valkey:9.1 1
             atomic-redis  slots   target        frozen            running none 1 3 redis:8.8  1
             ready         replica target        back-empty        stopped none 1 3 redis:7.0  1
             ready         replica target        restarted         running none 1 3 redis:8.0  1
@@ -70,6 +73,7 @@ final class Cells {
             pod-away      replica target        back-empty        running none 1 3 redis:8.0  1
             pod-away      spare   target        back-empty        running aof  0 3 valkey:9.1 1
             return        slots   target        frozen            running aof  1 3 redis:8.0  1
+            return        slots   target        frozen            running aof  1 4 redis:8.8  1
             """);
 
     static final List<Cell> WITHOUT_FAILURE = parse("""

@@ -16,6 +16,8 @@ enum Cost {
             "The slots of cache-1 are on [^:]*VICTIM[^:]*: a failure there [^.]*can lose keys and writes that have just moved"),
     OPEN_SLOTS(
             "While slots move key by key, a failover at either end leaves slots unavailable until the operator has completed"),
+    OLD_DATA(
+            "a source that stalls and is replaced can still hand over its old data: [^.]*unless the operator is running"),
     TEMPORARY_REPLICA("The shard of cache-1 has a replica only during the maintenance: .*the last writes can be lost"),
     NO_REPLICA("While the machine is down, VICTIM has no replica"),
     NO_ROOM_TO_RETURN("The return of the slots may be refused: [^;]*VICTIM has room for");
@@ -46,7 +48,8 @@ enum Cost {
         return exposure.ownsSlots()
                 && switch (this) {
                     case FEWER_VOTERS -> exposure.sourceIsEmpty();
-                    case SLOTS_ON_OTHERS, JUST_MOVED, OPEN_SLOTS, TEMPORARY_REPLICA, NO_ROOM_TO_RETURN -> true;
+                    case SLOTS_ON_OTHERS, JUST_MOVED, OPEN_SLOTS, OLD_DATA, TEMPORARY_REPLICA, NO_ROOM_TO_RETURN ->
+                        true;
                     case NO_REPLICA -> exposure.podAway();
                 };
     }
@@ -66,6 +69,11 @@ enum Cost {
                         && atAnEnd
                         && (cell.operator() == Cell.Operator.STOPPED ? down : harm == Harm.DOWN_DURING);
             case TEMPORARY_REPLICA -> harm == Harm.LAST_WRITES && atAnEnd;
+            case OLD_DATA ->
+                harm == Harm.WRITES
+                        && cell.moment() == Cell.Moment.ATOMIC_REDIS
+                        && cell.victim() == Cell.Victim.SOURCE
+                        && cell.operator() == Cell.Operator.STOPPED;
             case NO_ROOM_TO_RETURN -> false;
             // The moved slots may share the fate of the victim's own slots, but no worse one.
             case SLOTS_ON_OTHERS ->
