@@ -2,7 +2,6 @@ package dev.redismaintenance.operator.scenario.matrix;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.redismaintenance.ground.Servers;
 import java.io.IOException;
@@ -103,7 +102,6 @@ class CellsTest {
                 .map(Cell::parse)
                 .toList();
 
-        assumeFalse(shown.isEmpty(), "the page has no results: make failure-matrix writes them");
         assertEquals(Cells.ALL, shown, "make failure-matrix writes the page again");
     }
 
