@@ -31,17 +31,15 @@ public final class Differences {
     }
 
     public static List<String> of(Situation s) {
-        if (DownMember.needsNoRestore(s)) {
-            return DownMember.remarks(s);
-        }
         if (s.recorded().isEmpty()) {
             return List.of();
         }
         if (s.view().blind()) {
             return List.of("the shards are unknown, because no server could be asked");
         }
+        List<String> down = DownMember.needsNoRestore(s) ? DownMember.remarks(s) : List.of();
         List<String> nodes = nodes(s).toList();
-        return Stream.concat(nodes.stream(), workers(s, !nodes.isEmpty())).toList();
+        return Stream.of(down.stream(), nodes.stream(), workers(s, !nodes.isEmpty())).flatMap(clauses -> clauses).toList();
     }
 
     private static Stream<String> workers(Situation s, boolean rolesDiffer) {
@@ -61,13 +59,15 @@ public final class Differences {
     }
 
     private static Stream<String> nodes(Situation s) {
-        Set<NodeId> others = s.reservedByOthers();
-        others.addAll(s.lent());
+        Set<NodeId> reserved = s.reservedByOthers();
         Placement recorded = s.recorded().orElseThrow().placement();
         RecordedNodes nodes = new RecordedNodes(recorded, s.view());
-        Predicate<NodeId> taken = id -> others.contains(id) || others.contains(nodes.id(id));
+        Predicate<NodeId> away = id -> reserved.contains(id) || reserved.contains(nodes.id(id));
+        Predicate<NodeId> taken = away.or(id -> s.lent().contains(id) || s.lent().contains(nodes.id(id)));
         return recorded.positions().values().stream()
-                .filter(was -> !taken.test(was.id()) && was.primary().filter(taken).isEmpty())
+                .filter(was -> !taken.test(was.id()) && was.primary().filter(away).isEmpty())
+                // the recorded position of a node that was down is only what the others remembered
+                .filter(was -> !was.id().equals(recorded.node()) || !DownMember.needsNoRestore(s))
                 .sorted(Comparator.comparing(Position::podName).thenComparing(Position::id))
                 .flatMap(was -> difference(was, s, nodes).stream());
     }

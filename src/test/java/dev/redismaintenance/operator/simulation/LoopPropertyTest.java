@@ -31,12 +31,12 @@ class LoopPropertyTest {
 
     @Test
     void whatever_is_asked_and_whatever_happens_every_status_is_true_every_step_is_told_and_every_resource_ends() {
-        forAll(200, seed -> new Case(seed, true, Size.LONG).whatever());
+        forAll(200, seed -> new Case(seed, true, Size.LONG).whatever(), 20251313L, 20253874L);
     }
 
     @Test
     void the_same_of_many_short_stories_of_small_clusters() {
-        forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever());
+        forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever(), 20253874L);
     }
 
     @Test
@@ -49,8 +49,8 @@ class LoopPropertyTest {
         forAll(150, seed -> assertEquals(new Case(seed, false, Size.LONG).plain(false), new Case(seed, false, Size.LONG).plain(true)));
     }
 
-    private static void forAll(int cases, Consumer<Long> property) {
-        Seeds.from(FIRST_SEED, cases).forAll(property::accept);
+    private static void forAll(int cases, Consumer<Long> property, Long... failedOnce) {
+        Seeds.from(FIRST_SEED, cases, failedOnce).forAll(property::accept);
     }
 
     /**

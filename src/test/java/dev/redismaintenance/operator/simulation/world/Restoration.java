@@ -66,7 +66,7 @@ final class Restoration {
         Placement placement = snapshot.get().placement().get();
         differences(placement, said.get(), who);
         if (!said.get().getReason().equals(Finding.LeftInPlace.name())) {
-            own(placement, who);
+            own(placement, said.get(), who);
             snapshot.get().loans().forEach(loan -> home(loan, placement, who));
         }
     }
@@ -94,7 +94,7 @@ final class Restoration {
     }
 
     /** Also where nobody says anything of it any more. */
-    void own(Placement placement, String who) {
+    void own(Placement placement, Condition said, String who) {
         Position then = placement.own();
         Position later = placement.afterwards().getOrDefault(then.id(), then);
         // in the place of one that has its shard again: it follows that one, or has nothing, as before it was lent
@@ -109,13 +109,23 @@ final class Restoration {
         }
         String pod = up.get();
         SlotRanges shard = placement.shardSlots(was.id()).minus(guests);
-        if (was.role() == Role.PRIMARY && !was.slots().isEmpty()) {
+        if (was.role() == Role.PRIMARY && cluster.primaryOf(pod).isPresent() && rolesWereChosen(placement, said)) {
+            require(shard.minus(cluster.slots(cluster.primaryOf(pod).get())).isEmpty(), who + pod + " has left its shard: " + is(pod));
+        } else if (was.role() == Role.PRIMARY && !was.slots().isEmpty()) {
             require(cluster.role(pod) == Role.PRIMARY && shard.minus(cluster.slots(pod)).isEmpty(), who + pod + " was " + was + " and is " + is(pod));
         } else if (was.role() == Role.REPLICA && !shard.isEmpty() && (cluster.primaryOf(pod).isEmpty() || !lentByOthers(placement, was.id()))) {
             boolean follows = was.primary().equals(cluster.primaryOf(pod).filter(p -> !cluster.slots(p).isEmpty()).map(cluster::id));
             require(follows || shard.minus(cluster.slots(cluster.primaryOf(pod).orElse(pod))).isEmpty(),
                     who + pod + " was a replica of " + shard + " and is " + is(pod));
         }
+    }
+
+    /** A primary may stay a replica of its shard if pods have moved to other workers, and the status gives that reason. */
+    private boolean rolesWereChosen(Placement placement, Condition said) {
+        return said.getMessage().contains("the roles differ so that")
+                && placement.withoutMaintenances().values().stream()
+                .anyMatch(was -> !was.podName().isEmpty()
+                        && !was.kubernetesNode().equals(Optional.of(world.pods.machineOf(was.podName()))));
     }
 
     private void home(Loan loan, Placement placement, String who) {
