@@ -61,7 +61,9 @@ class MovedAwayIT {
         assertEquals(1, told(Finding.MovedAway).size());
         scene.maintenances.delete("patch");
         scene.maintenances.awaitGone("patch");
-        scene.assertRestored();
+        // worker-1 would have two of three primaries, so the shard of cache-0 fails over to worker-2
+        assertEquals(List.of("cache-1", "cache-2", "cache-3"), scene.cluster.pods().stream().filter(scene::servesSlots).toList());
+        scene.assertOpened();
     }
 
     @Test
