@@ -128,15 +128,12 @@ public final class RedisAtomicMove {
                 break;
             }
             boolean failed = state.equals(SlotJobsText.FAILED);
-            if (!cancelled && (failed || listener.stopped() && !SlotJobsText.handingOver(state))) {
+            boolean lost = !cancelled && !failed && ++looks % LOOKS_PER_SOURCE_CHECK == 0 && hasLostSource(task.get());
+            if (!cancelled && (failed || lost || listener.stopped() && !SlotJobsText.handingOver(state))) {
                 cancel(id);
                 cancelled = true;
                 why += failed ? toldBySource(id) : "";
-            }
-            if (!cancelled && ++looks % LOOKS_PER_SOURCE_CHECK == 0 && hasLostSource(task.get())) {
-                cancel(id);
-                cancelled = true;
-                why = "the target reports the source as failing, or another owner of the slots";
+                why += lost ? "; the target reports the source as failing, or another owner of the slots" : "";
             }
             AtomicMove.sleep(LOOK_EVERY);
         }
