@@ -1,8 +1,10 @@
 package dev.redismaintenance.gate;
 
+import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.slots.MoveWay;
 import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.Optional;
@@ -22,6 +24,15 @@ public final class Backlog {
                 .filter(report -> report.replication().replicas().isEmpty())
                 .filter(report -> allowed == KeyLoss.NONE || report.memory().evictable() < 1)
                 .flatMap(Backlog::doesNotFit);
+    }
+
+    /** Returns the memory of the server once it has sent its slots. A Redis sends the last one atomically, however full it was. */
+    static Memory afterSending(NodeReport report) {
+        return report.setting(Setting.REPL_BACKLOG_SIZE)
+                .filter(size -> report.way() == MoveWay.ATOMIC_FROM_TARGET)
+                .filter(size -> report.replication().replicas().isEmpty())
+                .map(size -> report.memory().withBacklog(Long.parseLong(size)))
+                .orElse(report.memory());
     }
 
     private static Optional<String> doesNotFit(NodeReport report) {

@@ -46,7 +46,7 @@ final class CapacityAvailable implements Gate {
         KeyLoss allowed = question.moving().allowed();
         long missing = unplaced + missing(question, allowed);
         String rooms = question.now().all().stream().filter(m -> incoming.containsKey(m.id()) || unplaced > 0 && takes(question, m))
-                .sorted(Comparator.comparing(Member::name)).map(m -> m.name() + " " + Room.text(room(question, m.id(), KeyLoss.NONE)))
+                .sorted(Comparator.comparing(Member::name)).map(m -> roomText(question, m))
                 .collect(Collectors.joining(", "));
         if (missing > 0) {
             String away = question.now().all().stream().filter(m -> m.role() == Role.PRIMARY && !m.available()
@@ -65,6 +65,11 @@ final class CapacityAvailable implements Gate {
         long lost = allowed == KeyLoss.NONE ? 0 : missing(question, KeyLoss.NONE);
         return Verdict.passed(CapacityAvailable, Bytes.text(all) + " of data must move. Free memory: " + rooms
                 + (lost == 0 ? "" : ". About " + Bytes.text(lost) + " of it will be lost, which allowKeyLoss permits"));
+    }
+
+    private static String roomText(Question question, Member primary) {
+        long room = room(question, primary.id(), KeyLoss.NONE);
+        return primary.name() + " " + Room.text(room) + (room == Room.UNLIMITED ? "" : Room.backlogClause(primary));
     }
 
     private static String whyUnavailable(Member primary) {

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  * <li>The container's memory limit: up to four fifths of it; above that a fork or a burst of clients gets the server killed.</li>
  * </ol>
  *
+ * <p>A server that takes data is counted {@linkplain Memory#withFullBacklog with a full replication backlog}.
+ *
  * <p>A node takes a whole shard up to the same shares of its limits. A limit that is no lower than that of the present primary always
  * suffices, since the shard is no worse off.
  *
@@ -81,7 +83,7 @@ public final class Room {
 
     /** Returns how many bytes of its own slots the node could take back once it is empty. The node must have a report. */
     public static long forReturn(ClusterView view, Member node, KeyLoss allowed) {
-        ClusterView emptied = view.withReport(node.id(), report -> report.with(report.memory().withoutData()));
+        ClusterView emptied = view.withReport(node.id(), report -> report.with(Backlog.afterSending(report).withoutData()));
         return room(emptied.members().get(node.id()), true, allowed, Data.OWN);
     }
 
@@ -112,12 +114,12 @@ public final class Room {
     private static Optional<String> lacks(Member node, Member primary, String name, ToLongFunction<Member> limit, double share) {
         long own = limit.applyAsLong(node);
         long present = limit.applyAsLong(primary);
-        long needed = Math.max(used(primary), node.replicaOf(primary.id()) ? used(node) : 0);
+        long needed = Math.max(withFullBacklog(primary), node.replicaOf(primary.id()) ? withFullBacklog(node) : 0);
         if (own == 0 || (present > 0 && own >= present) || needed <= own * share) {
             return Optional.empty();
         }
         return Optional.of("cannot hold the " + Bytes.text(needed) + " of the shard of " + primary.name() + ": its " + name + " is "
-                + Bytes.text(own) + ", and it needs " + Bytes.text((long) Math.ceil(needed / share)));
+                + Bytes.text(own) + ", and it needs " + Bytes.text((long) Math.ceil(needed / share)) + backlogClause(primary));
     }
 
     /** The memory that a fork of this server may take: for a full copy, and for an atomic migration. */
@@ -170,6 +172,14 @@ public final class Room {
         return memory(m).map(Memory::used).orElse(0L);
     }
 
+    private static long withFullBacklog(Member m) {
+        return memory(m).map(Memory::withFullBacklog).orElse(0L);
+    }
+
+    static String backlogClause(Member m) {
+        return memory(m).map(Memory::backlogClause).orElse("");
+    }
+
     private static long maxmemory(Member m) {
         return memory(m).map(Memory::limit).orElse(0L);
     }
@@ -195,14 +205,14 @@ public final class Room {
         Memory memory = report.memory();
         long room = UNLIMITED;
         if (memory.limit() > 0) {
-            room = report.evicts() ? scaled(memory.limit() - memory.used(), Memory.BELOW_EVICTION)
-                    : scaled((long) (memory.limit() * data.ofMaxmemory) - memory.used(), Memory.OVERHEAD);
+            room = report.evicts() ? scaled(memory.limit() - memory.withFullBacklog(), Memory.BELOW_EVICTION)
+                    : scaled((long) (memory.limit() * data.ofMaxmemory) - memory.withFullBacklog(), Memory.OVERHEAD);
         }
         return Math.min(room, inContainer(m, data));
     }
 
     private static long inContainer(Member m, Data data) {
-        return container(m) == 0 ? UNLIMITED : scaled((long) (container(m) * data.ofContainer) - used(m), Memory.OVERHEAD);
+        return container(m) == 0 ? UNLIMITED : scaled((long) (container(m) * data.ofContainer) - withFullBacklog(m), Memory.OVERHEAD);
     }
 
     private static long scaled(long free, double divisor) {

@@ -3,9 +3,12 @@ package dev.redismaintenance.gate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.InMemoryCluster;
@@ -59,6 +62,24 @@ class BacklogTest {
             Flavour flavour, int replicas, long used, KeyLoss allowed, MoveWay way) {
         assertEquals(
                 Optional.of(way), Room.way(primary(flavour, replicas, used * MB, 100 * MB, "allkeys-lru"), allowed));
+    }
+
+    @Test
+    void a_replica_with_a_smaller_limit_must_hold_the_shard_with_a_full_backlog() {
+        Member smaller = member(new Memory(0, MB, 60 * MB, 1, 0));
+
+        assertEquals(Optional.empty(), Room.cannotServe(smaller, member(new Memory(0, 40 * MB, 0, 1, 0))));
+        String why = Room.cannotServe(smaller, member(new Memory(0, 40 * MB, 0, 1, 30 * MB)))
+                .orElseThrow();
+        assertTrue(why.endsWith("once the replication backlog has grown by 30.0 MiB"), why);
+    }
+
+    private static Member member(Memory memory) {
+        Topology topology = Topology.of(3, 1, 1);
+        ClusterView view =
+                new Simulation(topology, new InMemoryCluster(topology, Flavour.VALKEY_9, Timing.PROMPT)).view();
+        NodeId id = view.ofPod("cache-1").orElseThrow().id();
+        return view.withReport(id, report -> report.with(memory)).members().get(id);
     }
 
     private static Optional<String> doesNotFit(int replicas, long used, long limit, String policy, KeyLoss allowed) {

@@ -40,7 +40,7 @@ final class Eyes {
         return new NodeReport(node.flavour.server(), node.flavour.version(), runId, stateOk(node), node.currentEpoch, node.data.size(),
                 node.loading > 0, replication(node), new Memory(node.role() == Role.PRIMARY ? node.slots()
                 .count() * InMemoryCluster.BYTES_PER_SLOT : node.data.size() * 1000L, node.usedMemory, node.memoryLimit,
-                        settings.getOrDefault(Setting.MAXMEMORY_POLICY, "").startsWith("allkeys-") ? 1 : 0), settings, rows(node),
+                        settings.getOrDefault(Setting.MAXMEMORY_POLICY, "").startsWith("allkeys-") ? 1 : 0, 0), settings, rows(node),
                 node.flavour.way(), List.of(), node.persistence, profile(node));
     }
 

@@ -109,7 +109,7 @@ public final class Values {
     }
 
     public static Memory memory(long dataset, long used, long limit) {
-        return new Memory(dataset, used, limit, 0);
+        return new Memory(dataset, used, limit, 0, 0);
     }
 
     public static PodFacts podFacts(

@@ -49,14 +49,14 @@ final class TargetGuard {
         refuseHalfWay(source);
         refuseHalfWay(target);
         Databases.of(source).requireAlsoAt(target);
-        InfoText info = Answers.info(target, "memory", "stats", "keyspace");
+        InfoText info = Answers.memory(target);
         requireRoom(target, info, inventory.bytes(slots), allowed);
         return new TargetGuard(source, target, allowed, number(info, "evicted_keys"), expired(source) + number(info, "expired_keys"));
     }
 
     /** Is there still room for the next job? Others may be moving slots there too. */
     void requireRoom(long bytes) throws ServerException {
-        requireRoom(target, Answers.info(target, "memory", "stats", "keyspace"), bytes, allowed);
+        requireRoom(target, Answers.memory(target), bytes, allowed);
     }
 
     static void requireRoom(Line target, InfoText info, long bytes, KeyLoss allowed) throws ServerException {
@@ -65,11 +65,12 @@ final class TargetGuard {
         boolean evicts = !policy.equals("noeviction");
         // no more than the gate CapacityAvailable asks for: what it lets pass would be refused here again and again
         long needed = (long) (bytes * (evicts ? Memory.BELOW_EVICTION : Memory.OVERHEAD));
-        long room = limit - info.memory().used();
+        long room = limit - info.memory().withFullBacklog();
         boolean byEvicting = allowed != KeyLoss.NONE && info.memory().takesByEvicting(needed);
         if (limit > 0 && needed > room && !byEvicting) {
             throw new ServerException(Kind.OutOfMemory, target.server() + " has room for " + Bytes.text(Math.max(0, room))
-                    + " below its maxmemory, but needs " + Bytes.text(needed) + " for the " + Bytes.text(bytes) + " that move there"
+                    + " below its maxmemory" + info.memory().backlogClause() + ", but needs " + Bytes.text(needed)
+                    + " for the " + Bytes.text(bytes) + " that move there"
                     + (evicts ? "; with maxmemory-policy " + policy + " it would evict keys" : "")
                     + ": raise its maxmemory, or move fewer slots there");
         }

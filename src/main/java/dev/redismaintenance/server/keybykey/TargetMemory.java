@@ -36,7 +36,7 @@ final class TargetMemory {
     }
 
     private InfoText look() throws ServerException {
-        return Answers.info(target, "memory", "stats", "keyspace");
+        return Answers.memory(target);
     }
 
     /** Empty when they fit, and they count as gone there; else why not, with the way out. */
@@ -64,7 +64,7 @@ final class TargetMemory {
             return Optional.empty();
         }
         long evicted = allowed == KeyLoss.NONE ? evicted(info) - evictedBefore : 0;
-        long used = info.number("used_memory").orElse(0L);
+        long used = info.memory().withFullBacklog();
         long most = info.memory().fillable(allowed);
         String policy = info.field("maxmemory_policy").orElse("");
         if (evicted > 0) {
@@ -73,7 +73,7 @@ final class TargetMemory {
         }
         return most == 0 || used + needed <= most ? Optional.empty() : Optional.of(full(target.server() + " has no room for the next slots: they need "
                 + Bytes.text(needed) + " (" + Bytes.text(bytes) + " and a margin), and it uses " + Bytes.text(used) + " of " + Bytes.text(most)
-                + " (maxmemory, " + policy
+                + info.memory().backlogClause() + " (maxmemory, " + policy
                 + "): raise its maxmemory, or choose another target"));
     }
 

@@ -93,7 +93,12 @@ public final class InfoText {
     public Memory memory() {
         return new Memory(Math.max(0, Long.parseUnsignedLong(required("used_memory_dataset"))), requiredNumber("used_memory"),
                 number("maxmemory").orElse(0L),
-                evictable());
+                evictable(), backlogToFill());
+    }
+
+    private long backlogToFill() {
+        long filled = number("repl_backlog_histlen").orElse(0L);
+        return yes("repl_backlog_active") ? Math.max(0, number("repl_backlog_size").orElse(0L) - filled) : 0;
     }
 
     /** @param settings of the same server; where one is not told, as it is by default */

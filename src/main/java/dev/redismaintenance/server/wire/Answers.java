@@ -24,6 +24,11 @@ public final class Answers {
         return InfoText.parse(text(line, "INFO", line.ask(Stream.concat(Stream.of("INFO"), Stream.of(sections)).toArray(String[]::new))));
     }
 
+    /** Returns the sections that {@link InfoText#memory} needs, and the counts of evicted and expired keys. */
+    public static InfoText memory(Line line) throws ServerException {
+        return info(line, "memory", "stats", "replication", "keyspace");
+    }
+
     public static List<NodeRow> nodes(Line line) throws ServerException {
         try {
             return line.nodesParser().parse(text(line, "CLUSTER NODES", line.ask("CLUSTER", "NODES")));

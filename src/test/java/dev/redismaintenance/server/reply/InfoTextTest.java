@@ -89,6 +89,14 @@ class InfoTextTest {
     }
 
     @Test
+    void only_a_backlog_that_is_kept_and_not_full_counts_as_used() {
+        String info = "used_memory:1000\nused_memory_dataset:900\nrepl_backlog_size:500\nrepl_backlog_active:";
+        assertEquals(1400, InfoText.parse(info + "1\nrepl_backlog_histlen:100\n").memory().withFullBacklog());
+        assertEquals(1000, InfoText.parse(info + "1\nrepl_backlog_histlen:520\n").memory().withFullBacklog());
+        assertEquals(1000, InfoText.parse(info + "0\nrepl_backlog_histlen:0\n").memory().withFullBacklog());
+    }
+
+    @Test
     void which_share_of_the_keys_may_be_evicted_is_a_matter_of_the_policy() {
         String full = "used_memory:1000\nused_memory_dataset:900\nmaxmemory:1000\ndb0:keys=8,expires=2,avg_ttl=0\ndb1:keys=2,expires=2,avg_ttl=0\nmaxmemory_policy:";
         assertEquals(1, InfoText.parse(full + "allkeys-lru\n").memory().evictable());

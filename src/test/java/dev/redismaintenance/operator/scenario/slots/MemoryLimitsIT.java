@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.ground.ClusterSpec;
 import dev.redismaintenance.operator.support.Scene;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
@@ -52,10 +54,7 @@ class MemoryLimitsIT {
 
         scene.maintenances.on("patch", "cache-1", spec -> spec.setDemoteNode(true));
         scene.maintenances.awaitStalled("patch", Reason.NoEligibleReplica);
-        String why = scene.maintenances
-                .condition("patch", ConditionType.Ready)
-                .orElseThrow()
-                .getMessage();
+        String why = message(ConditionType.Ready);
         assertTrue(why.contains("cache-4: cannot hold the") && why.contains("maxmemory is 6.0 MiB"), why);
         scene.edit("patch", spec -> spec.setDemoteNode(null));
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
@@ -98,6 +97,79 @@ class MemoryLimitsIT {
             assertEquals(
                     720,
                     jedis.exists(IntStream.range(0, 720).mapToObj(i -> TAG + i).toArray(String[]::new)));
+        }
+    }
+
+    /** The slots fit beside the data of the target, but they also fill its backlog, which is empty in a cluster with few writes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"redis:8.0", "redis:8.8", "valkey:9.1"})
+    void slots_do_not_move_to_a_primary_that_would_evict_keys_for_its_backlog(String image) {
+        scene = new Scene(image, MemoryLimitsIT::largeBacklog);
+        fill("cache-1", 200);
+        limit("cache-0", "36mb");
+        limit("cache-2", "36mb");
+        long keys = scene.cluster.keys();
+
+        scene.maintenances.on("patch", "cache-1", spec -> spec.setDemoteNode(false));
+        scene.maintenances.awaitStalled("patch", Reason.InsufficientCapacity);
+        String why = message(ConditionType.Ready);
+        assertTrue(why.contains("once the replication backlog has grown by"), why);
+        assertEquals(keys, scene.cluster.keys());
+        limit("cache-0", "64mb");
+        limit("cache-2", "64mb");
+        scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+        end();
+        assertEquals(keys, scene.cluster.keys());
+    }
+
+    @Test
+    void slots_do_not_return_to_a_redis_that_would_evict_keys_for_the_backlog_that_it_began_by_sending_them() {
+        scene = new Scene("redis:8.8", spec -> largeBacklog(spec.replicasPerPrimary(0)));
+        fill("cache-1", 200);
+        limit("cache-1", "36mb");
+        long keys = scene.cluster.keys();
+
+        scene.maintenances.on("patch", "cache-1", spec -> spec.setDryRun(true));
+        scene.awaitThat(
+                "the dry run names the cost",
+                () -> message(ConditionType.ReducedRedundancy).contains("The return of the slots may be refused"));
+        scene.edit("patch", spec -> spec.setDryRun(false));
+        scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+        scene.maintenances.delete("patch");
+        scene.maintenances.awaitStalled("patch", Reason.InsufficientCapacity);
+        limit("cache-1", "72mb");
+        scene.maintenances.awaitGone("patch");
+        scene.assertRestored();
+        assertEquals(keys, scene.cluster.keys());
+    }
+
+    @Test
+    void a_valkey_without_replicas_needs_no_room_for_a_backlog() {
+        scene = new Scene("valkey:9.1", spec -> largeBacklog(spec.replicasPerPrimary(0)));
+        fill("cache-1", 200);
+        scene.cluster.pods().forEach(pod -> limit(pod, "36mb"));
+        long keys = scene.cluster.keys();
+
+        scene.maintenances.on("patch", "cache-1");
+        scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+        end();
+        assertEquals(keys, scene.cluster.keys());
+    }
+
+    private static ClusterSpec largeBacklog(ClusterSpec spec) {
+        return spec.args("--repl-backlog-size", "30mb", "--maxmemory-policy", "allkeys-lru");
+    }
+
+    private String message(ConditionType type) {
+        return scene.maintenances
+                .condition("patch", type)
+                .map(Condition::getMessage)
+                .orElse("");
+    }
+
+    private void limit(String pod, String maxmemory) {
+        try (Jedis jedis = scene.cluster.jedis(pod)) {
+            jedis.configSet("maxmemory", maxmemory);
         }
     }
 
