@@ -74,7 +74,7 @@ final class Moments {
                 .anyMatch(server -> server.children().findAny().isPresent());
     }
 
-    private boolean migrates(String pod) {
+    boolean migrates(String pod) {
         return switch (trial.setup.slotMethod()) {
             case ATOMIC_REDIS -> !trial.ask(pod, Jedis::clusterInfo).contains("cluster_slot_migration_active_tasks:0");
             case ATOMIC_VALKEY -> {
