@@ -140,6 +140,11 @@ final class MaintenanceRisks {
                     "While slots move key by key, a failover at either end leaves slots unavailable until the operator has "
                             + "completed their move, or the failed node is back");
         }
+        if (ends.stream().anyMatch(this::forgetsOpenSlots)) {
+            sentences.add(
+                    "A Redis replica that replaces the source does not know of the move: until the operator has completed it, "
+                            + "keys that have just moved seem to be missing, and a write to one of them loses its value");
+        }
         if (ends.stream().anyMatch(this::canHandOverOldData)) {
             sentences.add(
                     "While Redis moves slots atomically, a source that stalls and is replaced can still hand over its old data: "
@@ -148,10 +153,20 @@ final class MaintenanceRisks {
         return sentences.stream().map(sentence -> new Risk(Finding.SlotsOnOthers, sentence));
     }
 
-    /** The replicas of the node count as they were, because a node without slots may have lost them. */
+    /** Valkey replicates {@code CLUSTER SETSLOT}. Redis does not (measured, 7.0 and 8.0). */
+    private boolean forgetsOpenSlots(Member end) {
+        return end.report().filter(r -> r.flavour().equals("redis")).isPresent()
+                && Room.way(end, s.rights().keyLoss()).equals(Optional.of(MoveWay.KEY_BY_KEY))
+                && canFailOver(end);
+    }
+
     private boolean canHandOverOldData(Member end) {
-        return end.report().filter(r -> r.way() == MoveWay.ATOMIC_FROM_TARGET).isPresent()
-                && replicasBefore(end.id()) + s.view().replicasOf(end.id()).size() > 0;
+        return end.report().filter(r -> r.way() == MoveWay.ATOMIC_FROM_TARGET).isPresent() && canFailOver(end);
+    }
+
+    /** The replicas of the node count as they were, because a node without slots may have lost them. */
+    private boolean canFailOver(Member end) {
+        return replicasBefore(end.id()) + s.view().replicasOf(end.id()).size() > 0;
     }
 
     private boolean sharesMaxmemory(Member taker) {

@@ -133,6 +133,18 @@ class ReducedRedundancyTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"REDIS_7, 1, true", "REDIS_7, 0, false", "REDIS_8, 1, false", "VALKEY_8, 1, false"})
+    void only_a_redis_that_moves_key_by_key_can_have_a_successor_that_misses_keys(
+            Flavour flavour, int replicas, boolean announced) {
+        world = new World(Topology.of(3, replicas, 0), flavour, Timing.PROMPT);
+        operator = world.operator();
+        world.kubernetes.apply("patch", "cache-1", spec -> spec.setDemoteNode(false));
+        world.until(operator, "begun", () -> !world.kubernetes.snapshotNames().isEmpty());
+
+        assertEquals(announced, cost().contains("keys that have just moved seem to be missing"), cost());
+    }
+
+    @ParameterizedTest
     @CsvSource({"REDIS_8, 1, true", "REDIS_8, 0, false", "VALKEY_9, 1, false"})
     void only_a_redis_with_replicas_can_hand_over_old_data(Flavour flavour, int replicas, boolean announced) {
         world = new World(Topology.of(3, replicas, 0), flavour, Timing.PROMPT);

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.scenario.matrix;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
     private static final Cell FROZEN_TARGET = Cell.parse("ready slots target frozen running aof 1 3 redis:8.0 1");
-    private static final Outcome UNHARMED = new Outcome(Set.of(), List.of(), List.of(), true, true);
+    private static final Outcome UNHARMED = new Outcome(Set.of(), Set.of(), List.of(), List.of(), true, true);
     private static final String VOTERS =
             "Only 2 of 3 primaries vote: if one of them fails, no replica is promoted, so its slots are gone";
 
@@ -22,7 +23,7 @@ class ComparisonTest {
 
     @Test
     void last_writes_count_only_if_the_control_has_no_failover() {
-        Outcome losing = new Outcome(Set.of(), List.of(), List.of("list"), true, true);
+        Outcome losing = new Outcome(Set.of(), Set.of(), List.of(), List.of("list"), true, true);
 
         assertEquals("not worse", verdict(losing, UNHARMED, true, Set.of()));
         assertEquals("**worse**: last-writes", verdict(losing, UNHARMED, false, Set.of()));
@@ -30,11 +31,15 @@ class ComparisonTest {
 
     @Test
     void an_older_write_counts_whatever_last_writes_the_control_has_lost() {
-        Outcome control = new Outcome(Set.of(), List.of(), List.of("list", "list"), true, true);
+        Outcome control = new Outcome(Set.of(), Set.of(), List.of(), List.of("list", "list"), true, true);
 
         assertEquals(
                 "**worse**: writes",
-                verdict(new Outcome(Set.of(), List.of("list"), List.of(), true, true), control, true, Set.of()));
+                verdict(
+                        new Outcome(Set.of(), Set.of(), List.of("list"), List.of(), true, true),
+                        control,
+                        true,
+                        Set.of()));
     }
 
     @Test
@@ -43,11 +48,21 @@ class ComparisonTest {
 
         assertEquals(
                 "announced: fewer-voters",
-                verdict(new Outcome(Set.of(), List.of(), List.of(), false, true), UNHARMED, true, voters));
+                verdict(new Outcome(Set.of(), Set.of(), List.of(), List.of(), false, true), UNHARMED, true, voters));
         assertEquals(
                 "**worse**: down-after",
-                verdict(new Outcome(Set.of(), List.of(), List.of(), false, false), UNHARMED, true, voters));
+                verdict(new Outcome(Set.of(), Set.of(), List.of(), List.of(), false, false), UNHARMED, true, voters));
         assertEquals("**worse**: keys", verdict(losingKeys("a"), UNHARMED, true, Set.of(Cost.values())));
+    }
+
+    @Test
+    void an_unknown_move_excuses_keys_that_appear_again_but_none_that_are_gone() {
+        Cell cell = Cell.parse("key-by-key slots source back-with-data stopped aof 1 3 redis:7.0 1");
+        Outcome hidden = new Outcome(Set.of("a"), Set.of(), List.of(), List.of(), true, true);
+
+        assertEquals(Set.of(Outcome.Harm.HIDDEN_KEYS), hidden.worseThan(UNHARMED, true));
+        assertTrue(Cost.MOVE_UNKNOWN.excuses(Outcome.Harm.HIDDEN_KEYS, cell, UNHARMED));
+        assertFalse(Cost.MOVE_UNKNOWN.excuses(Outcome.Harm.KEYS, cell, UNHARMED));
     }
 
     @Test
@@ -86,7 +101,7 @@ class ComparisonTest {
     }
 
     private static Outcome losingKeys(String... keys) {
-        return new Outcome(Set.of(keys), List.of(), List.of(), true, true);
+        return new Outcome(Set.of(keys), Set.of(keys), List.of(), List.of(), true, true);
     }
 
     private static String verdict(Outcome maintained, Outcome control, boolean failsOver, Set<Cost> announced) {

@@ -16,6 +16,8 @@ enum Cost {
             "The slots of cache-1 are on [^:]*VICTIM[^:]*: a failure there [^.]*can lose keys and writes that have just moved"),
     OPEN_SLOTS(
             "While slots move key by key, a failover at either end leaves slots unavailable until the operator has completed"),
+    MOVE_UNKNOWN(
+            "A Redis replica that replaces the source does not know of the move: [^.]*keys that have just moved seem to be missing"),
     OLD_DATA(
             "a source that stalls and is replaced can still hand over its old data: [^.]*unless the operator is running"),
     TEMPORARY_REPLICA("The shard of cache-1 has a replica only during the maintenance: .*the last writes can be lost"),
@@ -48,8 +50,13 @@ enum Cost {
         return exposure.ownsSlots()
                 && switch (this) {
                     case FEWER_VOTERS -> exposure.sourceIsEmpty();
-                    case SLOTS_ON_OTHERS, JUST_MOVED, OPEN_SLOTS, OLD_DATA, TEMPORARY_REPLICA, NO_ROOM_TO_RETURN ->
-                        true;
+                    case SLOTS_ON_OTHERS,
+                            JUST_MOVED,
+                            OPEN_SLOTS,
+                            MOVE_UNKNOWN,
+                            OLD_DATA,
+                            TEMPORARY_REPLICA,
+                            NO_ROOM_TO_RETURN -> true;
                     case NO_REPLICA -> exposure.podAway();
                 };
     }
@@ -68,6 +75,7 @@ enum Cost {
                 cell.duringMigration()
                         && atAnEnd
                         && (cell.operator() == Cell.Operator.STOPPED ? down : harm == Harm.DOWN_DURING);
+            case MOVE_UNKNOWN -> harm == Harm.HIDDEN_KEYS && cell.duringMigration() && atAnEnd;
             case TEMPORARY_REPLICA -> harm == Harm.LAST_WRITES && atAnEnd;
             case OLD_DATA ->
                 harm == Harm.WRITES
@@ -78,7 +86,7 @@ enum Cost {
             // The moved slots may share the fate of the victim's own slots, but no worse one.
             case SLOTS_ON_OTHERS ->
                 switch (harm) {
-                    case KEYS -> !control.lostKeys().isEmpty();
+                    case KEYS, HIDDEN_KEYS -> !control.lostKeys().isEmpty();
                     case WRITES, LAST_WRITES -> !control.lostWrites().isEmpty();
                     case DOWN_DURING, DOWN_AFTER, RETURN_REFUSED -> false;
                 };

@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 /**
  * What clients have found in a cell or a control.
  *
+ * @param lostKeys the keys that were missing at any time
+ * @param goneKeys those that are missing at the end
  * @param lostWrites the key of each lost write that is not among the last ones
  * @param lostLastWrites the key of each lost write that the victim had acknowledged around its failure
  * @param servesDuring whether all slots were served while the victim was away
@@ -16,6 +18,7 @@ import java.util.stream.Collectors;
  */
 record Outcome(
         Set<String> lostKeys,
+        Set<String> goneKeys,
         List<String> lostWrites,
         List<String> lostLastWrites,
         boolean servesDuring,
@@ -24,6 +27,8 @@ record Outcome(
     /** A way to be worse than the control. */
     enum Harm {
         KEYS,
+        /** The keys were missing while the operator was stopped, and are there at the end. */
+        HIDDEN_KEYS,
         WRITES,
         LAST_WRITES,
         DOWN_DURING,
@@ -36,8 +41,8 @@ record Outcome(
         var lost = trial.lostWrites().stream()
                 .collect(
                         Collectors.partitioningBy(atRisk, Collectors.mapping(Journal.Write::key, Collectors.toList())));
-        trial.readKeys();
-        return new Outcome(trial.lostKeys(), lost.get(false), lost.get(true), servesDuring, servesAfter);
+        Set<String> gone = trial.readKeys();
+        return new Outcome(trial.lostKeys(), gone, lost.get(false), lost.get(true), servesDuring, servesAfter);
     }
 
     /**
@@ -49,7 +54,7 @@ record Outcome(
         Set<String> damaged = Set.copyOf(control.lostWrites);
         Set<Harm> harms = EnumSet.noneOf(Harm.class);
         if (!control.lostKeys.containsAll(lostKeys)) {
-            harms.add(Harm.KEYS);
+            harms.add(control.lostKeys.containsAll(goneKeys) ? Harm.HIDDEN_KEYS : Harm.KEYS);
         }
         if (!damaged.containsAll(lostWrites)) {
             harms.add(Harm.WRITES);

@@ -342,12 +342,16 @@ final class Trial implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Reads all keys that were loaded at the beginning. A key that is missing once counts as lost, even if it appears again. */
-    void readKeys() {
+    /** Returns which of the keys that were loaded at the beginning are missing. They count as lost, even if they appear again. */
+    Set<String> readKeys() {
         List<String> names = IntStream.range(0, keys).mapToObj(i -> "data:" + i).toList();
         Map<String, Object> found = read(names, Protocol.Command.EXISTS);
-        names.stream().filter(key -> !Long.valueOf(1).equals(found.get(key))).forEach(lostKeys::add);
-        note(lostKeys.size() + " keys are lost, " + (keys - found.size()) + " cannot be read");
+        Set<String> missing = names.stream()
+                .filter(key -> !Long.valueOf(1).equals(found.get(key)))
+                .collect(Collectors.toSet());
+        lostKeys.addAll(missing);
+        note(missing.size() + " keys are missing, " + (keys - found.size()) + " cannot be read");
+        return missing;
     }
 
     Set<String> lostKeys() {
