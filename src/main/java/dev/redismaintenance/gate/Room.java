@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.slots.BigKey;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.slots.MoveWay;
+import dev.redismaintenance.cluster.text.BacklogText;
 import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -177,7 +178,7 @@ public final class Room {
     }
 
     static String backlogClause(Member m) {
-        return memory(m).map(Memory::backlogClause).orElse("");
+        return BacklogText.growth(memory(m).map(Memory::backlogToFill).orElse(0L));
     }
 
     private static long maxmemory(Member m) {

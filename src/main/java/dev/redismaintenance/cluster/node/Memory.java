@@ -1,7 +1,6 @@
 package dev.redismaintenance.cluster.node;
 
 import dev.redismaintenance.cluster.slots.KeyLoss;
-import dev.redismaintenance.cluster.text.Bytes;
 
 /**
  * A server's memory, in bytes.
@@ -32,11 +31,6 @@ public record Memory(long dataset, long used, long limit, double evictable, long
      */
     public long withFullBacklog() {
         return used + backlogToFill;
-    }
-
-    /** Returns the words that follow a figure which counts the backlog as full, or none if it is full already. */
-    public String backlogClause() {
-        return backlogToFill == 0 ? "" : " once the replication backlog has grown by " + Bytes.text(backlogToFill);
     }
 
     /** Returns the memory of the same server when it has begun a backlog of this size, unless it is filling one already. */

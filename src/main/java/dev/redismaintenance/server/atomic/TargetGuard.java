@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.text.BacklogText;
 import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
@@ -69,7 +70,7 @@ final class TargetGuard {
         boolean byEvicting = allowed != KeyLoss.NONE && info.memory().takesByEvicting(needed);
         if (limit > 0 && needed > room && !byEvicting) {
             throw new ServerException(Kind.OutOfMemory, target.server() + " has room for " + Bytes.text(Math.max(0, room))
-                    + " below its maxmemory" + info.memory().backlogClause() + ", but needs " + Bytes.text(needed)
+                    + " below its maxmemory" + BacklogText.growth(info.memory().backlogToFill()) + ", but needs " + Bytes.text(needed)
                     + " for the " + Bytes.text(bytes) + " that move there"
                     + (evicts ? "; with maxmemory-policy " + policy + " it would evict keys" : "")
                     + ": raise its maxmemory, or move fewer slots there");

@@ -2,6 +2,7 @@ package dev.redismaintenance.server.keybykey;
 
 import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.slots.KeyLoss;
+import dev.redismaintenance.cluster.text.BacklogText;
 import dev.redismaintenance.cluster.text.Bytes;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
@@ -73,7 +74,7 @@ final class TargetMemory {
         }
         return most == 0 || used + needed <= most ? Optional.empty() : Optional.of(full(target.server() + " has no room for the next slots: they need "
                 + Bytes.text(needed) + " (" + Bytes.text(bytes) + " and a margin), and it uses " + Bytes.text(used) + " of " + Bytes.text(most)
-                + info.memory().backlogClause() + " (maxmemory, " + policy
+                + BacklogText.growth(info.memory().backlogToFill()) + " (maxmemory, " + policy
                 + "): raise its maxmemory, or choose another target"));
     }
 
