@@ -4,6 +4,7 @@ import dev.redismaintenance.operator.drains.DrainSettings;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,6 +35,15 @@ public interface OperatorConfig {
     @WithDefault("5")
     int automaticCordonSeconds();
 
+    /** Further keys of taints which announce that a Node will be removed. */
+    Optional<List<String>> automaticRemovalTaints();
+
+    @WithDefault("60s")
+    Duration rescheduleTimeout();
+
+    @WithDefault("true")
+    boolean deleteAfterRefusedEviction();
+
     /** A map in YAML or JSON, for everything that the operator creates. */
     @WithDefault("{}")
     Optional<String> createdLabels();
@@ -42,6 +52,8 @@ public interface OperatorConfig {
     Optional<String> createdAnnotations();
 
     Rest rest();
+
+    Webhook webhook();
 
     /** The REST API runs only if clusters are named. An empty value means the default. */
     interface Rest {
@@ -52,6 +64,34 @@ public interface OperatorConfig {
         Optional<String> host();
 
         /** This is text, because a Service named {@code redis-maintenance-rest} makes the kubelet set its variable to a URL. */
+        Optional<String> port();
+    }
+
+    /** The webhook for evictions and rolling updates. */
+    interface Webhook {
+        @WithDefault("false")
+        boolean enabled();
+
+        /** How long an eviction counts that nobody repeats. */
+        @WithDefault("360")
+        int requestSeconds();
+
+        /** The operator's own namespace, which holds the Service and the Secret. */
+        Optional<String> namespace();
+
+        /** The name of the ValidatingWebhookConfiguration. */
+        Optional<String> configuration();
+
+        Optional<String> service();
+
+        Optional<String> secret();
+
+        /** The folder of a mounted certificate, such as one of cert-manager. Without it, the operator issues its own. */
+        Optional<String> certificate();
+
+        Optional<String> host();
+
+        /** This is text, because a Service named {@code redis-maintenance-webhook} makes the kubelet set its variable to a URL. */
         Optional<String> port();
     }
 }
