@@ -1,11 +1,15 @@
 {{- include "rmo.defaults" . -}}
 {{- range .Values.drainBudgets }}
+{{- $namespace := .namespace | default $.Release.Namespace }}
+{{- if and $.Values.watchNamespaces (not (has $namespace $.Values.watchNamespaces)) }}
+{{- fail (printf "drainBudgets: %s would block drains for good, because the operator does not serve its namespace %s. Add that to watchNamespaces, or correct the namespace of the budget" .name $namespace) }}
+{{- end }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ .name }}-drain
-  namespace: {{ .namespace | default $.Release.Namespace }}
+  namespace: {{ $namespace }}
   labels:
     {{- include "rmo.labels" $ | nindent 4 }}
 spec:
@@ -15,5 +19,5 @@ spec:
     matchLabels:
       {{- toYaml .matchLabels | nindent 6 }}
     matchExpressions:
-      - { key: redis-maintenance.dev/drainable, operator: DoesNotExist }
+      - { key: redis-maintenance.dev/drainable, operator: NotIn, values: ["true"] }
 {{- end }}

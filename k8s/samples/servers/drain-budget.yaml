@@ -8,4 +8,4 @@ spec:
   selector:
     matchLabels: { app: cache }
     matchExpressions:
-      - { key: redis-maintenance.dev/drainable, operator: DoesNotExist }
+      - { key: redis-maintenance.dev/drainable, operator: NotIn, values: ["true"] }
