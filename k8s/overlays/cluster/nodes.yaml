@@ -19,4 +19,5 @@ metadata:
     app.kubernetes.io/instance: redis-maintenance-operator
     app.kubernetes.io/version: 0.1.0
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: redis-maintenance-operator-nodes }
-subjects: [{ kind: ServiceAccount, name: redis-maintenance-operator, namespace: redis-maintenance }]
+# kustomize adds the namespace of the ServiceAccount, also one that an overlay has changed.
+subjects: [{ kind: ServiceAccount, name: redis-maintenance-operator }]
