@@ -18,9 +18,36 @@ automatic:
   triggers: [Cordon, Removal]
   # For how many seconds a cordon has to last.
   cordonSeconds: 5
+  # More keys of taints that count as `Removal`, beside those of the well-known autoscalers.
+  removalTaints: []
+  webhook:
+    # Whether a webhook holds evictions and rolling updates until the pod serves nothing. It needs `automatic.enabled`, and never sees
+    # `kube-system` or the operator's own namespace. A cordon alone then starts nothing.
+    enabled: false
+    # For how many seconds an eviction counts that nobody repeats. After that, the cluster is restored.
+    requestSeconds: 360
+    # What happens while the webhook does not answer. `Ignore`: pods stop without a handover. `Fail`: evictions and deletions by
+    # StatefulSets fail, for all pods that the webhook sees, so narrow it with the next two values.
+    failurePolicy: Ignore
+    # Limits the webhook to namespaces with these labels, as `matchLabels` and `matchExpressions`. Clusters in others are not protected.
+    namespaceSelector: {}
+    # Limits the webhook to requests that meet all of these, as `{name: caches, expression: "request.name.startsWith('cache-')"}`.
+    matchConditions: []
+    # How long the API server waits for an answer.
+    timeoutSeconds: 3
+    # Who may reach its port, as `from` in a NetworkPolicy. Empty: everyone, because the API server's addresses differ between clusters.
+    ingressFrom: []
+    # Whether to create a ValidatingAdmissionPolicy that lets the operator change only `caBundle` and the path of its webhook. Each
+    # release has its own.
+    createPolicy: true
+    certManager:
+      # Whether cert-manager issues the certificate. Otherwise the operator does.
+      enabled: false
+      # An existing issuer that fills `ca.crt`, as `{kind: ClusterIssuer, name: internal}`. Empty: the chart creates a CA.
+      issuerRef: {}
 
 # PodDisruptionBudgets that let a pod be evicted only while it serves nothing, each for one cluster, in place of the cluster's own budget:
-# `{name: cache, namespace: cache, matchLabels: {app: cache}}`.
+# `{name: cache, namespace: cache, matchLabels: {app: cache}}`. The operator must serve that namespace.
 drainBudgets: []
 
 nodes:
@@ -44,6 +71,12 @@ operator:
   snapshotsKept: 0
   # After this time, another operator pod continues the work of one that was killed.
   leaseDuration: 15s
+  # How long a pod that has to move may wait for a new Kubernetes node, in automatic maintenances or with an autoscaler. `0s`: a pod is
+  # evicted only if a present node fits.
+  rescheduleTimeout: 10m
+  # Whether the operator deletes a pod that serves nothing if a PodDisruptionBudget keeps refusing its eviction. Automatic maintenances
+  # never do. If false, the operator has no permission to delete pods.
+  deleteAfterRefusedEviction: true
   # DEBUG, INFO, WARN or ERROR.
   logLevel: INFO
   # JVM options (`JDK_JAVA_OPTIONS`). They replace the defaults of the image; leave empty to keep them.
@@ -128,7 +161,7 @@ securityContext:
   readOnlyRootFilesystem: true
   capabilities: { drop: [ALL] }
 
-# At least 30: the operator finishes slot migrations for up to 20 seconds when it is terminated.
+# At least 30: a terminated operator answers as a webhook for 5 more seconds, and finishes slot migrations for up to 20.
 terminationGracePeriodSeconds: 30
 
 # Annotations of the pods.
@@ -161,9 +194,9 @@ podDisruptionBudget:
   create: true
 
 networkPolicy:
-  # Whether to create a NetworkPolicy that only admits traffic to health and metrics.
+  # Whether to create a NetworkPolicy that only admits traffic to health, metrics, the webhook and the REST API.
   create: true
-  # Who may reach them, as `from` in a NetworkPolicy. Empty: everyone.
+  # Who may reach health and metrics, as `from` in a NetworkPolicy. Empty: everyone.
   ingressFrom: []
   # What the operator may reach, as `egress` in a NetworkPolicy. Empty: everything. It needs the API server, DNS and the Redis pods.
   egress: []

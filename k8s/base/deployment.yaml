@@ -7,6 +7,8 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: redis-maintenance-operator, app.kubernetes.io/instance: redis-maintenance-operator }
+      # cluster-autoscaler otherwise keeps every Node whose pods have an emptyDir.
+      annotations: { cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp }
     spec:
       serviceAccountName: redis-maintenance-operator
       automountServiceAccountToken: true
@@ -36,6 +38,8 @@ spec:
             - { name: REDIS_MAINTENANCE_HEAL_RESTARTED_CLUSTERS, value: "false" }
             - { name: REDIS_MAINTENANCE_SNAPSHOTS_KEPT, value: "0" }
             - { name: REDIS_MAINTENANCE_LEASE_DURATION, value: 15s }
+            - { name: REDIS_MAINTENANCE_RESCHEDULE_TIMEOUT, value: 10m }
+            - { name: REDIS_MAINTENANCE_DELETE_AFTER_REFUSED_EVICTION, value: "true" }
             - { name: REDIS_MAINTENANCE_AUTOMATIC, value: "false" }
             - { name: REDIS_MAINTENANCE_AUTOMATIC_TRIGGERS, value: "Cordon,Removal" }
             - { name: REDIS_MAINTENANCE_AUTOMATIC_CORDON_SECONDS, value: "5" }

@@ -4,6 +4,22 @@ automatic:
   enabled: false
   triggers: [Cordon, Removal]
   cordonSeconds: 5
+  removalTaints: []
+  webhook:
+    enabled: false
+    requestSeconds: 360
+    failurePolicy: Ignore
+    namespaceSelector: {}
+    matchConditions: []
+    timeoutSeconds: 3
+    ingressFrom: []
+    createPolicy: true
+    certManager:
+      enabled: false
+      issuerRef: {}
+operator:
+  rescheduleTimeout: 10m
+  deleteAfterRefusedEviction: true
 drainBudgets: []
 createdObjects:
   labels: {}

@@ -40,7 +40,7 @@ spec:
           expr: max by (namespace, target) (redis_maintenance_drain_waiting_seconds) > 600
           labels: { severity: warning }
           annotations:
-            summary: "The drain of {{ $labels.target }} has waited for ten minutes until pods of namespace {{ $labels.namespace }} may leave. Drain tools have time limits."
+            summary: "A drain, an eviction or a rolling update has waited for ten minutes until pods of namespace {{ $labels.namespace }} may leave {{ $labels.target }}. Drain tools have time limits."
             runbook: docs/troubleshooting.md#drainwaiting
         - alert: PlacementAtRisk
           # the next maintenance of a round often ends the risk

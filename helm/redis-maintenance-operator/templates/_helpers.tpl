@@ -102,7 +102,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
   verbs: [patch]
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch, patch{{ if include "rmo.machines" . }}, delete{{ end }}]
+  verbs: [get, list, watch, patch{{ if and (include "rmo.machines" .) .Values.operator.deleteAfterRefusedEviction }}, delete{{ end }}]
 - apiGroups: [""]
   resources: [pods/status]
   verbs: [patch]
@@ -152,4 +152,14 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 
 {{- define "rmo.restSecret" -}}
 {{- .Values.restApi.certificateSecret | default (printf "%s-rest" (include "rmo.fullname" .)) -}}
+{{- end -}}
+
+{{/* The name of the webhook's objects in the operator's namespace. That of a Service has at most 63 characters. */}}
+{{- define "rmo.webhook" -}}
+{{- include "rmo.fullname" . | trunc 55 | trimSuffix "-" }}-webhook
+{{- end -}}
+
+{{/* The name of the webhook's cluster-wide objects. It is made unique in the same way as rmo.nodesRole. */}}
+{{- define "rmo.webhookConfiguration" -}}
+{{- include "rmo.fullname" . }}-webhook{{ if .Values.watchNamespaces }}-{{ .Release.Namespace }}{{ end }}
 {{- end -}}

@@ -1,4 +1,6 @@
 {{- include "rmo.defaults" . -}}
+{{- $webhook := .Values.automatic.webhook }}
+{{- $certManager := and $webhook.enabled $webhook.certManager.enabled -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -18,10 +20,10 @@ spec:
         {{- with .Values.podLabels }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-      {{- with .Values.podAnnotations }}
       annotations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- /* cluster-autoscaler otherwise keeps every Node whose pods have an emptyDir. */}}
+        {{- $own := dict "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp" }}
+        {{- toYaml (mergeOverwrite $own (.Values.podAnnotations | default dict)) | nindent 8 }}
     spec:
       serviceAccountName: {{ include "rmo.serviceAccount" . }}
       automountServiceAccountToken: true
@@ -84,12 +86,38 @@ spec:
               value: {{ .snapshotsKept | int | quote }}
             - name: REDIS_MAINTENANCE_LEASE_DURATION
               value: {{ .leaseDuration | quote }}
+            - name: REDIS_MAINTENANCE_RESCHEDULE_TIMEOUT
+              value: {{ .rescheduleTimeout | quote }}
+            - name: REDIS_MAINTENANCE_DELETE_AFTER_REFUSED_EVICTION
+              value: {{ .deleteAfterRefusedEviction | quote }}
             - name: REDIS_MAINTENANCE_AUTOMATIC
               value: {{ $.Values.automatic.enabled | quote }}
             - name: REDIS_MAINTENANCE_AUTOMATIC_TRIGGERS
               value: {{ join "," $.Values.automatic.triggers | quote }}
             - name: REDIS_MAINTENANCE_AUTOMATIC_CORDON_SECONDS
               value: {{ $.Values.automatic.cordonSeconds | int | quote }}
+            {{- with $.Values.automatic.removalTaints }}
+            - name: REDIS_MAINTENANCE_AUTOMATIC_REMOVAL_TAINTS
+              value: {{ join "," . | quote }}
+            {{- end }}
+            {{- if $webhook.enabled }}
+            - name: REDIS_MAINTENANCE_WEBHOOK_ENABLED
+              value: "true"
+            - name: REDIS_MAINTENANCE_WEBHOOK_REQUEST_SECONDS
+              value: {{ $webhook.requestSeconds | int | quote }}
+            - name: REDIS_MAINTENANCE_WEBHOOK_NAMESPACE
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } }
+            - name: REDIS_MAINTENANCE_WEBHOOK_CONFIGURATION
+              value: {{ include "rmo.webhookConfiguration" $ }}
+            - name: REDIS_MAINTENANCE_WEBHOOK_SERVICE
+              value: {{ include "rmo.webhook" $ }}
+            - name: REDIS_MAINTENANCE_WEBHOOK_SECRET
+              value: {{ include "rmo.webhook" $ }}
+            {{- end }}
+            {{- if $certManager }}
+            - name: REDIS_MAINTENANCE_WEBHOOK_CERTIFICATE
+              value: /etc/redis-maintenance/webhook
+            {{- end }}
             - name: REDIS_MAINTENANCE_CREATED_LABELS
               value: {{ include "rmo.metadataMap" $.Values.createdObjects.labels | quote }}
             - name: REDIS_MAINTENANCE_CREATED_ANNOTATIONS
@@ -112,6 +140,10 @@ spec:
             {{- if .Values.restApi.clusters }}
             - name: rest
               containerPort: 9443
+            {{- end }}
+            {{- if $webhook.enabled }}
+            - name: webhook
+              containerPort: 8443
             {{- end }}
           # 15 minutes to start and 3 to answer: on a saturated worker, a restart only begins the same work again
           startupProbe:
@@ -140,6 +172,11 @@ spec:
               mountPath: /etc/redis-maintenance/rest
               readOnly: true
             {{- end }}
+            {{- if $certManager }}
+            - name: webhook
+              mountPath: /etc/redis-maintenance/webhook
+              readOnly: true
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir:
@@ -148,4 +185,9 @@ spec:
         - name: rest
           secret:
             secretName: {{ include "rmo.restSecret" . }}
+        {{- end }}
+        {{- if $certManager }}
+        - name: webhook
+          secret:
+            secretName: {{ include "rmo.webhook" . }}-tls
         {{- end }}

@@ -29,6 +29,15 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     {{- end }}
+    {{- if .Values.automatic.webhook.enabled }}
+    - ports:
+        - port: webhook
+          protocol: TCP
+      {{- with .Values.automatic.webhook.ingressFrom }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
   {{- with .Values.networkPolicy.egress }}
   egress:
     {{- toYaml . | nindent 4 }}

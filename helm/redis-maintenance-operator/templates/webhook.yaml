@@ -1,0 +1,87 @@
+{{- include "rmo.defaults" . -}}
+{{- if .Values.automatic.webhook.enabled }}
+{{- $webhook := .Values.automatic.webhook }}
+{{- $configuration := include "rmo.webhookConfiguration" . }}
+{{- if not .Values.automatic.enabled }}
+{{- fail "automatic.webhook.enabled needs automatic.enabled, because the webhook starts automatic maintenances. Set automatic.enabled=true" }}
+{{- end }}
+{{- if and .Values.watchNamespaces (not (without .Values.watchNamespaces .Release.Namespace "kube-system")) }}
+{{- fail (printf "The webhook would protect nothing: it exempts kube-system and the operator's own namespace %s, and watchNamespaces has no other. Install the operator in a namespace of its own, or use drainBudgets" .Release.Namespace) }}
+{{- end }}
+{{- if and $webhook.certManager.issuerRef (not $webhook.certManager.enabled) }}
+{{- fail "automatic.webhook.certManager.issuerRef has no effect without cert-manager. Set automatic.webhook.certManager.enabled=true" }}
+{{- end }}
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: {{ $configuration }}
+  labels:
+    {{- include "rmo.labels" . | nindent 4 }}
+  {{- if $webhook.certManager.enabled }}
+  annotations:
+    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ include "rmo.webhook" . }}
+  {{- end }}
+# Fields that the API server would default are written out, so that a GitOps tool finds them as they are in Git.
+webhooks:
+  - name: disruptions.redis-maintenance.dev
+    admissionReviewVersions: [v1]
+    sideEffects: NoneOnDryRun
+    failurePolicy: {{ $webhook.failurePolicy }}
+    timeoutSeconds: {{ $webhook.timeoutSeconds | int }}
+    matchPolicy: Equivalent
+    # The operator writes caBundle and service.path. An upgrade keeps them as long as they are not set here.
+    clientConfig:
+      service: { name: {{ include "rmo.webhook" . }}, namespace: {{ .Release.Namespace | quote }}, port: 443 }
+    rules:
+      - { apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced }
+      - { apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods], scope: Namespaced }
+    namespaceSelector:
+      {{- with $webhook.namespaceSelector.matchLabels }}
+      matchLabels:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      matchExpressions:
+        - { key: kubernetes.io/metadata.name, operator: NotIn, values: {{ list "kube-system" .Release.Namespace | uniq | toJson }} }
+        {{- with .Values.watchNamespaces }}
+        - { key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }} }
+        {{- end }}
+        {{- with $webhook.namespaceSelector.matchExpressions }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    matchConditions:
+      - name: redis-maintenance.dev/eviction-or-statefulset-controller
+        expression: >-
+          request.operation != 'DELETE' || request.userInfo.username == 'system:serviceaccount:kube-system:statefulset-controller'
+      # The permission tells the operator from a namesake in another namespace. kustomize cannot write a namespace into an expression.
+      - name: redis-maintenance.dev/not-the-operator
+        expression: >-
+          !(request.userInfo.username.endsWith(':{{ include "rmo.serviceAccount" . }}')
+          && authorizer.group('admissionregistration.k8s.io').resource('validatingwebhookconfigurations')
+          .name('{{ $configuration }}').check('patch').allowed())
+      {{- with $webhook.matchConditions }}
+      {{- toYaml . | nindent 6 }}
+      {{- end }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "rmo.webhook" . }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "rmo.labels" . | nindent 4 }}
+spec:
+  selector:
+    {{- include "rmo.selector" . | nindent 4 }}
+  ports:
+    - { name: https, port: 443, targetPort: webhook, protocol: TCP }
+---
+# The operator fills it. It has no key data here, so that an upgrade keeps the contents.
+apiVersion: v1
+kind: Secret
+type: Opaque
+metadata:
+  name: {{ include "rmo.webhook" . }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "rmo.labels" . | nindent 4 }}
+{{- end }}

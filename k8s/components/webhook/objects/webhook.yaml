@@ -1,0 +1,51 @@
+# The operator fills it. It has no key data here, so that an upgrade keeps the contents.
+apiVersion: v1
+kind: Secret
+type: Opaque
+metadata:
+  name: redis-maintenance-operator-webhook
+  namespace: redis-maintenance
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: redis-maintenance-operator-webhook
+  namespace: redis-maintenance
+spec:
+  selector:
+    app.kubernetes.io/name: redis-maintenance-operator
+    app.kubernetes.io/instance: redis-maintenance-operator
+  ports:
+    - { name: https, port: 443, targetPort: webhook, protocol: TCP }
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: redis-maintenance-operator-webhook
+# Fields that the API server would default are written out, so that a GitOps tool finds them as they are in Git.
+webhooks:
+  - name: disruptions.redis-maintenance.dev
+    admissionReviewVersions: [v1]
+    sideEffects: NoneOnDryRun
+    failurePolicy: Ignore
+    timeoutSeconds: 3
+    matchPolicy: Equivalent
+    # The operator writes caBundle and service.path. An upgrade keeps them as long as they are not set here.
+    clientConfig:
+      service: { name: redis-maintenance-operator-webhook, namespace: redis-maintenance, port: 443 }
+    rules:
+      - { apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced }
+      - { apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods], scope: Namespaced }
+    namespaceSelector:
+      matchExpressions:
+        - { key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, redis-maintenance] }
+    matchConditions:
+      - name: redis-maintenance.dev/eviction-or-statefulset-controller
+        expression: >-
+          request.operation != 'DELETE' || request.userInfo.username == 'system:serviceaccount:kube-system:statefulset-controller'
+      # The permission tells the operator from a namesake in another namespace. kustomize cannot write a namespace into an expression.
+      - name: redis-maintenance.dev/not-the-operator
+        expression: >-
+          !(request.userInfo.username.endsWith(':redis-maintenance-operator')
+          && authorizer.group('admissionregistration.k8s.io').resource('validatingwebhookconfigurations')
+          .name('redis-maintenance-operator-webhook').check('patch').allowed())
