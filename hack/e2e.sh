@@ -15,7 +15,7 @@ fi
 hack/cluster/cluster.sh check
 export E2E_OPERATOR_IMAGE=${E2E_OPERATOR_IMAGE:-localhost/redis-maintenance-operator:e2e}
 export E2E_SERVER_IMAGES=${E2E_SERVER_IMAGES:-valkey/valkey:8.1 valkey/valkey:9.1}
-export E2E_STORIES=${E2E_STORIES:-machine rolling sick} E2E_POWER=$PWD/hack/cluster/node.sh E2E_DISPOSABLE=true CLUSTER_KEEP=${E2E_KEEP:-false}
+export E2E_STORIES=${E2E_STORIES:-machine rolling sick webhook} E2E_POWER=$PWD/hack/cluster/node.sh E2E_DISPOSABLE=true CLUSTER_KEEP=${E2E_KEEP:-false}
 if [ -z "${E2E_IMAGE_TAR:-}" ]; then
   E2E_IMAGE_TAR=target/image.tar
   IMAGE_NAME=$E2E_OPERATOR_IMAGE IMAGE_TAR=$E2E_IMAGE_TAR hack/image.sh
@@ -23,6 +23,8 @@ fi
 $mvn -q test-compile dependency:build-classpath -Dmdep.outputFile=target/e2e.classpath -Dmdep.includeScope=test
 # The sample cluster always needs Valkey 9.1, whichever servers are tested.
 read -ra servers <<<"localhost/pause:1 valkey/valkey:9.1 $E2E_SERVER_IMAGES"
+# The case "upgrade" begins with Valkey 8.1.
+if [[ $E2E_STORIES == *webhook* && ${E2E_CASES:-upgrade} == *upgrade* ]]; then servers+=(valkey/valkey:8.1); fi
 CLUSTER_IMAGES="$(realpath "$E2E_IMAGE_TAR") $(hack/cluster/images.sh "${servers[@]}" | sort -u | tr '\n' ' ')"
 CLASSPATH=target/test-classes:target/classes:$(cat target/e2e.classpath)
 export CLUSTER_IMAGES CLASSPATH

@@ -20,14 +20,10 @@ record Drain(boolean finished, int attempts) {
 
     static Drain of(String machine, Duration atMost) {
         try {
-            return parse(
-                    true,
-                    Kube.typedWithErrors(
-                            "drain",
-                            machine,
-                            "--ignore-daemonsets",
-                            "--delete-emptydir-data",
-                            "--timeout=" + atMost.toSeconds() + "s"));
+            String printed = Kube.typedWithErrors(
+                    "drain", machine, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout=" + atMost.toSeconds() + "s");
+            printed.lines().filter(REFUSED.asPredicate()).distinct().forEach(line -> Cli.say("#   %s", line));
+            return parse(true, printed);
         } catch (IllegalStateException e) {
             Cli.say("# %s", e.getMessage());
             return parse(false, e.getMessage());

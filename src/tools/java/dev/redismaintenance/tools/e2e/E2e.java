@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The operator on a real cluster, the one of {@code KUBECONFIG}: installed by its chart, servers in pods, a client in a pod, Nodes that are
@@ -26,20 +27,31 @@ public final class E2e {
         Results results;
         List<String> failures;
         List<SickResult> sick;
+        List<DisruptionResult> disruptions;
+        List<Comparison> comparisons;
         try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
+            if (options.stories().stream().anyMatch(story -> story != ScenarioKind.WEBHOOK && story != ScenarioKind.COMPARISON)) {
+                installation.use(Installation.WITHOUT_WEBHOOK);
+            }
             results = e2e.told(client, options);
             sick = e2e.sick(client, options);
+            disruptions = e2e.disruptions(client, options);
+            comparisons = e2e.comparisons(client, options);
             failures = e2e.failures;
             installation.show();
         }
-        String text = results.text() + SickResult.table(sick);
+        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions)
+                + comparisons.stream().map(Comparison::text).collect(Collectors.joining());
         Files.writeString(Options.TABLE, text);
         System.out.println("\n" + text);
         failures.forEach(failure -> System.out.println("failed: " + failure));
         boolean good = failures.isEmpty() && results.good() && sick.stream().allMatch(SickResult::good);
         if (good && options.write()) {
             Pages.write(results, options.unrelated());
+        }
+        if (options.write()) {
+            Pages.write(results.where(), comparisons);
         }
         System.exit(good ? 0 : 1);
     }
@@ -56,6 +68,35 @@ public final class E2e {
     private List<SickResult> sick(KubernetesClient client, Options options) {
         return SickTrial.all(options).stream()
                 .flatMap(trial -> tried(trial, () -> new SickScenario(client, options, trial).run()).stream()).toList();
+    }
+
+    private List<DisruptionResult> disruptions(KubernetesClient client, Options options) {
+        return options.cases().stream().filter(disruption -> options.stories().contains(ScenarioKind.WEBHOOK))
+                .flatMap(disruption -> disrupted(client, options, disruption, disruption.protection()).stream()).toList();
+    }
+
+    private List<Comparison> comparisons(KubernetesClient client, Options options) {
+        List<Comparison> comparisons = options.cases().stream()
+                .filter(disruption -> options.stories().contains(ScenarioKind.COMPARISON) && disruption.compared())
+                .map(disruption -> new Comparison(disruption, options.protections().stream()
+                        .flatMap(protection -> disrupted(client, options, disruption, protection).stream()).toList()))
+                .toList();
+        comparisons.forEach(comparison -> comparison.bars().stream().filter(bar -> !bar.held())
+                .forEach(bar -> failures.add(comparison.disruption().text() + ": " + bar.text())));
+        return comparisons;
+    }
+
+    /** The scenario explains its failures itself, because it has to do so before it deletes its cluster. */
+    private Optional<DisruptionResult> disrupted(KubernetesClient client, Options options, DisruptionCase disruption, Protection protection) {
+        try {
+            DisruptionResult result = new DisruptionScenario(client, options, installation, disruption, protection).run();
+            failures.addAll(result.violations());
+            return Optional.of(result);
+        } catch (RuntimeException e) {
+            failures.add("%s, protected by %s: %s".formatted(disruption.text(), protection.text(), e.getMessage()));
+            Cli.say("# failed: %s", e.getMessage());
+            return Optional.empty();
+        }
     }
 
     private <R> Optional<R> tried(Object what, Supplier<R> story) {

@@ -6,6 +6,7 @@ import dev.redismaintenance.ground.Waiting;
 import dev.redismaintenance.tools.bench.operator.UnrelatedPod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,18 +17,25 @@ import java.util.stream.IntStream;
 final class Installation implements AutoCloseable {
     static final String NAMESPACE = "redis-maintenance-e2e";
     static final String DEFINITION = "nodemaintenances.redis-maintenance.dev";
+    /** The values of the stories without the webhook. The operator serves one namespace only, in whatever cluster this is. */
+    static final String WITHOUT_WEBHOOK = """
+            watchNamespaces: [%s]
+            nodeName: { allowed: true }
+            automatic: { enabled: true }
+            """.formatted(Kube.NAMESPACE);
     private static final String RELEASE = Chart.NAME;
 
     private final Thread atExit = new Thread(this::remove, "e2e-exit");
     private final Options options;
     private final String kubeconfig;
+    private Optional<String> installed = Optional.empty();
 
     private Installation(Options options) {
         this.options = options;
         this.kubeconfig = Kube.ctl("config", "view", "--raw", "--flatten", "--minify");
     }
 
-    static Installation of(KubernetesClient client, Options options) throws IOException, InterruptedException {
+    static Installation of(KubernetesClient client, Options options) throws IOException {
         Installation installation = new Installation(options);
         if (client.namespaces().withName(NAMESPACE).get() != null || client.namespaces().withName(Kube.NAMESPACE).get() != null) {
             Cli.say("# what an earlier run has left is removed");
@@ -40,26 +48,74 @@ final class Installation implements AutoCloseable {
             Runtime.getRuntime().addShutdownHook(installation.atExit);
         }
         try {
-            installation.install(client);
+            installation.prepare(client);
             return installation;
-        } catch (IOException | InterruptedException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             installation.close();
             throw e;
         }
     }
 
-    /** Serves one namespace only, in whatever cluster this is. */
-    private void install(KubernetesClient client) throws IOException, InterruptedException {
+    private void prepare(KubernetesClient client) throws IOException {
         Kube.ctl("create", "namespace", Kube.NAMESPACE);
         createUnrelatedPods(client);
+        TrafficPod.provide(client);
+    }
+
+    /** Installs the chart with these values, unless it is installed with them. */
+    void use(String values) {
+        if (installed.equals(Optional.of(values))) {
+            return;
+        }
+        if (installed.isPresent()) {
+            uninstall();
+        }
+        installed = Optional.of(values);
+        helm(() -> install(values));
+    }
+
+    void uninstall() {
+        Cli.say("$ helm uninstall %s --namespace %s", RELEASE, NAMESPACE);
+        helm(this::uninstallRelease);
+        installed = Optional.empty();
+        Kube.ctl("delete", "customresourcedefinitions", DEFINITION, "--ignore-not-found", "--timeout=60s");
+        Kube.ctl("--namespace", NAMESPACE, "wait", "--for=delete", "pod", "--all", "--timeout=60s");
+    }
+
+    /** Returns the names of the chart's webhook configurations. */
+    static String webhooks() {
+        return Kube.ctl("get", "validatingwebhookconfigurations", "--selector", "app.kubernetes.io/name=" + Chart.NAME, "-o", "name");
+    }
+
+    private interface HelmCall {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private static void helm(HelmCall call) {
+        try {
+            call.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void uninstallRelease() throws IOException, InterruptedException {
+        if (Cli.onPath("helm")) {
+            Cli.quiet("helm", "uninstall", RELEASE, "--namespace", NAMESPACE);
+        } else {
+            HelmProcess.uninstall(kubeconfig, RELEASE, NAMESPACE);
+        }
+    }
+
+    private void install(String chosen) throws IOException, InterruptedException {
         int colon = options.operator().lastIndexOf(':');
-        String values = """
-                watchNamespaces: [%s]
-                nodeName: { allowed: true }
-                automatic: { enabled: true }
+        String values = chosen + """
                 crds: { keep: false }
                 image: { repository: "%s", tag: "%s" }
-                """.formatted(Kube.NAMESPACE, options.operator().substring(0, colon), options.operator().substring(colon + 1));
+                """.formatted(options.operator().substring(0, colon), options.operator().substring(colon + 1));
         if (Cli.onPath("helm")) {
             Path file = Files.writeString(Files.createTempFile("values-", ".yaml"), values);
             Cli.shown("helm", "install", RELEASE, Chart.DIRECTORY.toString(), "--namespace", NAMESPACE, "--create-namespace", "--values", file.toString());
@@ -69,7 +125,6 @@ final class Installation implements AutoCloseable {
             HelmProcess.install(kubeconfig, Chart.DIRECTORY, RELEASE, NAMESPACE, values);
         }
         awaitReady();
-        TrafficPod.provide(client);
     }
 
     /** The pods come before the operator, so that it has to start beside them. */
@@ -120,11 +175,7 @@ final class Installation implements AutoCloseable {
                 Kube.in("delete", DEFINITION, "--all", "--wait=false");
                 Kube.in("wait", "--for=delete", DEFINITION, "--all", "--timeout=60s");
             }
-            if (Cli.onPath("helm")) {
-                Cli.quiet("helm", "uninstall", RELEASE, "--namespace", NAMESPACE);
-            } else {
-                HelmProcess.uninstall(kubeconfig, RELEASE, NAMESPACE);
-            }
+            uninstallRelease();
         } catch (IOException | IllegalStateException e) {
             Cli.say("# %s", e.getMessage());
         } catch (InterruptedException e) {

@@ -25,6 +25,10 @@ final class Kube {
         Cli.given(manifest, command(namespaced("apply", "-f", "-")));
     }
 
+    static void post(String path, String body) {
+        Cli.given(body, command("create", "--raw", path, "-f", "-"));
+    }
+
     /** As a person types it, and shown. */
     static String typed(String... arguments) {
         Cli.say("$ kubectl %s", String.join(" ", arguments));

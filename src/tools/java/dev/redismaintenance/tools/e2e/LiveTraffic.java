@@ -53,12 +53,17 @@ final class LiveTraffic {
         }
     }
 
+    /** Returns the number of keys that make up this much data. */
+    static int keys(int megabytes) {
+        return megabytes * (1_000_000 / VALUE);
+    }
+
     /** Over all slots, of what does not compress. */
     private static void load(List<HostAndPort> nodes, JedisClientConfig access, int megabytes) {
         byte[] value = new byte[VALUE];
         new Random(1).nextBytes(value);
         try (RedisClusterClient client = RedisClusterClient.builder().nodes(java.util.Set.copyOf(nodes)).clientConfig(access).build()) {
-            for (int i = 0; i < megabytes * 1_000_000 / VALUE; i++) {
+            for (int i = 0; i < keys(megabytes); i++) {
                 client.set(("data:" + i).getBytes(java.nio.charset.StandardCharsets.US_ASCII), value);
             }
         }

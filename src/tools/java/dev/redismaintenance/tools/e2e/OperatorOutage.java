@@ -1,6 +1,5 @@
 package dev.redismaintenance.tools.e2e;
 
-import dev.redismaintenance.chart.Chart;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.List;
@@ -11,36 +10,22 @@ import java.util.function.Supplier;
 /** Starts a drain while no operator pod runs. Evictions must wait, and continue when the operator is back. */
 final class OperatorOutage {
     private static final Duration DURATION = Duration.ofSeconds(15);
-    private static final String OPERATOR = "deployment/" + Chart.NAME;
 
     private OperatorOutage() {}
 
     static <T> T during(ServerPods servers, String machine, Supplier<T> drain) {
-        scaleOperator(0);
-        Kube.ctl(
-                "--namespace",
-                Installation.NAMESPACE,
-                "wait",
-                "--for=delete",
-                "pod",
-                "--selector",
-                "app.kubernetes.io/name=" + Chart.NAME,
-                "--timeout=60s");
+        OperatorPods.stop();
         List<String> before = podUids(servers, machine);
         CompletableFuture<T> drained = CompletableFuture.supplyAsync(drain);
         LockSupport.parkNanos(DURATION.toNanos());
         List<String> after = podUids(servers, machine);
-        scaleOperator(2);
+        OperatorPods.scale(2);
         T result = drained.join();
         if (!before.equals(after)) {
             throw new IllegalStateException(
                     "while no operator ran, pods left " + machine + ": " + before + " and then " + after);
         }
         return result;
-    }
-
-    private static void scaleOperator(int processes) {
-        Kube.typed("--namespace", Installation.NAMESPACE, "scale", OPERATOR, "--replicas=" + processes);
     }
 
     private static List<String> podUids(ServerPods servers, String machine) {

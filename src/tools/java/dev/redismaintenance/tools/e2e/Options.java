@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param routes       {@code E2E_ROUTES}
  * @param ways         {@code E2E_WAYS}
  * @param layouts      {@code E2E_LAYOUTS}, of the story that services all machines
+ * @param cases        {@code E2E_CASES}, of the stories with the webhook
+ * @param protections  {@code E2E_PROTECTIONS}, of the comparison
  * @param storageClass {@code E2E_STORAGE_CLASS}; empty for the cluster's default
  * @param operations   {@code E2E_OPS}, of the client in a second, half of them writes
  * @param megabytes    {@code E2E_MB}, of data
@@ -29,7 +31,7 @@ import java.util.Optional;
  *                     it
  */
 record Options(String operator, String java, List<ScenarioKind> stories, List<String> images, List<Shape> shapes, List<Route> routes,
-        List<Way> ways, List<PodLayout> layouts,
+        List<Way> ways, List<PodLayout> layouts, List<DisruptionCase> cases, List<Protection> protections,
         Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep, boolean write,
         Optional<String> power, boolean disposable) {
     static final Path TABLE = Path.of("target", "e2e.md");
@@ -39,7 +41,9 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
                 constants(ScenarioKind.class, "E2E_STORIES", ScenarioKind.MACHINE),
                 words("E2E_SERVER_IMAGES", "valkey/valkey:8.1 valkey/valkey:9.1"), constants(Shape.class, "E2E_SHAPES", Shape.values()),
                 constants(Route.class, "E2E_ROUTES", Route.values()), constants(Way.class, "E2E_WAYS", Way.values()),
-                constants(PodLayout.class, "E2E_LAYOUTS", PodLayout.values()), maybe("E2E_STORAGE_CLASS"),
+                constants(PodLayout.class, "E2E_LAYOUTS", PodLayout.values()),
+                constants(DisruptionCase.class, "E2E_CASES", DisruptionCase.values()),
+                constants(Protection.class, "E2E_PROTECTIONS", Comparison.PROTECTIONS.toArray(Protection[]::new)), maybe("E2E_STORAGE_CLASS"),
                 Integer.parseInt(text("E2E_OPS", "500")),
                 Integer.parseInt(text("E2E_MB", "50")), Integer.parseInt(text("E2E_UNRELATED_PODS", "0")),
                 Integer.parseInt(text("E2E_PAUSE", "0")), yes("E2E_KEEP"), yes("E2E_WRITE"),

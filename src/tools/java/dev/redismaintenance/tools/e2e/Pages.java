@@ -20,6 +20,7 @@ final class Pages {
     private static final String BEGIN = "<!-- e2e: written by make e2e with E2E_WRITE=true -->\n";
     private static final String ROLLING = "<!-- e2e rolling: written by make e2e with E2E_WRITE=true -->\n";
     private static final String UNRELATED = "<!-- e2e unrelated: written by make e2e with E2E_UNRELATED_PODS and E2E_WRITE=true -->\n";
+    private static final String COMPARISON = "<!-- e2e comparison %s: written by make e2e with E2E_WRITE=true -->\n";
     private static final String END = "<!-- end -->\n";
 
     private Pages() {
@@ -37,6 +38,15 @@ final class Pages {
         }
         if (!results.rolls().isEmpty()) {
             put(PAGE, ROLLING, results.where() + "\n" + RollingTable.of(results.rolls()));
+        }
+    }
+
+    /** Each case has a place of its own, which only a run with all protections fills. A missed bar is written too. */
+    static void write(String where, List<Comparison> comparisons) throws IOException {
+        for (Comparison comparison : comparisons) {
+            if (comparison.complete()) {
+                put(PAGE, COMPARISON.formatted(comparison.disruption().text()), where + comparison.text());
+            }
         }
     }
 

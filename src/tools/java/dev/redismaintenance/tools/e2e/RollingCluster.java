@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /** Creates and deletes the cluster of a {@link RollingScenario}. The cluster has the same name as the sample. */
 final class RollingCluster {
-    private static final Path SAMPLE = Path.of("k8s", "samples", "servers", "valkey-cluster.yaml");
+    static final Path SAMPLE = Path.of("k8s", "samples", "servers", "valkey-cluster.yaml");
     private static final Path BUDGET = Path.of("k8s", "samples", "servers", "drain-budget.yaml");
     private static final String NAME = "cache";
     private static final int PODS = 6;
@@ -52,6 +52,10 @@ final class RollingCluster {
 
     /** Returns a client that connects by DNS name, because all pods get new addresses during the run. */
     TrafficPod.Client client() {
+        return client(servers, machines);
+    }
+
+    static TrafficPod.Client client(ServerPods servers, List<String> machines) {
         String seeds = servers.pods().stream()
                 .map(pod -> pod.getMetadata().getName() + "." + NAME + "." + Kube.NAMESPACE + ".svc.cluster.local:6379")
                 .collect(Collectors.joining(","));

@@ -7,5 +7,9 @@ enum ScenarioKind {
     /** Services every worker in turn in each {@link RollingTrial}. */
     ROLLING,
     /** Drains a worker on which servers are down in each {@link SickTrial}. */
-    SICK
+    SICK,
+    /** Runs each {@link DisruptionCase} with the webhook. */
+    WEBHOOK,
+    /** Runs the cases of the benchmark with each protection of a {@link Comparison}. */
+    COMPARISON
 }

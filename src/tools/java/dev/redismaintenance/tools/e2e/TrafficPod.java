@@ -75,10 +75,14 @@ final class TrafficPod {
     }
 
     static TrafficPod start(Options options, Client client) {
+        return start(options, client, options.megabytes());
+    }
+
+    static TrafficPod start(Options options, Client client, int megabytes) {
         String cache = client.cache();
         Map<String, String> values = new HashMap<>(Map.of("NAME", cache, "OPERATOR_IMAGE", options.operator(), "JAVA", options.java(),
                 "SEEDS", client.seeds(),
-                "OPERATIONS", String.valueOf(options.operations()), "MEGABYTES", String.valueOf(options.megabytes()),
+                "OPERATIONS", String.valueOf(options.operations()), "MEGABYTES", String.valueOf(megabytes),
                 "ELSEWHERE", client.elsewhere().stream().map(node -> "{ key: metadata.name, operator: NotIn, values: [" + node + "] }")
                 .collect(Collectors.joining(", "))));
         values.putAll(Map.of("CLIENT_ENV", client.secured()

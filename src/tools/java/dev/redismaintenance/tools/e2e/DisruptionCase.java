@@ -1,0 +1,92 @@
+package dev.redismaintenance.tools.e2e;
+
+import static dev.redismaintenance.tools.e2e.Requirement.NOTHING_LOST;
+import static dev.redismaintenance.tools.e2e.Requirement.NO_FAILED_REQUEST;
+import static dev.redismaintenance.tools.e2e.Requirement.NO_FAILOVER;
+import static dev.redismaintenance.tools.e2e.Requirement.NO_MAINTENANCE;
+import static dev.redismaintenance.tools.e2e.Requirement.NO_RESTART;
+import static dev.redismaintenance.tools.e2e.Requirement.ROLES_AS_BEFORE;
+import static dev.redismaintenance.tools.e2e.Variation.LAST_POD_PRIMARY;
+import static dev.redismaintenance.tools.e2e.Variation.LITTLE_DATA;
+import static dev.redismaintenance.tools.e2e.Variation.NO_PERSISTENCE;
+import static dev.redismaintenance.tools.e2e.Variation.SHARD_ON_ONE_WORKER;
+import static dev.redismaintenance.tools.e2e.Variation.SLOW_COPY;
+import static dev.redismaintenance.tools.e2e.Variation.VALKEY_8;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The evictions, updates and deletions that {@code E2E_CASES} selects. {@code docs/development.md} describes each. */
+enum DisruptionCase {
+    DRAINS(DisruptionSteps::drainInTurn),
+    SHARED_WORKER(DisruptionSteps::drainOne, NO_PERSISTENCE, SHARD_ON_ONE_WORKER),
+    NO_REPLICAS(DisruptionSteps::drainOne, NO_PERSISTENCE, Variation.NO_REPLICAS),
+    COPYING_REPLICA(DisruptionSteps::drainWhileReplicaCopies, NO_PERSISTENCE, SLOW_COPY),
+    RESTART(DisruptionSteps::restart, NO_PERSISTENCE, LITTLE_DATA),
+    SLOW_RESTART(DisruptionSteps::restart, NO_PERSISTENCE, SLOW_COPY),
+    UPGRADE(DisruptionSteps::upgrade, VALKEY_8),
+    BAD_UPDATE(DisruptionSteps::rollBackBadUpdate, LAST_POD_PRIMARY),
+    EVICTION(DisruptionSteps::evictRepeatedly),
+    DRY_RUN(DisruptionSteps::evictAsDryRun),
+    CORDONS(DisruptionSteps::cordonTwo),
+    ALL_CORDONED(DisruptionSteps::cordonAllAndDrain),
+    OPERATOR_DRAINED(DisruptionSteps::drainBothOperatorPods, NO_PERSISTENCE),
+    OPERATOR_STOPPED(DisruptionSteps::drainWithoutOperator),
+    SCALE_DOWN(DisruptionSteps::scaleDownAndUp, LAST_POD_PRIMARY),
+    DELETION(DisruptionSteps::deletePrimary),
+    HOOK_DRAIN(DisruptionSteps::drainOne),
+    HOOK_DELETION(DisruptionSteps::deletePrimary, NO_PERSISTENCE),
+    HOOK_OPERATOR_STOPPED(DisruptionSteps::drainWithoutOperator, NO_PERSISTENCE),
+    EXPIRY(DisruptionSteps::evictOnce),
+    NO_ROOM(DisruptionSteps::evictWithoutRoom, NO_PERSISTENCE, Variation.NO_REPLICAS),
+    UNINSTALL(DisruptionSteps::uninstall);
+
+    private final Consumer<DisruptionSteps> steps;
+    private final Set<Variation> variations;
+
+    DisruptionCase(Consumer<DisruptionSteps> steps, Variation... variations) {
+        this.steps = steps;
+        this.variations = Set.of(variations);
+    }
+
+    void run(DisruptionSteps on) {
+        steps.accept(on);
+    }
+
+    Set<Variation> variations() {
+        return variations;
+    }
+
+    /** Whether the benchmark has this case. */
+    boolean compared() {
+        return Set.of(DRAINS, SHARED_WORKER, NO_REPLICAS, COPYING_REPLICA, RESTART, SLOW_RESTART).contains(this);
+    }
+
+    Protection protection() {
+        return Set.of(HOOK_DRAIN, HOOK_DELETION, HOOK_OPERATOR_STOPPED).contains(this) ? Protection.HOOK_AND_WEBHOOK : Protection.WEBHOOK;
+    }
+
+    /** Returns the values of the chart. Cases that wait for a request to expire shorten its life. */
+    String chartValues() {
+        return "automatic: { enabled: true, webhook: { enabled: true%s } }\n"
+                .formatted(this == EXPIRY || this == NO_ROOM ? ", requestSeconds: 30" : "");
+    }
+
+    List<Requirement> requirements() {
+        return switch (this) {
+            case DRAINS, SHARED_WORKER, NO_REPLICAS, COPYING_REPLICA, RESTART, SLOW_RESTART, UPGRADE, BAD_UPDATE, EVICTION, ALL_CORDONED,
+                    OPERATOR_DRAINED, HOOK_DRAIN -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE);
+            case EXPIRY, NO_ROOM -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE, NO_RESTART);
+            case DRY_RUN, CORDONS -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE, NO_RESTART, NO_MAINTENANCE, NO_FAILOVER);
+            case HOOK_DELETION, HOOK_OPERATOR_STOPPED -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, NO_MAINTENANCE);
+            case OPERATOR_STOPPED, SCALE_DOWN, DELETION, UNINSTALL -> List.of(NO_MAINTENANCE);
+        };
+    }
+
+    /** Returns the name in {@code E2E_CASES}. */
+    String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,211 @@
+package dev.redismaintenance.tools.e2e;
+
+import dev.redismaintenance.ground.Waiting;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** What each {@link DisruptionCase} does to a cluster under traffic. A step throws if Kubernetes does not behave as the case requires. */
+final class DisruptionSteps {
+    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    /** The time in which nothing may happen. It is four times the default of {@code automatic.cordonSeconds}. */
+    private static final Duration QUIET = Duration.ofSeconds(20);
+
+    private final SampleCluster cluster;
+    private final ClusterWatch watch;
+    private final OperatorPods operator;
+    private final Installation installation;
+    private final List<String> workers;
+    private final String first;
+    private final List<DisruptionResult.Timed> timed = new ArrayList<>();
+
+    DisruptionSteps(SampleCluster cluster, ClusterWatch watch, OperatorPods operator, Installation installation) {
+        this.cluster = cluster;
+        this.watch = watch;
+        this.operator = operator;
+        this.installation = installation;
+        this.workers = operator.workers();
+        this.first = workers.get(0);
+    }
+
+    List<DisruptionResult.Timed> timed() {
+        return List.copyOf(timed);
+    }
+
+    void drainInTurn() {
+        for (String worker : workers) {
+            drain(worker);
+            watch.awaitNoMaintenance();
+            cluster.servers().awaitContainers();
+            cluster.servers().settled();
+            Installation.awaitReady();
+        }
+    }
+
+    void drainOne() {
+        drain(first);
+    }
+
+    void drainWhileReplicaCopies() {
+        String replica = cluster.replicaOf(cluster.primaryOn(first));
+        kubectl("delete", "pod", replica);
+        cluster.servers().awaitContainers();
+        require(!SampleCluster.inSync(replica), replica + " is in sync before the drain has begun");
+        drain(first);
+    }
+
+    void restart() {
+        rollOut("rollout", "restart", SampleCluster.STATEFUL_SET);
+    }
+
+    void upgrade() {
+        rollOut("set", "image", SampleCluster.STATEFUL_SET, "server=valkey/valkey:9.1");
+        String version = cluster.servers().version().orElseThrow();
+        require(version.startsWith("valkey 9.1"), "the servers still run " + version);
+    }
+
+    void rollBackBadUpdate() {
+        kubectl("patch", SampleCluster.STATEFUL_SET, "--type=json", "-p",
+                "[{\"op\":\"add\",\"path\":\"/spec/template/spec/containers/0/args/-\",\"value\":\"--no-such-setting\"}]");
+        await("the first pod of the update", () -> watch.restarts() > 0);
+        pause(QUIET);
+        require(watch.restarts() == 1, "the bad update has replaced " + watch.restarts() + " pods");
+        rollOut("rollout", "undo", SampleCluster.STATEFUL_SET);
+        require(watch.restarts() == 2, "the update and its rollback have replaced " + watch.restarts() + " pods instead of one twice");
+    }
+
+    void evictRepeatedly() {
+        String pod = cluster.primaryOn(first);
+        long began = System.nanoTime();
+        int attempts = 1;
+        while (Eviction.REAL.refusal(pod).isPresent()) {
+            require(since(began).compareTo(TIMEOUT) < 0, "the eviction of " + pod + " is still refused");
+            pause(RETRY);
+            attempts++;
+        }
+        require(attempts > 1, "the primary " + pod + " was evicted at once");
+        timed.add(new DisruptionResult.Timed(since(began), Optional.of(attempts)));
+        await("the successor of " + pod, () -> watch.restarts() > 0);
+    }
+
+    void evictOnce() {
+        String pod = cluster.primaryOn(first);
+        require(Eviction.REAL.refusal(pod).isPresent(), "the primary " + pod + " was evicted at once");
+        await("the handover of " + pod, () -> !SampleCluster.isPrimary(pod));
+    }
+
+    void evictAsDryRun() {
+        String pod = cluster.primaryOn(first);
+        Eviction.DRY_RUN_IN_QUERY.refusal(pod);
+        Eviction.DRY_RUN_IN_OPTIONS.refusal(pod);
+        pause(QUIET);
+        require(watch.markedPods().isEmpty(), "a dry run has marked " + watch.markedPods());
+    }
+
+    void evictWithoutRoom() {
+        cluster.limitMemory();
+        String pod = cluster.primaryOn(first);
+        long began = System.nanoTime();
+        while (!Eviction.REAL.refusal(pod)
+                .orElseThrow(() -> new IllegalStateException("the only copy of a shard was evicted"))
+                .toLowerCase(Locale.ROOT)
+                .contains("memory")) {
+            require(since(began).compareTo(TIMEOUT) < 0, "no refusal has named the lack of memory");
+            pause(RETRY);
+        }
+    }
+
+    void cordonTwo() {
+        workers.subList(0, 2).forEach(worker -> Kube.typed("cordon", worker));
+        pause(QUIET.multipliedBy(2));
+        workers.subList(0, 2).forEach(worker -> Kube.typed("uncordon", worker));
+    }
+
+    /** The order is neither that of the cordons nor that of the names, and no drain waits for the cluster to recover. */
+    void cordonAllAndDrain() {
+        workers.forEach(worker -> Kube.typed("cordon", worker));
+        List.of(2, 0, 1).forEach(index -> drain(workers.get(index)));
+    }
+
+    void drainBothOperatorPods() {
+        operator.gatherOn(first);
+        drain(first);
+    }
+
+    void drainWithoutOperator() {
+        OperatorPods.stop();
+        try {
+            require(drain(first).attempts() == 1, "an eviction was refused while no operator ran");
+            cluster.servers().awaitContainers();
+            cluster.servers().settled();
+        } finally {
+            operator.spread();
+        }
+    }
+
+    void deletePrimary() {
+        kubectl("delete", "pod", cluster.primaryOn(first), "--timeout=60s");
+    }
+
+    void scaleDownAndUp() {
+        kubectl("scale", SampleCluster.STATEFUL_SET, "--replicas=5");
+        kubectl("wait", "--for=delete", "pod/" + SampleCluster.LAST_POD, "--timeout=60s");
+        String refusals = Kube.in("get", "events", "--field-selector=reason=FailedDelete", "-o", "jsonpath={.items[*].message}");
+        require(refusals.isBlank(), "the scale-down was held: " + refusals);
+        kubectl("scale", SampleCluster.STATEFUL_SET, "--replicas=6");
+    }
+
+    void uninstall() {
+        require(!Installation.webhooks().isBlank(), "the chart has installed no webhook");
+        installation.uninstall();
+        require(Installation.webhooks().isBlank(), "uninstalling has left " + Installation.webhooks());
+        require(drain(first).attempts() == 1, "an eviction was refused after uninstalling");
+    }
+
+    private Drain drain(String worker) {
+        long began = System.nanoTime();
+        Drain drain = Drain.of(worker, Drain.LONG);
+        timed.add(new DisruptionResult.Timed(since(began), Optional.of(drain.attempts())));
+        require(drain.finished(), "the drain of " + worker + " has timed out");
+        Kube.typed("uncordon", worker);
+        return drain;
+    }
+
+    private void rollOut(String... change) {
+        long began = System.nanoTime();
+        kubectl(change);
+        kubectl("rollout", "status", SampleCluster.STATEFUL_SET, "--timeout=420s");
+        timed.add(new DisruptionResult.Timed(since(began), Optional.empty()));
+    }
+
+    private static void kubectl(String... arguments) {
+        Cli.say("$ kubectl %s", String.join(" ", arguments));
+        Kube.in(arguments);
+    }
+
+    private static void await(String what, BooleanSupplier happened) {
+        Waiting.untilNothing(what, TIMEOUT, () -> happened.getAsBoolean() ? Optional.empty() : Optional.of("not yet"));
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalStateException(otherwise);
+        }
+    }
+
+    private static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+
+    private static void pause(Duration time) {
+        long end = System.nanoTime() + time.toNanos();
+        while (System.nanoTime() < end) {
+            LockSupport.parkNanos(end - System.nanoTime());
+        }
+    }
+}

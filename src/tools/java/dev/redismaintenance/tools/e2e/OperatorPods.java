@@ -1,0 +1,53 @@
+package dev.redismaintenance.tools.e2e;
+
+import dev.redismaintenance.chart.Chart;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
+
+/** Stops, starts and places the two pods of the operator. */
+record OperatorPods(KubernetesClient client, List<String> workers) {
+    private static final String SELECTOR = "app.kubernetes.io/name=" + Chart.NAME;
+
+    static void stop() {
+        scale(0);
+        Kube.ctl("--namespace", Installation.NAMESPACE, "wait", "--for=delete", "pod", "--selector", SELECTOR, "--timeout=60s");
+    }
+
+    static void scale(int pods) {
+        Kube.typed("--namespace", Installation.NAMESPACE, "scale", "deployment/" + Chart.NAME, "--replicas=" + pods);
+    }
+
+    /** Gives the pods different workers, as after an installation, whatever an earlier case has done to them. */
+    void spread() {
+        scale(2);
+        Installation.awaitReady();
+        List<Pod> pods = pods();
+        String worker = pods.get(0).getSpec().getNodeName();
+        if (worker.equals(pods.get(1).getSpec().getNodeName())) {
+            recreate(pods.subList(0, 1), List.of(worker));
+        }
+    }
+
+    void gatherOn(String worker) {
+        recreate(
+                pods().stream().filter(pod -> !worker.equals(pod.getSpec().getNodeName())).toList(),
+                workers.stream().filter(other -> !other.equals(worker)).toList());
+    }
+
+    private void recreate(List<Pod> pods, List<String> avoided) {
+        avoided.forEach(worker -> Kube.ctl("cordon", worker));
+        try {
+            pods.forEach(pod -> Kube.typed("--namespace", Installation.NAMESPACE, "delete", "pod", pod.getMetadata().getName()));
+            Installation.awaitReady();
+        } finally {
+            avoided.forEach(worker -> Kube.ctl("uncordon", worker));
+        }
+    }
+
+    private List<Pod> pods() {
+        return client.pods().inNamespace(Installation.NAMESPACE).withLabelSelector(SELECTOR).list().getItems().stream()
+                .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
+                .toList();
+    }
+}

@@ -1,0 +1,182 @@
+package dev.redismaintenance.tools.e2e;
+
+import dev.redismaintenance.ground.Waiting;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LifecycleBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Creates the sample cluster with its own budget, changed by some {@link Variation}s, and asks its servers. */
+final class SampleCluster {
+    static final String STATEFUL_SET = "statefulset/cache";
+    static final String LAST_POD = "cache-5";
+    private static final String HOOK = "prestop";
+
+    private final KubernetesClient client;
+    private final Set<Variation> variations;
+    private final List<String> workers;
+    private final ServerPods servers;
+
+    SampleCluster(KubernetesClient client, Set<Variation> variations, List<String> workers) {
+        this.client = client;
+        this.variations = variations;
+        this.workers = workers;
+        this.servers = new ServerPods(client, "cache", variations.contains(Variation.NO_REPLICAS) ? 3 : 6, "valkey", "");
+    }
+
+    ServerPods servers() {
+        return servers;
+    }
+
+    void create(Protection protection) {
+        boolean formedByJob = !variations.contains(Variation.NO_REPLICAS) && !variations.contains(Variation.SHARD_ON_ONE_WORKER);
+        if (protection.hook()) {
+            Kube.in("create", "configmap", HOOK, "--from-file=k8s/prestop/prestop.sh");
+        }
+        for (HasMetadata object : sample()) {
+            if (object instanceof StatefulSet statefulSet) {
+                adapt(statefulSet, protection);
+            }
+            if (formedByJob || !(object instanceof Job)) {
+                client.resource(object).inNamespace(Kube.NAMESPACE).create();
+            }
+        }
+        servers.awaitContainers();
+        if (formedByJob) {
+            Kube.in("wait", "--for=condition=complete", "job/cache-forms", "--timeout=300s");
+            servers.settled();
+        } else {
+            form();
+        }
+        if (variations.contains(Variation.LAST_POD_PRIMARY)) {
+            cli(LAST_POD, "cluster failover");
+            Waiting.untilNothing("the promotion of " + LAST_POD, Duration.ofSeconds(30),
+                    () -> isPrimary(LAST_POD) ? Optional.empty() : Optional.of("still a replica"));
+        }
+        if (protection.annotated()) {
+            Kube.typed("--namespace", Kube.NAMESPACE, "annotate", STATEFUL_SET, "redis-maintenance.dev/automatic=true");
+        }
+    }
+
+    /** The StatefulSet goes first, so that no request for one of its pods starts another maintenance. */
+    void delete() {
+        Kube.in("delete", "statefulsets,services,poddisruptionbudgets,jobs", "--all");
+        Kube.in("delete", "pods", "--all", "--ignore-not-found", "--grace-period=1");
+        workers.forEach(worker -> Kube.ctl("uncordon", worker));
+        Maintenance.endAll(client);
+        Kube.in("delete", "persistentvolumeclaims", "--all", "--ignore-not-found");
+        Kube.in("delete", "configmap", HOOK, "--ignore-not-found");
+        client.v1().events().inNamespace(Kube.NAMESPACE).delete();
+    }
+
+    String primaryOn(String worker) {
+        return names(servers.on(worker)).stream().filter(SampleCluster::isPrimary).findFirst().orElseThrow();
+    }
+
+    String replicaOf(String primary) {
+        String id = cli(primary, "cluster myid");
+        var placement = servers.settled();
+        return names(servers.pods()).stream()
+                .filter(pod -> placement.of(cli(pod, "cluster myid")).primaryId().equals(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the epoch of the cluster, which every failover raises. */
+    long epoch() {
+        return number(cli("cache-0", "cluster info"), "cluster_current_epoch");
+    }
+
+    /** Counts the keys on the primaries that the client has loaded before its traffic. */
+    long loadedKeys() {
+        return names(servers.pods()).stream()
+                .filter(SampleCluster::isPrimary)
+                .mapToLong(pod -> cli(pod, "keys data:*").lines().filter(key -> key.startsWith("data:")).count())
+                .sum();
+    }
+
+    /** Leaves each server 4 MB for the client's writes, which is too little for the slots of another. */
+    void limitMemory() {
+        names(servers.pods()).forEach(pod -> cli(pod, "config set maxmemory " + (number(cli(pod, "info memory"), "used_memory") + 4_000_000)));
+    }
+
+    static boolean inSync(String replica) {
+        return cli(replica, "info replication").contains("master_link_status:up");
+    }
+
+    static boolean isPrimary(String pod) {
+        return cli(pod, "role").startsWith("master");
+    }
+
+    private void form() {
+        List<List<Pod>> pods = workers.stream().map(servers::on).toList();
+        List<Pod> replicas = variations.contains(Variation.NO_REPLICAS)
+                ? List.of()
+                : List.of(pods.get(0).get(1), pods.get(2).get(1), pods.get(1).get(1));
+        servers.form(pods.stream().map(there -> there.get(0)).toList(), replicas);
+    }
+
+    private void adapt(StatefulSet statefulSet, Protection protection) {
+        statefulSet.getSpec().setReplicas(servers.count());
+        PodSpec pod = statefulSet.getSpec().getTemplate().getSpec();
+        Container server = pod.getContainers().get(0);
+        if (variations.contains(Variation.VALKEY_8)) {
+            server.setImage("valkey/valkey:8.1");
+        }
+        if (variations.contains(Variation.NO_PERSISTENCE)) {
+            // A replica would otherwise keep the file of its last full copy, and load it at its next start.
+            server.getArgs().addAll(List.of("--appendonly", "no", "--save", "", "--rdb-del-sync-files", "yes"));
+        }
+        if (variations.contains(Variation.SLOW_COPY)) {
+            server.getArgs().addAll(List.of("--repl-diskless-sync-delay", "15"));
+        }
+        if (protection == Protection.SIGTERM) {
+            server.getArgs().addAll(List.of("--shutdown-on-sigterm", "failover"));
+        }
+        if (protection.hook()) {
+            pod.getVolumes().add(new VolumeBuilder().withName(HOOK).withNewConfigMap().withName(HOOK).endConfigMap().build());
+            server.getVolumeMounts().add(new VolumeMountBuilder().withName(HOOK).withMountPath("/prestop").build());
+            server.setLifecycle(new LifecycleBuilder()
+                    .withNewPreStop().withNewExec().withCommand("sh", "/prestop/prestop.sh").endExec().endPreStop()
+                    .build());
+        }
+    }
+
+    private List<HasMetadata> sample() {
+        try (InputStream in = Files.newInputStream(RollingCluster.SAMPLE)) {
+            return client.load(in).items();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static List<String> names(List<Pod> pods) {
+        return pods.stream().map(pod -> pod.getMetadata().getName()).toList();
+    }
+
+    private static long number(String info, String field) {
+        return info.lines()
+                .filter(line -> line.startsWith(field + ":"))
+                .mapToLong(line -> Long.parseLong(line.substring(field.length() + 1).strip()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static String cli(String pod, String command) {
+        return Kube.in(("exec " + pod + " -c server -- valkey-cli " + command).split(" ")).strip();
+    }
+}
