@@ -115,8 +115,12 @@ public enum Reason {
             "All pods restarted with new addresses and lost contact. The operator is connecting their servers again.",
             "Wait. If the message names a primary that is missing, bring it back."),
     WaitingForRelease(
-            "The pod serves nothing any more. Other pods on the same Kubernetes node are not ready for the maintenance yet.",
-            "Look at the NodeMaintenance of the Kubernetes node."),
+            "The pod serves nothing any more, but its Kubernetes node is not released: other pods there are not ready for the "
+                    + "maintenance yet, or only this pod was asked to leave.",
+            "Look at the NodeMaintenance of the Kubernetes node, if there is one."),
+    WaitingForUpdate(
+            "The pod was updated and serves as a replica. It gets its primary role back when the rest of its shard is updated too.",
+            "Wait. If the update does not continue, look at the events of the StatefulSet."),
     // refused: someone has to change something
     UndoneByOthers(
             "Another program, most likely the operator of the cluster, has undone a step of the maintenance twice: it has given "
