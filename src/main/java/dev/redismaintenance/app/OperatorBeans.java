@@ -9,7 +9,9 @@ import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.AutomaticDrains;
 import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.operator.drains.DrainSettings;
+import dev.redismaintenance.operator.drains.PodProtection;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
@@ -46,6 +48,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -64,7 +67,12 @@ final class OperatorBeans {
     @Singleton
     Informers informers(KubernetesClient client, OperatorConfig config,
             @ConfigProperty(name = "quarkus.operator-sdk.namespaces") Optional<List<String>> namespaces) {
-        return new Informers(client, served(client, namespaces.orElse(List.of())), config.automatic());
+        List<String> served = served(client, namespaces.orElse(List.of()));
+        Informers informers = new Informers(client, served, config.automatic());
+        if (config.webhook().enabled() && served.isEmpty()) {
+            informers.watchNamespaces(client);
+        }
+        return informers;
     }
 
     @Produces
@@ -124,10 +132,23 @@ final class OperatorBeans {
     void startDrains(@Observes StartupEvent started, OperatorConfig config, Kubernetes kubernetes, Informers informers,
             MaintenanceLoop loop, OperatorMetrics metrics, SharedTimer timer) {
         if (config.automatic()) {
-            DrainSettings settings = new DrainSettings(config.automaticTriggers(), Duration.ofSeconds(config.automaticCordonSeconds()));
+            DrainSettings settings = new DrainSettings(config.automaticTriggers(), Duration.ofSeconds(config.automaticCordonSeconds()),
+                    Optional.of(config.webhook()).filter(OperatorConfig.Webhook::enabled).map(OperatorBeans::webhookSettings));
             DrainLoop drains = new DrainLoop(kubernetes, loop.memory(), settings, Clock.systemUTC());
             new AutomaticDrains(new DrainSource(informers), drains, loop.memory(), metrics::drainsWait).start(timer);
         }
+    }
+
+    private static DrainSettings.Webhook webhookSettings(OperatorConfig.Webhook webhook) {
+        return new DrainSettings.Webhook(Duration.ofSeconds(webhook.requestSeconds()),
+                Set.copyOf(List.of("kube-system", webhook.namespace().orElse(""))));
+    }
+
+    @Produces
+    @Singleton
+    DisruptionPolicy disruptionPolicy(Kubernetes kubernetes, Informers informers, MaintenanceLoop loop) {
+        return new PodProtection(new DrainSource(informers), kubernetes, loop.memory(),
+                Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), Clock.systemUTC());
     }
 
     /**

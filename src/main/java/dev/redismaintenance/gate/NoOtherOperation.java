@@ -36,13 +36,14 @@ final class NoOtherOperation implements Gate {
         if (!busy.isEmpty()) {
             return Verdict.waiting(NoOtherOperation, "waiting for " + busy + ", which changes this cluster first");
         }
-        if (!others.rollouts().isEmpty()) {
-            String updates = others.rollouts().stream().map(r -> text(r)).collect(Collectors.joining("; "))
+        List<Rollout> unpaced = others.rollouts().stream().filter(r -> !r.paced()).toList();
+        if (!unpaced.isEmpty()) {
+            String updates = unpaced.stream().map(r -> text(r)).collect(Collectors.joining("; "))
                     + ". Wait until the update is complete, or pause it (strategy OnDelete, or a partition) and let the pods become ready";
             return question.begun() ? Verdict.waiting(NoOtherOperation, updates) : Verdict.refused(NoOtherOperation, updates);
         }
-        return Verdict.passed(NoOtherOperation, "no other maintenance is active in this cluster, no shard is failing over, and the pods "
-                + "are not being updated");
+        return Verdict.passed(NoOtherOperation, "no other maintenance is active in this cluster, no shard is failing over, and "
+                + (others.rollouts().isEmpty() ? "the pods are not being updated" : "the update of the pods waits for the operator"));
     }
 
     private static String text(Rollout rollout) {

@@ -3,6 +3,7 @@ package dev.redismaintenance.kubernetes;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
@@ -68,6 +69,9 @@ public interface Kubernetes extends Machines {
 
     /** Says on a marked pod whether it may be evicted. Whenever the mark is written anew or taken off, it may not. */
     void sayDrainable(String namespace, String podName, boolean drainable) throws KubernetesException;
+
+    /** Records or removes the request that the pod should leave. Nothing is written to another pod that has taken its name. */
+    void recordLeaveRequest(String namespace, PodFacts pod, Optional<LeaveRequest> request) throws KubernetesException;
 
     /** What the pod's readiness gate says. Nothing is written to another pod that has taken its name meanwhile. */
     void sayInService(String namespace, PodFacts pod, boolean inService) throws KubernetesException;

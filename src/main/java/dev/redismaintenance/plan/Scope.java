@@ -6,6 +6,6 @@ public enum Scope {
     MACHINE,
     /** The other nodes of the pod's worker, one after another. The worker may be serviced when all are in maintenance. */
     PART,
-    /** Nothing: the pod moves to another machine, and serves there. */
+    /** Nothing: the pod is recreated, on this machine or another one, and serves there. */
     MOVE
 }

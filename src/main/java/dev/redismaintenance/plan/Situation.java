@@ -68,6 +68,11 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
         return others.rollouts();
     }
 
+    /** Returns whether an update that waits for the operator will still replace the member's pod. */
+    public boolean awaitsUpdate(Member member) {
+        return member.pod().filter(pod -> rollouts().stream().anyMatch(r -> r.paced() && r.toCome().contains(pod.name()))).isPresent();
+    }
+
     public Map<NodeId, List<String>> denied() {
         return rights.denied();
     }

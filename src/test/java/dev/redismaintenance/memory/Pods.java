@@ -3,9 +3,14 @@ package dev.redismaintenance.memory;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.cluster.pod.Listening;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.LeaveState;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.pod.Revision;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +35,10 @@ public final class Pods {
     private final Set<String> unregistered = new TreeSet<>();
     private final Set<String> unowned = new TreeSet<>();
     private final Set<String> astray = new TreeSet<>();
+    private final Map<String, LeaveRequest> requests = new TreeMap<>();
+    private final Set<String> labelled = new TreeSet<>();
+    private final Map<String, String> revisions = new TreeMap<>();
+    private Optional<UpdatePlan> update = Optional.empty();
     private final Scheduler scheduler = new Scheduler(this);
 
     public Pods(Topology topology, InMemoryCluster cluster) {
@@ -59,7 +68,7 @@ public final class Pods {
             return Optional.of(new PodFacts(pod, uid(pod), Optional.empty(), Optional.empty(), Optional.empty(), false, false, false,
                     false, List.of("data-" + pod), Optional.ofNullable(marks.get(pod)), 0, Optional.empty(), InServiceGate.NOT_DECLARED,
                     reach(pod),
-                    Optional.empty()));
+                    revision(pod)));
         }
         if (!incarnations.containsKey(pod) || missing.contains(pod)) {
             return Optional.empty();
@@ -71,11 +80,44 @@ public final class Pods {
                 terminating.contains(pod), List.of("data-" + pod), Optional.ofNullable(marks.get(pod)),
                 cluster.containerLimit(pod), Optional.empty(),
                 gated.contains(pod) ? gates.getOrDefault(pod, InServiceGate.NOT_SET) : InServiceGate.NOT_DECLARED,
-                reach(pod), Optional.empty());
+                reach(pod), revision(pod), List.of(), new LeaveState(Optional.ofNullable(requests.get(pod)),
+                        labelled.contains(pod) || Optional.ofNullable(marks.get(pod)).filter(Mark::drainable).isPresent()));
         return Optional.of(astray.contains(pod) ? facts.astray(pod + ".cache.example") : facts);
     }
 
+    private Optional<Revision> revision(String pod) {
+        return Optional.ofNullable(revisions.get(pod)).map(hash -> new Revision("StatefulSet cache", hash));
+    }
+
+    /** From now on the pods belong to a StatefulSet with this revision. The first call gives it to all pods, later ones to new pods. */
+    public void template(String revision) {
+        update = Optional.of(new UpdatePlan(revision, true, 0));
+        known().forEach(pod -> revisions.putIfAbsent(pod, revision));
+    }
+
+    public Optional<UpdatePlan> update() {
+        return update;
+    }
+
+    public void request(String pod, Optional<LeaveRequest> request) {
+        requests.compute(pod, (name, before) -> request.orElse(null));
+    }
+
+    /** Sets the label drainable on a pod that has no mark. */
+    public void label(String pod, boolean drainable) {
+        if (drainable) {
+            labelled.add(pod);
+        } else {
+            labelled.remove(pod);
+        }
+    }
+
     private Reach reach(String pod) {
+        if (update.isPresent()) {
+            return new Reach(List.of(), Optional.of(new Reach.Controller("StatefulSet", "cache", true)), Listening.UNSAID, false,
+                    Optional.of(Instant.EPOCH).filter(time -> cluster.up(pod)), Optional.empty(), Optional.empty(), Optional.empty(), false,
+                    false);
+        }
         return new Reach(List.of(), unowned.contains(pod) ? Optional.empty()
                 : Optional.of(new Reach.Controller("CacheCluster", "cache", false)), Listening.UNSAID);
     }
@@ -203,6 +245,9 @@ public final class Pods {
         missing.add(pod);
         marks.remove(pod);
         gates.remove(pod);
+        requests.remove(pod);
+        labelled.remove(pod);
+        update.ifPresent(plan -> revisions.put(pod, plan.revision()));
         unready.remove(pod);
         terminating.remove(pod);
     }

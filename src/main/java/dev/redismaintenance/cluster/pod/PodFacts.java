@@ -20,14 +20,23 @@ import java.util.Optional;
  * @param reach          what its spec and status tell of how its server is reached
  * @param revision       which version of its owner's template it was made from, where its owner tells
  * @param sideCars       containers that keep it from being Ready although its server is: their names
+ * @param leave          whether it was asked to leave, and may
  */
 public record PodFacts(String name, String uid, Optional<String> ip, Optional<String> kubernetesNode, Optional<String> zone,
                        boolean nodeClosed, boolean running, boolean ready, boolean terminating, List<String> volumes,
                        Optional<Mark> mark, long memoryLimit, Optional<String> connection, InServiceGate inService, Reach reach,
-                       Optional<Revision> revision, List<String> sideCars) {
+                       Optional<Revision> revision, List<String> sideCars, LeaveState leave) {
     public PodFacts {
         volumes = List.copyOf(volumes);
         sideCars = List.copyOf(sideCars);
+    }
+
+    public PodFacts(String name, String uid, Optional<String> ip, Optional<String> kubernetesNode, Optional<String> zone,
+                    boolean nodeClosed, boolean running, boolean ready, boolean terminating, List<String> volumes,
+                    Optional<Mark> mark, long memoryLimit, Optional<String> connection, InServiceGate inService, Reach reach,
+                    Optional<Revision> revision, List<String> sideCars) {
+        this(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, memoryLimit, connection,
+                inService, reach, revision, sideCars, LeaveState.NONE);
     }
 
     public PodFacts(String name, String uid, Optional<String> ip, Optional<String> kubernetesNode, Optional<String> zone,
@@ -43,27 +52,27 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
         InServiceGate asMarked = newMark.isPresent() ? InServiceGate.OUT_OF_SERVICE : InServiceGate.IN_SERVICE;
         return new PodFacts(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, newMark, memoryLimit, connection,
                 inService.declared() ? asMarked : inService, reach,
-                revision, sideCars);
+                revision, sideCars, leave);
     }
 
     /** The same pod, with what its Kubernetes Node tells. */
     public PodFacts onNode(Optional<String> itsZone, boolean cordoned) {
         return new PodFacts(name, uid, ip, kubernetesNode, itsZone, cordoned, running, ready, terminating, volumes, mark, memoryLimit,
                 connection,
-                inService, reach, revision, sideCars);
+                inService, reach, revision, sideCars, leave);
     }
 
     /** The same pod on another Kubernetes Node, which is open. */
     public PodFacts on(String machine) {
         return new PodFacts(name, uid, ip, Optional.of(machine), Optional.empty(), false, running, ready, terminating, volumes, mark,
                 memoryLimit, connection, inService,
-                reach, revision, sideCars);
+                reach, revision, sideCars, leave);
     }
 
     /** The same pod; clients that go by this name, which its server announces, would not find it yet. */
     public PodFacts astray(String name) {
         return new PodFacts(this.name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, memoryLimit, connection,
-                inService, reach.astray(name), revision, sideCars);
+                inService, reach.astray(name), revision, sideCars, leave);
     }
 
     /** By which of its containers it is not Ready, in words that follow its name; nothing where the server is what counts. */

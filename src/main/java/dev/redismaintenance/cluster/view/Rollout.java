@@ -24,8 +24,13 @@ import java.util.stream.Collectors;
  * @param revisions the pods of each revision
  * @param away      the pods that are being replaced or are not ready
  * @param toCome    the pods that are ready and will be replaced
+ * @param paced     the webhook holds each deletion until its pod is in maintenance; {@code toCome} then has all outdated pods
  */
-public record Rollout(String owner, Map<String, List<String>> revisions, List<String> away, List<String> toCome) {
+public record Rollout(String owner, Map<String, List<String>> revisions, List<String> away, List<String> toCome, boolean paced) {
+    public Rollout(String owner, Map<String, List<String>> revisions, List<String> away, List<String> toCome) {
+        this(owner, revisions, away, toCome, false);
+    }
+
     public Rollout {
         revisions = new TreeMap<>(revisions);
         away = List.copyOf(away);
@@ -40,6 +45,19 @@ public record Rollout(String owner, Map<String, List<String>> revisions, List<St
      */
     public static List<Rollout> of(ClusterView view, Collection<PodFacts> pods, Set<String> serviced, Map<String, UpdatePlan> plans) {
         return owned(view, pods).entrySet().stream().map(e -> of(e.getKey(), e.getValue(), serviced, Optional.ofNullable(plans.get(e.getKey())))).flatMap(Optional::stream).toList();
+    }
+
+    /** Returns the updates as a maintenance sees them that the webhook has started: they wait for it, so it must not wait for them. */
+    public static List<Rollout> paced(ClusterView view, Collection<PodFacts> pods, Map<String, UpdatePlan> plans) {
+        return owned(view, pods).entrySet().stream().filter(e -> plans.containsKey(e.getKey()))
+                .map(e -> new Rollout(e.getKey(), revisions(e.getValue()), List.of(),
+                        e.getValue().stream().filter(plans.get(e.getKey())::outdated).map(PodFacts::name).toList(), true))
+                .filter(rollout -> !rollout.toCome().isEmpty()).toList();
+    }
+
+    /** Returns the owners of the cluster's pods. */
+    public static Set<String> owners(ClusterView view, Collection<PodFacts> pods) {
+        return owned(view, pods).keySet();
     }
 
     /** Owners that are to be asked: of two revisions, or of a pod that is just away, since it may be the first that is replaced. */

@@ -6,16 +6,22 @@ import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.node.RemovalTaints;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import io.fabric8.kubernetes.api.model.Node;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
+import dev.redismaintenance.kubernetes.ProtectedPods;
+import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Reads the input of automatic maintenance from the informers alone: the opt-in annotations and the Kubernetes Nodes. */
-public record DrainSource(Informers informers) {
+public record DrainSource(Informers informers) implements ProtectedPods {
     /** Returns the pods that have the annotation, by namespace. */
     public Map<String, Set<String>> askingPods() {
-        return informers.pods().names(pod -> pod.reach().automatic());
+        return informers.askingPods();
     }
 
     /** Returns the StatefulSets that have the annotation, by namespace. */
@@ -23,9 +29,48 @@ public record DrainSource(Informers informers) {
         return informers.askingSets();
     }
 
+    /** Returns the pods with a recorded request to leave, by namespace. */
+    public Map<String, Set<String>> requestedPods() {
+        return informers.pods().names(pod -> pod.leave().request().isPresent());
+    }
+
+    /** Returns the update plans of the StatefulSets of these pods, by name. */
+    public Map<String, UpdatePlan> updates(String namespace, Set<String> pods) {
+        Map<String, UpdatePlan> plans = new HashMap<>();
+        pods.stream().flatMap(name -> informers.pods().get(namespace, name).flatMap(DrainSource::setOf).stream())
+                .forEach(set -> informers.statefulSet(namespace, set).flatMap(StatefulSetFacts::update).ifPresent(p -> plans.put(set, p)));
+        return plans;
+    }
+
+    @Override
+    public Optional<PodFacts> find(String namespace, String name) {
+        return informers.pods().get(namespace, name).filter(pod -> pod.reach().automatic()
+                || statefulSet(namespace, pod).filter(StatefulSetFacts::automatic).isPresent()
+                || informers.askedByNamespace(namespace, name));
+    }
+
+    @Override
+    public boolean isKept(String namespace, PodFacts pod) {
+        return statefulSet(namespace, pod).filter(set -> set.keeps(pod.name())).isPresent();
+    }
+
+    @Override
+    public boolean isLeaving(String kubernetesNode) {
+        return informers.node(kubernetesNode).map(DrainSource::machine).filter(m -> m.cordoned() || m.removal().isPresent()).isPresent();
+    }
+
+    private Optional<StatefulSetFacts> statefulSet(String namespace, PodFacts pod) {
+        return setOf(pod).flatMap(name -> informers.statefulSet(namespace, name));
+    }
+
+    private static Optional<String> setOf(PodFacts pod) {
+        return pod.reach().controller().filter(Reach.Controller::statefulSet).map(Reach.Controller::name);
+    }
+
     /** Returns whether the lists of the namespace are complete. Half a list would end the maintenances of the other half. */
     public boolean knows(String namespace) {
-        return informers.watching(Informers.Kind.PODS, namespace)
+        return informers.knowsNamespaces()
+                && informers.watching(Informers.Kind.PODS, namespace)
                 && informers.watching(Informers.Kind.STATEFUL_SETS, namespace);
     }
 

@@ -3,6 +3,7 @@ package dev.redismaintenance.kubernetes.client;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
@@ -25,6 +26,7 @@ import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.node.SharedNodes;
 import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
 import dev.redismaintenance.kubernetes.pod.ControllerReference;
+import dev.redismaintenance.kubernetes.pod.LeaveRequestText;
 import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.pod.PodHintsReader;
 import dev.redismaintenance.kubernetes.pod.PodReader;
@@ -213,6 +215,26 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     public void sayDrainable(String namespace, String podName, boolean drainable) throws KubernetesException {
         Map<String, String> label = Collections.singletonMap(MarkText.DRAINABLE, drainable ? "true" : null);
         writes.patch(new Pod(), ApiCalls.named(namespace, podName).withLabels(label));
+    }
+
+    @Override
+    public void recordLeaveRequest(String namespace, PodFacts pod, Optional<LeaveRequest> request) throws KubernetesException {
+        String text = request.map(LeaveRequestText::write).orElse(null);
+        try {
+            writes.patch(new Pod(), ApiCalls.named(namespace, pod.name()).withUid(pod.uid())
+                    .withAnnotations(Collections.singletonMap(LeaveRequestText.ANNOTATION, text)));
+        } catch (KubernetesException e) {
+            if (!(e.getCause() instanceof KubernetesClientException cause && ApiCalls.podIsGone(cause))) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public List<PodFacts> asking(String namespace, List<PodFacts> pods) throws KubernetesException {
+        List<PodFacts> own = super.asking(namespace, pods);
+        return pods.stream().filter(p -> own.contains(p) || informers.filter(all -> all.askedByNamespace(namespace, p.name())).isPresent())
+                .toList();
     }
 
     private void patchPod(String namespace, String podName, String label, String annotation) throws KubernetesException {

@@ -1,6 +1,7 @@
 package dev.redismaintenance.kubernetes.pod;
 
 import dev.redismaintenance.cluster.pod.InServiceGate;
+import dev.redismaintenance.cluster.pod.LeaveState;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.Revision;
@@ -49,7 +50,12 @@ public final class PodReader {
                 server.started(), ready(pod, server), meta.getDeletionTimestamp() != null, claims(pod),
                 MarkText.read(orEmpty(meta.getLabels()), orEmpty(meta.getAnnotations())), memoryLimit(pod),
                 Optional.ofNullable(orEmpty(meta.getAnnotations()).get(CONNECTION)), inService(pod), reach(pod, server), revision(pod),
-                server.sideCars());
+                server.sideCars(), leave(pod));
+    }
+
+    private static LeaveState leave(Pod pod) {
+        Optional<String> request = Optional.ofNullable(orEmpty(pod.getMetadata().getAnnotations()).get(LeaveRequestText.ANNOTATION));
+        return new LeaveState(request.flatMap(LeaveRequestText::read), label(pod, MarkText.DRAINABLE).filter("true"::equals).isPresent());
     }
 
     /** The name of the Kubernetes Node that it is bound to. */

@@ -3,11 +3,13 @@ package dev.redismaintenance.kubernetes.watch;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
+import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import dev.redismaintenance.kubernetes.scheduling.NodeReducer;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -15,6 +17,7 @@ import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
 import io.fabric8.kubernetes.client.dsl.MixedOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -52,10 +56,11 @@ public final class Informers {
     private final PodCache pods = new PodCache(this::podChanged);
     private final ReducedCache<Node, Node> nodes =
             new ReducedCache<>(Node::new, node -> Optional.of(NodeReducer.of(node)), this::nodeChanged);
-    private final ReducedCache<StatefulSet, Boolean> askingSets = new ReducedCache<>(
-            StatefulSet::new,
-            set -> Optional.of(AutomaticOptIn.of(set.getMetadata().getAnnotations()))
-                    .filter(asks -> asks),
+    private final ReducedCache<StatefulSet, StatefulSetFacts> sets =
+            new ReducedCache<>(StatefulSet::new, set -> Optional.of(StatefulSetFacts.of(set)), change -> {});
+    private final ReducedCache<Namespace, Boolean> askingNamespaces = new ReducedCache<>(
+            Namespace::new,
+            namespace -> Optional.of(AutomaticOptIn.of(namespace.getMetadata().getAnnotations())).filter(asks -> asks),
             change -> {});
     private volatile Supplier<List<InformerState>> maintenances = List::of;
     private volatile BiConsumer<String, String> gatedPods = (namespace, pod) -> {};
@@ -65,7 +70,8 @@ public final class Informers {
         MAINTENANCES("nodemaintenances"),
         SNAPSHOTS("configmaps"),
         NODES("nodes"),
-        STATEFUL_SETS("statefulsets");
+        STATEFUL_SETS("statefulsets"),
+        NAMESPACES("namespaces");
 
         private final String resource;
 
@@ -91,10 +97,20 @@ public final class Informers {
             var maps = in(client.configMaps(), namespace).withLabel(SnapshotMap.LABEL);
             add(Kind.SNAPSHOTS, namespace, true, maps, snapshots);
             if (automatic) {
-                add(Kind.STATEFUL_SETS, namespace, false, in(client.apps().statefulSets(), namespace), askingSets);
+                add(Kind.STATEFUL_SETS, namespace, false, in(client.apps().statefulSets(), namespace), sets);
             }
         }
         add(Kind.NODES, "", !automatic, client.nodes(), nodes);
+    }
+
+    /** Adds the watch of Namespaces, so that their annotation counts. It has to precede {@link #start}. */
+    public void watchNamespaces(KubernetesClient client) {
+        add(Kind.NAMESPACES, "", false, client.namespaces(), askingNamespaces);
+    }
+
+    /** Returns false while a watch of Namespaces is wanted and does not work. */
+    public boolean knowsNamespaces() {
+        return !informers.containsKey(new Scope(Kind.NAMESPACES, "")) || watching(Kind.NAMESPACES, "");
     }
 
     private static <T, L, R extends Resource<T>> FilterWatchListDeletable<T, L, R> in(
@@ -220,6 +236,33 @@ public final class Informers {
 
     /** Returns the names of the StatefulSets that ask for automatic maintenance, by namespace. */
     public Map<String, Set<String>> askingSets() {
-        return askingSets.names(asks -> asks);
+        return sets.names(StatefulSetFacts::automatic);
+    }
+
+    public Optional<StatefulSetFacts> statefulSet(String namespace, String name) {
+        return sets.get(namespace, name);
+    }
+
+    /** Returns one Kubernetes Node, as it was last seen. */
+    public Optional<Node> node(String name) {
+        return nodes.get("", name);
+    }
+
+    /** Returns the names of the pods that ask for automatic maintenance by their own annotation or by that of their namespace. */
+    public Map<String, Set<String>> askingPods() {
+        Map<String, Set<String>> asking = new HashMap<>(pods.names(pod -> pod.reach().automatic()));
+        for (String namespace : askingNamespaces.in("").keySet()) {
+            asking.put(namespace, pods.in(namespace).stream()
+                    .filter(pod -> pod.reach().automatic() || askedByNamespace(namespace, pod.name()))
+                    .map(PodFacts::name)
+                    .collect(Collectors.toSet()));
+        }
+        return asking;
+    }
+
+    /** The annotation of a namespace counts only for pods that look like servers. Its applications must not be held. */
+    public boolean askedByNamespace(String namespace, String pod) {
+        return askingNamespaces.get("", namespace).isPresent()
+                && pods.cache().get(namespace, pod).filter(PodCache.Entry::looksLikeServer).isPresent();
     }
 }

@@ -27,7 +27,7 @@ public final class PodCache {
     private final ExpiringMap<Owner, AtomicBoolean> followedControllers = new ExpiringMap<>();
 
     /** @param server the pod is recognised or followed; otherwise it is kept only because it avoids others */
-    record Entry(PodFacts facts, boolean recognised, boolean avoidsOthers, boolean server, boolean atRisk) {}
+    record Entry(PodFacts facts, boolean recognised, boolean avoidsOthers, boolean server, boolean atRisk, boolean looksLikeServer) {}
 
     private record PodName(String namespace, String name) {
         static PodName of(Pod pod) {
@@ -53,6 +53,11 @@ public final class PodCache {
                 .filter(Entry::server)
                 .map(Entry::facts)
                 .toList();
+    }
+
+    /** Returns the pod if it is recognised or followed. */
+    public Optional<PodFacts> get(String namespace, String name) {
+        return cache.get(namespace, name).filter(Entry::server).map(Entry::facts);
     }
 
     /** Returns the names of the matching pods by namespace, without namespaces that have none. */
@@ -123,7 +128,7 @@ public final class PodCache {
         boolean avoidsOthers = ServerPods.avoidsOthers(pod);
         return server || avoidsOthers
                 ? Optional.of(new Entry(
-                        PodReader.read(pod), ServerPods.recognised(pod), avoidsOthers, server, AtRiskLabel.isOn(pod)))
+                        PodReader.read(pod), ServerPods.recognised(pod), avoidsOthers, server, AtRiskLabel.isOn(pod), ServerPods.looksLikeServer(pod)))
                 : Optional.empty();
     }
 

@@ -20,10 +20,15 @@ final class ServerPods {
 
     /** Returns whether the pod looks like a server, or has a label, an annotation or the readiness gate of this operator. */
     static boolean recognised(Pod pod) {
-        return pod.getSpec().getContainers().stream().anyMatch(ServerPods::looksLikeServer)
+        return pod.getSpec().getContainers().stream().anyMatch(ServerPods::namesServer)
                 || PodReader.declaresGate(pod)
                 || hasOurKey(pod.getMetadata().getLabels())
                 || hasOurKey(pod.getMetadata().getAnnotations());
+    }
+
+    /** Returns whether a container has the command or the port of a server. Exporters and consoles have only a similar image. */
+    static boolean looksLikeServer(Pod pod) {
+        return pod.getSpec().getContainers().stream().anyMatch(ServerPods::runsServer);
     }
 
     /** Returns whether the pod must not run beside pods unlike itself, which can keep a server's pod off a Kubernetes Node. */
@@ -33,10 +38,13 @@ final class ServerPods {
     }
 
     /** Of the command, only a server program counts, because the arguments of clients name their server too. */
-    private static boolean looksLikeServer(Container container) {
+    private static boolean namesServer(Container container) {
         String image = Objects.requireNonNullElse(container.getImage(), "");
-        return namesProduct(image.substring(image.lastIndexOf('/') + 1), "")
-                || Stream.concat(container.getCommand().stream(), container.getArgs().stream())
+        return namesProduct(image.substring(image.lastIndexOf('/') + 1), "") || runsServer(container);
+    }
+
+    private static boolean runsServer(Container container) {
+        return Stream.concat(container.getCommand().stream(), container.getArgs().stream())
                         .anyMatch(word -> namesProduct(word, "-server"))
                 || container.getPorts().stream()
                         .anyMatch(port -> Objects.equals(port.getContainerPort(), CUSTOMARY_PORT)

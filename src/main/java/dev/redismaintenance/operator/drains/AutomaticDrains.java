@@ -34,14 +34,17 @@ public record AutomaticDrains(
         List<String> namespaces = concerned.stream().filter(source::knows).toList();
         Map<String, Set<String>> pods = source.askingPods();
         Map<String, Set<String>> sets = source.askingSets();
+        Map<String, Set<String>> requested = source.requestedPods();
         Optional<List<Machine>> machines = concerned.isEmpty() ? Optional.of(List.of()) : source.machines();
         if (machines.isEmpty()) {
             return;
         }
         loop.see(machines.get());
         for (String namespace : namespaces) {
+            Set<String> asked = requested.getOrDefault(namespace, Set.of());
             DrainLoop.Asking asking = new DrainLoop.Asking(
-                    pods.getOrDefault(namespace, Set.of()), sets.getOrDefault(namespace, Set.of()));
+                    pods.getOrDefault(namespace, Set.of()), sets.getOrDefault(namespace, Set.of()), !asked.isEmpty(),
+                    source.updates(namespace, asked));
             try {
                 loop.reconcile(namespace, asking, machines.get());
             } catch (KubernetesException e) {

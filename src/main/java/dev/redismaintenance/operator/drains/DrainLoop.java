@@ -1,13 +1,8 @@
 package dev.redismaintenance.operator.drains;
 
-import dev.redismaintenance.api.Condition;
-import dev.redismaintenance.api.ConditionStatus;
-import dev.redismaintenance.api.ConditionType;
-import dev.redismaintenance.api.EvictPods;
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.NodeMaintenanceSpec;
-import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.Placement;
@@ -20,14 +15,12 @@ import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.report.RefusalEvents;
 import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.machine.DrainAction;
 import dev.redismaintenance.plan.machine.DrainPlanner;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import dev.redismaintenance.plan.machine.LeaveRequests;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,14 +31,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Makes at most one change for the automatic drains of a namespace: it observes, asks {@link DrainPlanner}, and acts under the Lease. It
- * creates and deletes ordinary NodeMaintenances with {@code nodeName}, which do the rest.
+ * creates and deletes ordinary NodeMaintenances for a worker or a pod, which do the rest.
  */
 public final class DrainLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DrainLoop.class);
@@ -63,8 +55,17 @@ public final class DrainLoop {
     /** A Kubernetes Node from the view of one namespace. */
     public record Place(String namespace, String machine) {}
 
-    /** The pods and StatefulSets of a namespace that have opted in to automatic maintenance, by name. */
-    public record Asking(Set<String> pods, Set<String> statefulSets) {
+    /**
+     * The pods and StatefulSets of a namespace that have opted in to automatic maintenance, by name.
+     *
+     * @param requested whether a pod of the namespace has a recorded request to leave
+     * @param updates   the plans of the StatefulSets of such pods
+     */
+    public record Asking(Set<String> pods, Set<String> statefulSets, boolean requested, Map<String, UpdatePlan> updates) {
+        public Asking(Set<String> pods, Set<String> statefulSets) {
+            this(pods, statefulSets, false, Map.of());
+        }
+
         PodQuery query() {
             return PodQuery.named(pods)
                     .and(PodQuery.ownedBy(statefulSets.stream()
@@ -100,9 +101,17 @@ public final class DrainLoop {
                     .lastTurn()
                     .keySet()
                     .removeIf(m -> !leaving.contains(m)
-                            && !declined(machines, namespace.name()).contains(m));
-            namespace.drains().emptySince().keySet().retainAll(leaving);
+                            && !declined(machines, namespace.name()).contains(m)
+                            && !recentPod(m, namespace.drains()));
+            namespace.drains().emptySince().keySet().retainAll(namespace.drains().lastTurn().keySet());
+            namespace.drains().fruitlessTurns().keySet().retainAll(namespace.drains().lastTurn().keySet());
         }
+    }
+
+    /** The turn of a single pod matters while a request from before it can still count. */
+    private boolean recentPod(String turn, DrainMemory known) {
+        return DrainPlanner.podOf(turn).isPresent()
+                && settings.webhook().filter(on -> since(known.lastTurn().get(turn)).compareTo(on.requestFor()) < 0).isPresent();
     }
 
     /** Returns how long each drain of this check has waited for a pod that may not be evicted yet. */
@@ -155,7 +164,7 @@ public final class DrainLoop {
             kubernetes.refresh(name);
             Optional<DrainAction> action = next(namespace, asking, machines);
             if (action.isPresent() && lease.holdsFor(NamespaceLease.DRAINS)) {
-                act(name, action.get());
+                act(namespace, asking, action.get());
             }
         } finally {
             lease.leave(NamespaceLease.DRAINS);
@@ -164,15 +173,51 @@ public final class DrainLoop {
 
     private Optional<DrainAction> next(NamespaceMemory known, Asking asking, List<Machine> machines)
             throws KubernetesException {
+        Optional<DrainSettings.Webhook> webhook = settings.webhookIn(known.name());
+        return webhook.isPresent() ? byRequests(known, asking, machines, webhook.get()) : byCordons(known, asking, machines);
+    }
+
+    private Optional<DrainAction> byRequests(NamespaceMemory known, Asking asking, List<Machine> machines, DrainSettings.Webhook webhook)
+            throws KubernetesException {
+        String namespace = known.name();
+        Map<String, String> removals = new HashMap<>();
+        machines.forEach(m -> signals.removal(m).ifPresent(why -> removals.put(m.name(), why)));
+        List<NodeMaintenance> all = kubernetes.maintenances(namespace);
+        List<NodeMaintenance> automatic = all.stream().filter(RunningDrains::takesTurns).toList();
+        Set<String> declined = declined(machines, namespace);
+        if (automatic.isEmpty() && removals.isEmpty() && declined.isEmpty() && !asking.requested()) {
+            known.drains().explain(Map.of());
+            known.drains().heldSince().clear();
+            return Optional.empty();
+        }
+        List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
+        Instant now = clock.instant();
+        LeaveRequests requests = new LeaveRequests(
+                pods.stream().filter(asking::asks).toList(), RequestedDrains.leaving(machines), asking.updates(), webhook.requestFor(), now);
+        RunningDrains running = new RunningDrains(pods, automatic.isEmpty() ? Set.of() : downAtStart(namespace), known.drains(), now);
+        RequestedDrains drains = new RequestedDrains(requests, all, running, removals);
+        known.drains().explain(drains.causes(declined));
+        noteWaiting(known, drains.held());
+        return drains.next(declined);
+    }
+
+    private void noteWaiting(NamespaceMemory known, List<LeaveRequests.Asked> held) {
+        Set<String> workers = held.stream().flatMap(one -> one.pod().kubernetesNode().stream()).collect(Collectors.toSet());
+        Map<String, Instant> heldSince = known.drains().heldSince();
+        heldSince.keySet().retainAll(workers);
+        workers.forEach(worker ->
+                waiting.put(new Place(known.name(), worker), since(heldSince.computeIfAbsent(worker, w -> clock.instant()))));
+    }
+
+    private Optional<DrainAction> byCordons(NamespaceMemory known, Asking asking, List<Machine> machines) throws KubernetesException {
         String namespace = known.name();
         Map<Machine, String> reasons = new HashMap<>();
         for (Machine m : machines) {
             signals.why(m, namespace).ifPresent(reason -> reasons.put(m, reason));
         }
-        List<NodeMaintenance> all = kubernetes.maintenances(namespace).stream()
-                .filter(Intent::hasNodeName)
-                .toList();
-        List<NodeMaintenance> automatic = all.stream().filter(Automatic::is).toList();
+        List<NodeMaintenance> all = kubernetes.maintenances(namespace);
+        // one of a single pod is left from a time with the webhook, and ends at once
+        List<NodeMaintenance> automatic = all.stream().filter(RunningDrains::takesTurns).toList();
         Set<String> declined = declined(machines, namespace);
         if (automatic.isEmpty() && reasons.isEmpty() && declined.isEmpty()) {
             return Optional.empty();
@@ -181,11 +226,11 @@ public final class DrainLoop {
         List<PodFacts> optedIn = pods.stream().filter(asking::asks).toList();
         // a maintenance that is over, given up or a dry run drains nothing
         Set<String> manual = all.stream()
-                .filter(m -> !Automatic.is(m) && Reported.holds(m))
+                .filter(m -> Intent.hasNodeName(m) && !Automatic.is(m) && Reported.holds(m))
                 .map(m -> m.getSpec().getNodeName())
                 .collect(Collectors.toSet());
         Map<String, Instant> lastTurn = known.drains().lastTurn();
-        automatic.forEach(m -> lastTurn.put(m.getSpec().getNodeName(), clock.instant()));
+        automatic.forEach(m -> lastTurn.put(RunningDrains.turn(m), clock.instant()));
         List<DrainPlanner.Leaving> leaving = new ArrayList<>();
         reasons.forEach((m, reason) -> {
             if (on(m.name(), optedIn)
@@ -202,8 +247,9 @@ public final class DrainLoop {
                     Optional.ofNullable(lastTurn.get(m.name())).map(this::since).orElse(NEVER)));
         });
         Set<String> down = automatic.isEmpty() ? Set.of() : downAtStart(namespace);
+        RunningDrains observed = new RunningDrains(pods, down, known.drains(), clock.instant());
         List<DrainPlanner.Running> running = automatic.stream()
-                .map(m -> running(m, pods, down, known.drains()))
+                .map(m -> observed.of(m, Intent.hasNodeName(m) ? DrainPlanner.schedulable(RunningDrains.turn(m)) : "the webhook is off"))
                 .toList();
         return DrainPlanner.next(leaving, running, declined, settings.cordonFor());
     }
@@ -231,97 +277,9 @@ public final class DrainLoop {
         return Duration.between(then, clock.instant());
     }
 
-    private DrainPlanner.Running running(NodeMaintenance m, List<PodFacts> pods, Set<String> down, DrainMemory known) {
-        String machine = m.getSpec().getNodeName();
-        DrainPlanner.Pods where = where(m, pods, down);
-        Duration away = Duration.ZERO;
-        if (where == DrainPlanner.Pods.HERE) {
-            known.emptySince().remove(machine);
-        } else {
-            away = since(known.emptySince().computeIfAbsent(machine, name -> clock.instant()));
-        }
-        boolean ending = m.getMetadata().getDeletionTimestamp() != null;
-        return new DrainPlanner.Running(m.getMetadata().getName(), machine, quiet(m), where, away, ending);
-    }
-
-    private static DrainPlanner.Pods where(NodeMaintenance m, List<PodFacts> pods, Set<String> down) {
-        List<NodeStatus> nodes =
-                m.getStatus() == null ? List.of() : m.getStatus().getNodes();
-        List<PodFacts> found = nodes.stream()
-                .flatMap(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods).stream())
-                .toList();
-        if (nodes.isEmpty() || on(m.getSpec().getNodeName(), found).findAny().isPresent()) {
-            return DrainPlanner.Pods.HERE;
-        }
-        if (found.size() < nodes.size()
-                || found.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
-            return DrainPlanner.Pods.UNPLACED;
-        }
-        boolean arrived = found.stream()
-                .allMatch(p -> p.ready()
-                        || p.mark().map(Mark::snapshot).filter(down::contains).isPresent());
-        return arrived ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
-    }
-
-    /** Returns for how long the maintenance has been Ready or Stalled. */
-    private Duration quiet(NodeMaintenance m) {
-        return ConditionList.find(m, ConditionType.Ready)
-                .filter(c -> c.getStatus() == ConditionStatus.True)
-                .or(() -> ConditionList.find(m, ConditionType.Stalled))
-                .map(Condition::getLastTransitionTime)
-                .map(time -> since(Instant.parse(time)))
-                .orElse(Duration.ZERO);
-    }
-
-    private void act(String namespace, DrainAction action) throws KubernetesException {
-        LOG.info("{}: {}", namespace, action);
-        if (action instanceof DrainAction.Begin begin) {
-            kubernetes.createMaintenance(maintenance(namespace, begin));
-        } else if (action instanceof DrainAction.End end) {
-            NodeMaintenance m = kubernetes.maintenances(namespace).stream()
-                    .filter(one -> one.getMetadata().getName().equals(end.maintenance()))
-                    .findFirst()
-                    .orElseThrow();
-            if (end.stay()) {
-                m.getSpec().setEvictPods(EvictPods.Never);
-                kubernetes.changeMaintenance(m);
-            }
-            kubernetes.annotateMaintenance(m, Automatic.ENDED, end.why());
-            kubernetes.deleteMaintenance(m);
-        } else if (action instanceof DrainAction.Forget forget) {
-            kubernetes.noteDeclined(forget.machine(), namespace, false);
-        } else {
-            throw new IllegalStateException("no way to carry out " + action);
-        }
-    }
-
-    /** The drain evicts the pods. The maintenance evicts one only if its shard cannot leave otherwise. */
-    private NodeMaintenance maintenance(String namespace, DrainAction.Begin begin) throws KubernetesException {
-        NodeMaintenance m = new NodeMaintenance();
-        m.setMetadata(new ObjectMetaBuilder()
-                .withNamespace(namespace)
-                .withName(freeName(namespace, begin.machine()))
-                .withLabels(Map.of(Automatic.LABEL, "true"))
-                .build());
-        m.setSpec(new NodeMaintenanceSpec());
-        m.getSpec().setNodeName(begin.machine());
-        m.getSpec().setReason(begin.why());
-        return m;
-    }
-
-    /**
-     * Returns the Node's name, unless a person's maintenance has it. The name of an automatic one for this Node counts as free, so that
-     * the API server refuses a second one during an upgrade from a version that creates them without the Lease.
-     */
-    private String freeName(String namespace, String machine) throws KubernetesException {
-        Set<String> names = kubernetes.maintenances(namespace).stream()
-                .filter(m -> !(Automatic.is(m) && machine.equals(m.getSpec().getNodeName())))
-                .map(m -> m.getMetadata().getName())
-                .collect(Collectors.toSet());
-        Stream<String> numbered = IntStream.iterate(2, i -> i + 1).mapToObj(i -> machine + "-automatic-" + i);
-        return Stream.concat(Stream.of(machine, machine + "-automatic"), numbered)
-                .filter(name -> !names.contains(name))
-                .findFirst()
-                .orElseThrow();
+    private void act(NamespaceMemory known, Asking asking, DrainAction action) throws KubernetesException {
+        LOG.info("{}: {}", known.name(), action);
+        new DrainActionRunner(kubernetes, known.name(), asking.query(), settings.webhookIn(known.name()).isPresent(), known.drains())
+                .run(action);
     }
 }

@@ -42,10 +42,15 @@ final class DrainSignals {
         return Duration.between(since.getOrDefault(machine.name(), clock.instant()), clock.instant());
     }
 
+    /** Returns the sign that the Node will be removed, if that is a trigger. */
+    Optional<String> removal(Machine m) {
+        return m.removal().filter(r -> triggers.contains(DrainSettings.Trigger.Removal)).map(r -> "Kubernetes Node " + m.name() + " " + r);
+    }
+
     /** Returns why the namespace has to leave the Node, or empty. */
     Optional<String> why(Machine m, String namespace) throws KubernetesException {
-        if (m.removal().isPresent() && triggers.contains(DrainSettings.Trigger.Removal)) {
-            return m.removal().map(r -> "Kubernetes Node " + m.name() + " " + r);
+        if (removal(m).isPresent()) {
+            return removal(m);
         }
         return triggers.contains(DrainSettings.Trigger.Cordon) && m.cordoned() && cordonedByOthers(m, namespace)
                 ? Optional.of("Kubernetes Node " + m.name() + " was cordoned")

@@ -3,6 +3,10 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
@@ -33,8 +37,20 @@ final class DrainableLabeler {
         }
     }
 
+    /** A drained pod that is ready on another worker is a replica like any other. Its next eviction has to be asked for again. */
+    private static boolean protectedAgain(Reconciliation r, Situation seen) {
+        NodeMaintenance self = r.resource();
+        boolean elsewhere = seen.pod().filter(PodFacts::ready).flatMap(PodFacts::kubernetesNode)
+                .filter(worker -> !seen.began().orElse(worker).equals(worker)).isPresent();
+        return elsewhere && seen.alsoHeldBy().isEmpty() && Automatic.requestedBy(self).isPresent()
+                && Children.owner(self, r.all()).filter(Intent::wants).isPresent() && Children.scope(self) == Scope.PART;
+    }
+
     /** Returns empty while that is unknown, for example while the nodes disagree. The label then stays as it is. */
     private static Optional<Boolean> mayGo(Reconciliation r, Situation seen, Decision decided) {
+        if (protectedAgain(r, seen)) {
+            return Optional.of(false);
+        }
         // the machine may wait for another pod or for copies of this shard, so the pod is judged as if it left alone
         Decision decision = decided.reason() == Reason.WaitingForRelease
                 ? EnterPlanner.decide(

@@ -22,10 +22,11 @@ final class StallDetector {
 
     /** Returns whether the wait is for another maintenance, or for the other pods of the machine. */
     static boolean waitsForMaintenanceOnly(Decision decision, Situation situation) {
-        boolean foreign = !situation.rollouts().isEmpty()
+        boolean foreign = situation.rollouts().stream().anyMatch(rollout -> !rollout.paced())
                 || !situation.takeovers().isEmpty()
                 || situation.slots().failure().isPresent();
         return decision.reason() == Reason.WaitingForRelease
+                || decision.reason() == Reason.WaitingForUpdate
                 || (decision.reason() == Reason.WaitingForTurn && !foreign);
     }
 }

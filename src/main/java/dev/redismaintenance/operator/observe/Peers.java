@@ -106,7 +106,7 @@ final class Peers {
     /** It has reached what it asked for, or waits for a person, or for the others on its machine. */
     private static boolean settled(NodeMaintenance m) {
         return Reported.settled(m) || Reported.answered(m) && (Reported.is(m, ConditionType.Stalled) || rehearsed(m)
-                || Reported.hasLeft(m));
+                || Reported.hasLeft(m) || Reported.awaitsUpdate(m));
     }
 
     /** Nothing is done for a dry run until a person asks for it in truth; one that was made in the middle of a move lets that stop first. */

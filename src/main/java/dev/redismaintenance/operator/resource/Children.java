@@ -97,7 +97,7 @@ public final class Children {
         boolean part = Optional.ofNullable(m.getMetadata().getOwnerReferences()).orElse(List.of()).stream()
                 .anyMatch(o -> Boolean.TRUE.equals(o.getController()) && m.getKind().equals(o.getKind()));
         if (!part) {
-            return Scope.MACHINE;
+            return Automatic.ofSinglePod(m) ? Scope.MOVE : Scope.MACHINE;
         }
         return annotation(m, MOVES).isEmpty() ? Scope.PART : Scope.MOVE;
     }

@@ -75,6 +75,12 @@ public final class Reported {
         return hasReadyReason(m, Reason.WaitingForRelease);
     }
 
+    /** Returns whether the node serves again, and only its primary role waits for the update of the other pods. */
+    public static boolean awaitsUpdate(NodeMaintenance m) {
+        return answered(m) && ConditionList.find(m, ConditionType.Ready)
+                .filter(c -> c.getReason().equals(Reason.WaitingForUpdate.name())).isPresent();
+    }
+
     private static boolean hasReadyReason(NodeMaintenance m, Reason reason) {
         return answered(m)
                 && m.getMetadata().getDeletionTimestamp() == null

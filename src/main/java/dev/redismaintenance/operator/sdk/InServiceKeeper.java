@@ -7,6 +7,8 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.report.RefusalEvents;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.pod.InService;
@@ -37,7 +39,8 @@ public final class InServiceKeeper {
         if (pod.isEmpty()) {
             return;
         }
-        Optional<Boolean> write = InService.toWrite(pod.get(), begun(namespace, pod.get()));
+        Optional<Boolean> write = staysInService(namespace, pod.get()) ? InService.toKeep(pod.get())
+                : InService.toWrite(pod.get(), begun(namespace, pod.get()));
         if (write.isPresent()) {
             LOG.info("{}/{} is {}", namespace, podName, write.get() ? "in service" : "out of service");
             try {
@@ -48,6 +51,17 @@ public final class InServiceKeeper {
                 throw e;
             }
         }
+    }
+
+    /**
+     * A maintenance that the webhook has started leaves the pod Ready. The cluster's own budget would refuse to evict two unready pods,
+     * and a StatefulSet with OrderedReady would not update one.
+     */
+    private boolean staysInService(String namespace, PodFacts pod) throws KubernetesException {
+        List<NodeMaintenance> its = kubernetes.maintenances(namespace).stream()
+                .filter(m -> pod.name().equals(m.getSpec().getPodName()) || Children.isMarkedBy(m.getMetadata().getName(), pod))
+                .filter(m -> Intent.wants(m) || !Reported.restored(m) || Automatic.is(m)).toList();
+        return !its.isEmpty() && its.stream().allMatch(m -> Automatic.requestedBy(m).isPresent());
     }
 
     private boolean begun(String namespace, PodFacts pod) throws KubernetesException {

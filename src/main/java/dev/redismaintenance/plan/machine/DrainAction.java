@@ -3,15 +3,26 @@ package dev.redismaintenance.plan.machine;
 /** One change to the automatic maintenances of a namespace. The next one is planned from a new observation. */
 public sealed interface DrainAction {
 
-    /** Creates a NodeMaintenance for the Kubernetes Node. */
+    /** Creates a NodeMaintenance for the Kubernetes Node, or for a pod ({@link DrainPlanner#ofPod}). */
     record Begin(String machine, String why) implements DrainAction {}
 
     /**
      * Deletes an automatic NodeMaintenance, which restores the cluster.
      *
      * @param stay whether pods that have moved to other workers stay there
+     * @param fruitless whether the turn ends because no pod has left
      */
-    record End(String maintenance, String why, boolean stay) implements DrainAction {}
+    record End(String maintenance, String why, boolean stay, boolean fruitless) implements DrainAction {
+        public End(String maintenance, String why, boolean stay) {
+            this(maintenance, why, stay, false);
+        }
+    }
+
+    /** Removes the pod's request to leave, which does not count any more. */
+    record Withdraw(String pod) implements DrainAction {}
+
+    /** Lets a pod go that no maintenance will release, because it serves no cluster. */
+    record Release(String pod) implements DrainAction {}
 
     /** Removes the note that a person has declined the maintenance, because the cordon has ended. */
     record Forget(String machine) implements DrainAction {}

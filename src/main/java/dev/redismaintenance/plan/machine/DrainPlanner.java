@@ -20,8 +20,10 @@ import java.util.stream.Stream;
  * <li>Maintenances run one after another. The next starts when the pods of the previous one have left their worker, and those that were
  * scheduled elsewhere are ready.</li>
  * <li>Drain tools choose their own order of workers and do not publish it. So if no pod is evicted for {@link #TURN} while other workers
- * wait, the maintenance ends and the next starts. Each worker gets further turns until all are drained.</li>
+ * wait, the maintenance ends and the next starts. Each fruitless turn of a worker doubles the length of its next one.</li>
  * </ol>
+ *
+ * <p>A pod that was asked to leave alone takes its turn like a worker, under the name that {@link #ofPod} gives it.
  */
 public final class DrainPlanner {
     /** How long a worker keeps its turn unused. Drains retry every few seconds; cluster-autoscaler gives up after two minutes. */
@@ -35,6 +37,12 @@ public final class DrainPlanner {
 
     /** The pause between two turns of a worker. A deletion becomes visible before the note that a person has declined the maintenance. */
     private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    /** The number of doublings is bounded only to keep the arithmetic in range: this turn lasts about a year. */
+    private static final int MOST_DOUBLINGS = 20;
+
+    /** No name of a Kubernetes Node contains a space. */
+    private static final String POD = "pod ";
 
     private final List<Leaving> leaving;
     private final List<Running> running;
@@ -77,9 +85,19 @@ public final class DrainPlanner {
      * @param quiet  how long it has been Ready or has waited for a person; zero while it makes progress
      * @param away   the time since the last pod left the worker
      * @param ending whether it is being deleted
+     * @param fruitless how many earlier turns of the worker have ended without an eviction
+     * @param lapsed why it ends when its worker is not leaving any more
      */
     public record Running(
-            String maintenance, String machine, Duration quiet, Pods pods, Duration away, boolean ending) {
+            String maintenance, String machine, Duration quiet, Pods pods, Duration away, boolean ending, int fruitless, String lapsed) {
+        public Running(String maintenance, String machine, Duration quiet, Pods pods, Duration away, boolean ending) {
+            this(maintenance, machine, quiet, pods, away, ending, 0, schedulable(machine));
+        }
+
+        boolean turnIsOver() {
+            return pods == Pods.HERE && quiet.compareTo(TURN.multipliedBy(1L << Math.min(fruitless, MOST_DOUBLINGS))) >= 0;
+        }
+
         /** Returns whether the next maintenance must wait for this one. */
         boolean blocksNext() {
             return ending
@@ -111,6 +129,24 @@ public final class DrainPlanner {
                 .findFirst();
     }
 
+    /** Returns the name under which a single pod takes its turn. */
+    public static String ofPod(String pod) {
+        return POD + pod;
+    }
+
+    /** Returns the pod if the name is one of {@link #ofPod}. */
+    public static Optional<String> podOf(String name) {
+        return name.startsWith(POD) ? Optional.of(name.substring(POD.length())) : Optional.empty();
+    }
+
+    public static String schedulable(String machine) {
+        return "Kubernetes Node " + machine + " is schedulable again, or gone";
+    }
+
+    private static String text(String name) {
+        return podOf(name).isPresent() ? name : "Kubernetes Node " + name;
+    }
+
     private Optional<DrainAction> forgetDeclined() {
         return declined.stream()
                 .filter(machine -> findLeaving(machine).isEmpty())
@@ -133,11 +169,11 @@ public final class DrainPlanner {
     private Optional<String> reasonToEnd(Running r) {
         Optional<Leaving> machine = findLeaving(r.machine());
         if (machine.isEmpty()) {
-            return Optional.of("Kubernetes Node " + r.machine() + " is schedulable again, or gone");
+            return Optional.of(r.lapsed());
         }
         boolean permanent = machine.get().certain() || r.away().compareTo(AWAY) >= 0;
         return r.pods() == Pods.ELSEWHERE && permanent
-                ? Optional.of("all its pods run on other Kubernetes Nodes")
+                ? Optional.of(podOf(r.machine()).isPresent() ? "the pod was replaced" : "all its pods run on other Kubernetes Nodes")
                 : Optional.empty();
     }
 
@@ -155,15 +191,19 @@ public final class DrainPlanner {
         if (next.isEmpty()) {
             return Optional.empty();
         }
-        String waiting = "Kubernetes Node " + next.get().machine() + " is waiting";
+        String waiting = text(next.get().machine()) + " is waiting";
         if (running.stream().noneMatch(r -> r.pods() == Pods.ELSEWHERE || r.blocksNext())) {
             return next.map(l -> new DrainAction.Begin(l.machine(), l.why()));
         }
         return end(r -> r.pods() == Pods.ELSEWHERE, "all its pods run on other Kubernetes Nodes, and " + waiting, true)
-                .or(() -> end(
-                        r -> r.pods() == Pods.HERE && r.quiet().compareTo(TURN) >= 0,
-                        "no pod was evicted from it, and " + waiting + ". This one gets another turn later",
-                        false));
+                .or(() -> running.stream()
+                        .filter(r -> !r.ending() && r.turnIsOver())
+                        .findFirst()
+                        .map(r -> new DrainAction.End(
+                                r.maintenance(),
+                                "no pod was evicted from it, and " + waiting + ". This one gets another turn later",
+                                false,
+                                true)));
     }
 
     private Optional<DrainAction> end(Predicate<Running> which, String why, boolean stay) {

@@ -63,7 +63,7 @@ final class DemotionPlanner {
         this.target = target;
         this.outages = outages;
         this.candidates = new Candidates(
-                s, target, outages.steps().leaving(), request.demoteNode().orElse(false));
+                s, target, outages.steps().leaving(), request.demoteNode().orElse(false) || s.awaitsUpdate(target));
         this.standIn = new StandIn(
                 s,
                 outages.steps(),

@@ -259,7 +259,7 @@ public final class EnterPlanner {
                     + " owns no slot, but its Kubernetes Node must not be shut down yet: " + d.message(), verdicts))
                     .orElseGet(() -> released(node, safety, verdicts));
             case MOVE -> blocked.orElseGet(() -> new Decision.Wait(Reason.WaitingForRelease, "pod " + request.podName()
-                    + " owns no slot and its shard has another copy; it may move to another Kubernetes Node", verdicts));
+                    + " owns no slot and its shard has another copy; it may be stopped, or move to another Kubernetes Node", verdicts));
         };
     }
 

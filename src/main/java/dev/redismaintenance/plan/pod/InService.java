@@ -21,10 +21,18 @@ public final class InService {
      * @param begun a maintenance of this pod has begun and has not restored everything yet
      */
     public static Optional<Boolean> toWrite(PodFacts pod, boolean begun) {
+        return toWrite(pod, pod.mark().isEmpty() && !begun ? InServiceGate.IN_SERVICE : InServiceGate.OUT_OF_SERVICE);
+    }
+
+    /** Returns what is to be written for a pod that stays in service although it has a mark. */
+    public static Optional<Boolean> toKeep(PodFacts pod) {
+        return toWrite(pod, InServiceGate.IN_SERVICE);
+    }
+
+    private static Optional<Boolean> toWrite(PodFacts pod, InServiceGate wanted) {
         if (!pod.inService().declared() || pod.terminating()) {
             return Optional.empty();
         }
-        boolean wanted = pod.mark().isEmpty() && !begun;
-        return pod.inService() == (wanted ? InServiceGate.IN_SERVICE : InServiceGate.OUT_OF_SERVICE) ? Optional.empty() : Optional.of(wanted);
+        return pod.inService() == wanted ? Optional.empty() : Optional.of(wanted == InServiceGate.IN_SERVICE);
     }
 }

@@ -324,7 +324,13 @@ public final class LeavePlanner {
                         + PrimaryLogin.adviceIfDown(node, owner)));
     }
 
+    /** An old server may be unable to copy from an updated one, and would have to take the shard over again for a rollback. */
     private Decision failBack(Member owner, Member node) {
+        List<String> outdated = s.view().shardOf(owner.id()).filter(s::awaitsUpdate).map(Member::name).sorted().toList();
+        if (!outdated.isEmpty() && Candidates.notReady(s.view(), owner, node).isEmpty()) {
+            return Decisions.wait(Reason.WaitingForUpdate, node.name() + " is an in-sync replica of " + owner.name()
+                    + ". It becomes primary again after the update of " + String.join(", ", outdated));
+        }
         return Candidates.handOver(s, owner, node, s.awayWithoutTarget(), node.id(), Reason.RestoringShards,
                 "failing over the shard (slots " + owner.slots() + ") from " + owner.name() + " back to " + node.name());
     }

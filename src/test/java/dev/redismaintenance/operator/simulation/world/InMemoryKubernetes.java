@@ -6,6 +6,7 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.EvictionResult;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
@@ -236,8 +237,15 @@ public final class InMemoryKubernetes implements Kubernetes {
 
     @Override
     public synchronized void sayDrainable(String namespace, String podName, boolean drainable) {
+        pods.label(podName, drainable && !pods.marks().containsKey(podName));
         writes++;
         pods.find(podName).flatMap(PodFacts::mark).ifPresent(mark -> pods.mark(podName, mark.drainable(drainable)));
+    }
+
+    @Override
+    public synchronized void recordLeaveRequest(String namespace, PodFacts pod, Optional<LeaveRequest> request) {
+        writes++;
+        pods.find(pod.name()).filter(now -> now.uid().equals(pod.uid())).ifPresent(now -> pods.request(pod.name(), request));
     }
 
     @Override
@@ -330,7 +338,7 @@ public final class InMemoryKubernetes implements Kubernetes {
 
     @Override
     public synchronized Optional<dev.redismaintenance.cluster.pod.UpdatePlan> updateOf(String namespace, String statefulSet) {
-        return Optional.empty();
+        return pods.update();
     }
 
     @Override

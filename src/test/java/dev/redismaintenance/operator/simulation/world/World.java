@@ -58,6 +58,7 @@ public final class World {
     private int snapshotsKept;
     private boolean foreignHands;
     private boolean kept = true;
+    private boolean marksLeaveService = true;
     private Runnable eachSecond = () -> { };
     private LoopListener watcher = (resource, decision) -> { };
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
@@ -77,6 +78,12 @@ public final class World {
     public World gated(String pod) {
         pods.declareGate(pod);
         pods.sayInService(pod, true);
+        return this;
+    }
+
+    /** From now on a marked pod may be in service, as in the maintenances that the webhook starts. */
+    public World keptInService() {
+        marksLeaveService = false;
         return this;
     }
 
@@ -204,7 +211,7 @@ public final class World {
 
     public void pass() {
         passWithoutOperator();
-        pods.marks().keySet().stream().filter(pod -> kept).forEach(pod -> assertNotEquals(InServiceGate.IN_SERVICE, pods.gates().get(pod), () -> pod + " is in service with a mark"));
+        pods.marks().keySet().stream().filter(pod -> kept && marksLeaveService).forEach(pod -> assertNotEquals(InServiceGate.IN_SERVICE, pods.gates().get(pod), () -> pod + " is in service with a mark"));
     }
 
     /** A second in which no process runs: who was marked last is taken out of service by the next one, as it starts. */

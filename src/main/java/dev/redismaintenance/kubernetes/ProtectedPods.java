@@ -1,0 +1,16 @@
+package dev.redismaintenance.kubernetes;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import java.util.Optional;
+
+/** What the webhook needs to know. Every answer comes from a cache, also while the API server cannot be reached. */
+public interface ProtectedPods {
+    /** Returns the pod if it has opted in to automatic maintenance. */
+    Optional<PodFacts> find(String namespace, String name);
+
+    /** Returns whether the pod's StatefulSet would recreate it. A scale-down removes a pod for good. */
+    boolean isKept(String namespace, PodFacts pod);
+
+    /** Returns whether the Kubernetes Node is cordoned or marked for removal. */
+    boolean isLeaving(String kubernetesNode);
+}

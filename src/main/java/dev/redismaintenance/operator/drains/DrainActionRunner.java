@@ -1,0 +1,117 @@
+package dev.redismaintenance.operator.drains;
+
+import dev.redismaintenance.api.EvictPods;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.memory.DrainMemory;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.plan.machine.DrainAction;
+import dev.redismaintenance.plan.machine.DrainPlanner;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Carries out one {@link DrainAction} in a namespace.
+ *
+ * @param query   finds the pods from which the action was planned
+ * @param webhook whether the webhook sees the namespace
+ */
+record DrainActionRunner(Kubernetes kubernetes, String namespace, PodQuery query, boolean webhook, DrainMemory known) {
+    void run(DrainAction action) throws KubernetesException {
+        if (action instanceof DrainAction.Begin begin) {
+            begin(begin);
+        } else if (action instanceof DrainAction.End end) {
+            end(end);
+        } else if (action instanceof DrainAction.Forget forget) {
+            kubernetes.noteDeclined(forget.machine(), namespace, false);
+        } else if (action instanceof DrainAction.Release release) {
+            kubernetes.sayDrainable(namespace, release.pod(), true);
+        } else if (action instanceof DrainAction.Withdraw withdraw) {
+            withdraw(withdraw.pod());
+        } else {
+            throw new IllegalStateException("no way to carry out " + action);
+        }
+    }
+
+    /** The drain evicts the pods. The maintenance evicts one only if its shard cannot leave otherwise. */
+    private void begin(DrainAction.Begin begin) throws KubernetesException {
+        NodeMaintenance m = new NodeMaintenance();
+        m.setSpec(new NodeMaintenanceSpec());
+        m.getSpec().setReason(begin.why());
+        ObjectMetaBuilder metadata = new ObjectMetaBuilder().withNamespace(namespace);
+        Optional<String> name = DrainPlanner.podOf(begin.machine());
+        if (name.isEmpty()) {
+            m.getSpec().setNodeName(begin.machine());
+            metadata.withName(freeName(begin.machine()))
+                    .withLabels(Automatic.labels(Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)));
+        } else {
+            Optional<PodFacts> pod = pod(name.get()).filter(found -> found.leave().request().isPresent());
+            if (pod.isEmpty()) {
+                return;
+            }
+            m.getSpec().setPodName(name.get());
+            metadata.withName(freeName(name.get()))
+                    .withLabels(Automatic.labels(pod.get().leave().request().map(LeaveRequest::kind)))
+                    .addToAnnotations(Automatic.POD_UID, pod.get().uid());
+        }
+        m.setMetadata(metadata.build());
+        kubernetes.createMaintenance(m);
+    }
+
+    private void end(DrainAction.End end) throws KubernetesException {
+        NodeMaintenance m = kubernetes.maintenances(namespace).stream()
+                .filter(one -> one.getMetadata().getName().equals(end.maintenance()))
+                .findFirst()
+                .orElseThrow();
+        if (end.stay() && Intent.hasNodeName(m)) {
+            m.getSpec().setEvictPods(EvictPods.Never);
+            kubernetes.changeMaintenance(m);
+        }
+        kubernetes.annotateMaintenance(m, Automatic.ENDED, end.why());
+        kubernetes.deleteMaintenance(m);
+        if (end.fruitless()) {
+            known.fruitlessTurns().merge(RunningDrains.turn(m), 1, Integer::sum);
+        }
+    }
+
+    /** A pod that was released without a maintenance is protected again, because it may join a cluster later. */
+    private void withdraw(String name) throws KubernetesException {
+        Optional<PodFacts> pod = pod(name);
+        if (pod.filter(p -> p.leave().drainable() && p.mark().isEmpty()).isPresent()) {
+            kubernetes.sayDrainable(namespace, name, false);
+        }
+        if (pod.isPresent()) {
+            kubernetes.recordLeaveRequest(namespace, pod.get(), Optional.empty());
+        }
+    }
+
+    private Optional<PodFacts> pod(String name) throws KubernetesException {
+        return kubernetes.pods(namespace, query).stream().filter(pod -> pod.name().equals(name)).findFirst();
+    }
+
+    /**
+     * Returns the name of the Node or pod, unless another maintenance has it. The name of an automatic one for this Node counts as free, so
+     * that the API server refuses a second one during an upgrade from a version that creates them without the Lease.
+     */
+    private String freeName(String wanted) throws KubernetesException {
+        Set<String> names = kubernetes.maintenances(namespace).stream()
+                .filter(m -> !(Automatic.is(m) && wanted.equals(m.getSpec().getNodeName())))
+                .map(m -> m.getMetadata().getName())
+                .collect(Collectors.toSet());
+        Stream<String> numbered = IntStream.iterate(2, i -> i + 1).mapToObj(i -> wanted + "-automatic-" + i);
+        return Stream.concat(Stream.of(wanted, wanted + "-automatic"), numbered)
+                .filter(name -> !names.contains(name))
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,89 @@
+package dev.redismaintenance.plan.machine;
+
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which recorded requests to leave still count. Nobody announces a cancelled drain, so each kind has its own end.
+ *
+ * <ul>
+ * <li>An eviction counts until it has not been repeated for a while. That of a drain also ends with the cordon or the taint.</li>
+ * <li>An update counts while the pod is outdated, because the controller's pauses between attempts grow to 1,000 seconds. The controller
+ * replaces one pod at a time, so only its latest request counts.</li>
+ * </ul>
+ *
+ * @param pods    all that have opted in
+ * @param leaving the Kubernetes Nodes that are cordoned or marked for removal
+ * @param updates the plans of the StatefulSets, by name
+ */
+public record LeaveRequests(List<PodFacts> pods, Set<String> leaving, Map<String, UpdatePlan> updates, Duration requestFor, Instant now) {
+    /** The controller tries to delete a pod before it writes the new revision to the status of the StatefulSet. */
+    private static final Duration STATUS_LAG = Duration.ofSeconds(5);
+
+    /** A pod with a request that counts. */
+    public record Asked(PodFacts pod, LeaveRequest.Kind kind, Instant at) {
+        /** Returns the name under which {@link DrainPlanner} gives it a turn. */
+        public String turn() {
+            return kind == LeaveRequest.Kind.Drain ? pod.kubernetesNode().orElseThrow() : DrainPlanner.ofPod(pod.name());
+        }
+    }
+
+    public List<Asked> counting() {
+        return recorded().stream().filter(this::counts).toList();
+    }
+
+    /** Returns a pod whose request is over, so that it does not count again with the next cordon or update. */
+    public Optional<PodFacts> lapsed() {
+        return recorded().stream()
+                .filter(asked -> !counts(asked))
+                .filter(asked -> asked.kind() != LeaveRequest.Kind.Update || age(asked).compareTo(STATUS_LAG) >= 0)
+                .map(Asked::pod)
+                .findFirst();
+    }
+
+    private List<Asked> recorded() {
+        return pods.stream()
+                .filter(pod -> !pod.terminating())
+                .flatMap(pod -> pod.leave().request().map(r -> new Asked(pod, r.kind(), r.at())).stream())
+                .toList();
+    }
+
+    private boolean counts(Asked asked) {
+        // a time far in the future was written by hand, and would never expire
+        boolean recent = age(asked).abs().compareTo(requestFor) < 0;
+        return switch (asked.kind()) {
+            case Drain -> recent && asked.pod().kubernetesNode().filter(leaving::contains).isPresent();
+            case Eviction -> recent;
+            case Update -> outdated(asked.pod()) && isLatest(asked);
+        };
+    }
+
+    private boolean outdated(PodFacts pod) {
+        return statefulSet(pod).map(updates::get).filter(plan -> plan.outdated(pod)).isPresent();
+    }
+
+    private boolean isLatest(Asked asked) {
+        return recorded().stream()
+                .filter(other -> other.kind() == LeaveRequest.Kind.Update && outdated(other.pod()))
+                .filter(other -> statefulSet(other.pod()).equals(statefulSet(asked.pod())))
+                .max(Comparator.comparing(Asked::at).thenComparing(other -> other.pod().name()))
+                .equals(Optional.of(asked));
+    }
+
+    private Duration age(Asked asked) {
+        return Duration.between(asked.at(), now);
+    }
+
+    public static Optional<String> statefulSet(PodFacts pod) {
+        return pod.reach().controller().filter(Reach.Controller::statefulSet).map(Reach.Controller::name);
+    }
+}
