@@ -82,7 +82,8 @@ spec:
                 properties:
                   auth:
                     description: "Password or ACL user, from a Secret. Default: the\
-                      \ servers need no login."
+                      \ password that the container of each server takes from a Secret,\
+                      \ if the server requires one."
                     properties:
                       passwordKey:
                         default: "password"
@@ -487,6 +488,11 @@ spec:
                       type: "string"
                     nodeId:
                       description: "Node ID in the cluster."
+                      type: "string"
+                    passwordSource:
+                      description: "Secret and key of the password with which the\
+                        \ operator logs in to the node, and what names them. Absent\
+                        \ if it uses no password."
                       type: "string"
                     podName:
                       description: "Pod of the node."

@@ -13,7 +13,8 @@ public class ConnectionSpec {
     @JsonPropertyDescription("Port of the servers. Unset (the default): the port in the pod spec, else 6379.")
     private Integer port;
 
-    @JsonPropertyDescription("Password or ACL user, from a Secret. Default: the servers need no login.")
+    @JsonPropertyDescription("Password or ACL user, from a Secret. Default: the password that the container of each server "
+            + "takes from a Secret, if the server requires one.")
     private AuthSpec auth;
 
     @JsonPropertyDescription("Connect with TLS. An empty object is enough if the trust store of the operator has the certificate "

@@ -43,6 +43,10 @@ public class NodeStatus {
             + "bytes.")
     private Integer progressPercent;
 
+    @JsonPropertyDescription("Secret and key of the password with which the operator logs in to the node, and what names them. "
+            + "Absent if it uses no password.")
+    private String passwordSource;
+
     public String getPodName() { return podName; }
 
     public void setPodName(String podName) { this.podName = podName; }
@@ -79,6 +83,10 @@ public class NodeStatus {
 
     public void setProgressPercent(Integer progressPercent) { this.progressPercent = progressPercent; }
 
+    public String getPasswordSource() { return passwordSource; }
+
+    public void setPasswordSource(String passwordSource) { this.passwordSource = passwordSource; }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof NodeStatus that
@@ -90,18 +98,19 @@ public class NodeStatus {
                 && Objects.equals(shards, that.shards)
                 && Objects.equals(slots, that.slots)
                 && Objects.equals(dataBytes, that.dataBytes)
-                && Objects.equals(progressPercent, that.progressPercent);
+                && Objects.equals(progressPercent, that.progressPercent)
+                && Objects.equals(passwordSource, that.passwordSource);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(podName, maintenance, nodeId, kubernetesNode, role, shards, slots, dataBytes, progressPercent);
+        return Objects.hash(podName, maintenance, nodeId, kubernetesNode, role, shards, slots, dataBytes, progressPercent, passwordSource);
     }
 
     @Override
     public String toString() {
         return "NodeStatus[podName=" + podName + ", maintenance=" + maintenance + ", nodeId=" + nodeId + ", kubernetesNode=" + kubernetesNode
                 + ", role=" + role + ", shards=" + shards + ", slots=" + slots
-                + ", dataBytes=" + dataBytes + ", progressPercent=" + progressPercent + "]";
+                + ", dataBytes=" + dataBytes + ", progressPercent=" + progressPercent + ", passwordSource=" + passwordSource + "]";
     }
 }

@@ -7,11 +7,18 @@ import java.util.stream.Stream;
 /**
  * How to connect: account and TLS. Its text never shows a secret.
  *
- * @param user     empty is the default user
- * @param password as its Secret has it; empty is none
+ * @param user      empty is the default user
+ * @param password  as its Secret has it; empty is none
+ * @param source    the Secret and key of the password, in words
+ * @param recipient the pod in whose spec the password was found; empty for a configured one, which is for the whole cluster
  */
-public record ConnectionSettings(Optional<String> user, Optional<String> password, Optional<Tls> tls) {
+public record ConnectionSettings(Optional<String> user, Optional<String> password, Optional<Tls> tls, Optional<String> source,
+        Optional<PasswordRecipient> recipient) {
     public static final ConnectionSettings PLAIN = new ConnectionSettings(Optional.empty(), Optional.empty(), Optional.empty());
+
+    public ConnectionSettings(Optional<String> user, Optional<String> password, Optional<Tls> tls) {
+        this(user, password, tls, Optional.empty(), Optional.empty());
+    }
 
     /**
      * @param caPem      PEM of the authorities to trust; empty: those that the operator's own trust store holds
@@ -36,7 +43,7 @@ public record ConnectionSettings(Optional<String> user, Optional<String> passwor
 
     /** The same with the word that was taken. */
     public ConnectionSettings with(String taken) {
-        return new ConnectionSettings(user, Optional.of(taken), tls);
+        return new ConnectionSettings(user, Optional.of(taken), tls, source, recipient);
     }
 
     @Override

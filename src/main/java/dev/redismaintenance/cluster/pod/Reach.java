@@ -17,14 +17,16 @@ import java.util.Set;
  * @param standstill why its server does not run, where the pod's status tells
  * @param automatic  the pod itself asks for automatic maintenance
  * @param ignored    its annotation says that it is no cluster node
+ * @param passwords  the keys of Secrets from which its server may take its password, the likeliest first
  */
 public record Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine,
                     Optional<Instant> started, Optional<String> astray, Optional<String> instance,
-                    Optional<String> standstill, boolean automatic, boolean ignored) {
+                    Optional<String> standstill, boolean automatic, boolean ignored, List<PasswordSource> passwords) {
     public static final Reach UNKNOWN = new Reach(List.of(), Optional.empty(), Listening.UNSAID);
 
     public Reach {
         ips = List.copyOf(ips);
+        passwords = List.copyOf(passwords);
     }
 
     public Reach(List<String> ips, Optional<Controller> controller, Listening listening) {
@@ -41,8 +43,14 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
         this(ips, controller, listening, ofMachine, started, astray, instance, standstill, automatic, false);
     }
 
+    public Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine, Optional<Instant> started,
+                 Optional<String> astray, Optional<String> instance, Optional<String> standstill, boolean automatic, boolean ignored) {
+        this(ips, controller, listening, ofMachine, started, astray, instance, standstill, automatic, ignored, List.of());
+    }
+
     Reach astray(String name) {
-        return new Reach(ips, controller, listening, ofMachine, started, Optional.of(name), instance, standstill, automatic, ignored);
+        return new Reach(ips, controller, listening, ofMachine, started, Optional.of(name), instance, standstill, automatic, ignored,
+                passwords);
     }
 
     /** @param statefulSet Kubernetes' own; others may have the same kind */

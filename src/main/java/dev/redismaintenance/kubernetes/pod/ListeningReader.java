@@ -68,7 +68,7 @@ final class ListeningReader {
         return container.getImage() != null && IMAGE.matcher(container.getImage()).matches();
     }
 
-    private static boolean hasClientPort(Container container) {
+    static boolean hasClientPort(Container container) {
         return container.getPorts().stream().anyMatch(p -> Integer.valueOf(CUSTOMARY).equals(p.getContainerPort())
                 || p.getName() != null && CLIENT.matcher(p.getName()).matches());
     }

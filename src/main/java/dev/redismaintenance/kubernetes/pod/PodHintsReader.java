@@ -8,12 +8,8 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.EnvFromSource;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarSource;
-import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
-import io.fabric8.kubernetes.api.model.SecretVolumeSource;
-import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -130,31 +126,10 @@ public final class PodHintsReader {
         String path = Optional.ofNullable(variable.getValue())
                 .filter(value -> variable.getName().endsWith(FILE))
                 .orElse("");
-        for (VolumeMount mount : container.getVolumeMounts()) {
-            String folder = mount.getMountPath() + "/";
-            Optional<SecretVolumeSource> secret = secret(mount);
-            if (path.startsWith(folder) && secret.isPresent()) {
-                String key = key(secret.get(), path.substring(folder.length()));
-                return Optional.of(new Login(variable.getName(), secret.get().getSecretName(), Optional.of(key)));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private Optional<SecretVolumeSource> secret(VolumeMount mount) {
-        return pod.getSpec().getVolumes().stream()
-                .filter(v -> v.getName().equals(mount.getName()))
-                .map(Volume::getSecret)
-                .filter(s -> s != null && s.getSecretName() != null)
-                .findFirst();
-    }
-
-    private static String key(SecretVolumeSource secret, String file) {
-        return secret.getItems().stream()
-                .filter(item -> file.equals(item.getPath()))
-                .map(KeyToPath::getKey)
-                .findFirst()
-                .orElse(file);
+        return new SecretFiles(pod.getSpec(), container)
+                .at(path, variable.getName()).stream()
+                        .map(source -> new Login(source.usedAs(), source.secret(), Optional.of(source.key())))
+                        .findFirst();
     }
 
     private Optional<String> mesh() {

@@ -17,7 +17,8 @@ import java.util.Optional;
 /**
  * Who says how the servers are reached? The request; else the annotation of its pod, and while that is away or says nothing, of
  * another pod of its cluster; else that of their StatefulSets. Port and TLS that whoever speaks leaves out are taken from the pod's
- * spec where it says them plainly; else they are 6379 and plain text. A login is never guessed.
+ * spec where it says them plainly; else they are 6379 and plain text. Without {@code auth},
+ * {@link FoundPasswords} logs in.
  *
  * @param spec    complete, its port is set
  * @param source  who speaks, in words; empty where nobody does

@@ -28,6 +28,9 @@ public final class ConnectionDiagnosis {
         if (e.kind() == Kind.Unreachable && hints.failing().isPresent()) {
             return new Trouble(Reason.PodFailing, hints.failing().get());
         }
+        if (FoundPasswords.explains(e)) {
+            return new Trouble(Reason.AuthenticationFailed, e.getMessage());
+        }
         Trouble trouble = tried.trouble(e);
         if (e.turnedAway() || (e.kind() == Kind.TlsMismatch && hints.mesh().isPresent())) {
             // other connection settings would not help

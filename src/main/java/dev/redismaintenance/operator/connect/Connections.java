@@ -27,6 +27,11 @@ public final class Connections {
         this.kubernetes = kubernetes;
     }
 
+    /** Returns the source of a password as the status names it. */
+    static String describe(String secret, String key, String namedBy) {
+        return "Secret " + secret + ", key " + key + " (" + namedBy + ")";
+    }
+
     public ConnectionSettings read(String namespace, ConnectionChoice choice) throws KubernetesException, InvalidConnection {
         try {
             return read(namespace, choice.spec());
@@ -47,7 +52,8 @@ public final class Connections {
             user = userKey == null || userKey.isEmpty() ? Optional.empty()
                     : Optional.of(value(secret, auth.get().getSecretName(), userKey, ANY_KEY).strip());
         }
-        return new ConnectionSettings(user, password, tls.isPresent() ? Optional.of(tls(namespace, tls.get())) : Optional.empty());
+        return new ConnectionSettings(user, password, tls.isPresent() ? Optional.of(tls(namespace, tls.get())) : Optional.empty(),
+                auth.map(a -> describe(a.getSecretName(), a.getPasswordKey(), "connection settings")), Optional.empty());
     }
 
     private ConnectionSettings.Tls tls(String namespace, TlsSpec spec) throws KubernetesException, InvalidConnection {
@@ -80,7 +86,7 @@ public final class Connections {
      *
      * @param wayOut what to do where there is no such key
      */
-    private static String value(Map<String, String> secret, String name, String key, String wayOut) throws InvalidConnection {
+    static String value(Map<String, String> secret, String name, String key, String wayOut) throws InvalidConnection {
         String value = secret.get(key);
         if (value == null) {
             throw new InvalidConnection("the Secret " + name + " has no key '" + key + "' but " + (secret.isEmpty() ? "nothing"

@@ -38,6 +38,9 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
                 stalled,
                 pace.overdue(),
                 TimeText.of(r.now()));
+        plan.seen()
+                .flatMap(Observation::passwordSource)
+                .ifPresent(source -> status.getNodes().forEach(node -> node.setPasswordSource(source)));
         return new Report(plan, phase, status, !status.equals(r.resource().getStatus()));
     }
 

@@ -11,10 +11,15 @@ import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
+import dev.redismaintenance.operator.connect.ConnectionDiagnosis;
 import dev.redismaintenance.operator.connect.Connections;
+import dev.redismaintenance.operator.connect.FoundPasswords;
 import dev.redismaintenance.operator.connect.InvalidConnection;
+import dev.redismaintenance.operator.connect.Logins;
+import dev.redismaintenance.operator.connect.PasswordFinder;
 import dev.redismaintenance.operator.connect.UnlistedPod;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
@@ -35,6 +40,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Which pods on a Kubernetes Node are cluster nodes?
@@ -55,10 +62,13 @@ import java.util.stream.Stream;
  * All others are none: nothing listens there, or not a server in cluster mode, or one that is no member of any cluster.
  */
 public final class Census {
+    private static final Logger LOG = LoggerFactory.getLogger(Census.class);
+
     private final Kubernetes kubernetes;
     private final Servers servers;
     private final Executor executor;
     private final Connections connections;
+    private final PasswordFinder passwordFinder;
 
     /**
      * @param nodes    pods that are cluster nodes
@@ -84,18 +94,26 @@ public final class Census {
         SILENT
     }
 
-    /** @param blame what was tried */
-    private record Answer(PodFacts pod, Optional<NodeReport> report, Optional<Trouble> trouble, Optional<Silence> silence, String blame) {
+    /**
+     * @param blame       what was tried
+     * @param ownPassword the trouble is with the password that the pod refers to
+     */
+    private record Answer(PodFacts pod, Optional<NodeReport> report, Optional<Trouble> trouble, Optional<Silence> silence, String blame,
+            boolean ownPassword) {
         static Answer of(PodFacts pod, NodeReport report) {
-            return new Answer(pod, Optional.of(report), Optional.empty(), Optional.empty(), "");
+            return new Answer(pod, Optional.of(report), Optional.empty(), Optional.empty(), "", false);
         }
 
         static Answer of(PodFacts pod, Trouble trouble) {
-            return new Answer(pod, Optional.empty(), Optional.of(trouble), Optional.empty(), "");
+            return new Answer(pod, Optional.empty(), Optional.of(trouble), Optional.empty(), "", false);
+        }
+
+        static Answer of(PodFacts pod, Trouble trouble, ServerException cause) {
+            return new Answer(pod, Optional.empty(), Optional.of(trouble), Optional.empty(), "", FoundPasswords.explains(cause));
         }
 
         static Answer of(PodFacts pod, Silence silence, String blame) {
-            return new Answer(pod, Optional.empty(), Optional.empty(), Optional.of(silence), blame);
+            return new Answer(pod, Optional.empty(), Optional.empty(), Optional.of(silence), blame, false);
         }
 
         boolean none() {
@@ -120,6 +138,7 @@ public final class Census {
         this.servers = servers;
         this.executor = executor;
         this.connections = new Connections(kubernetes);
+        this.passwordFinder = new PasswordFinder(kubernetes);
     }
 
     Found on(NodeMaintenance resource, List<PodFacts> pods) throws KubernetesException {
@@ -183,6 +202,8 @@ public final class Census {
             found.ignored().add(pod.name());
         } else if (pod.reach().ignored()) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.notIgnored(trouble));
+        } else if (answer.ownPassword() && all.stream().anyMatch(Answer::member)) {
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.alone(trouble));
         } else if (all.stream().anyMatch(Answer::member)) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.besideCluster(trouble));
         } else if (single) {
@@ -282,20 +303,21 @@ public final class Census {
     }
 
     private List<Answer> ask(NodeMaintenance resource, List<PodFacts> pods, SilentAddresses addresses) throws KubernetesException {
-        String namespace = resource.getMetadata().getNamespace();
         Optional<ConnectionSpec> requested = Optional.ofNullable(resource.getSpec().getConnection());
-        List<Answer> answers = ask(namespace, requested, pods, addresses);
+        List<Answer> answers = ask(resource, requested, pods, addresses);
         if (requested.map(ConnectionSpec::getPort).isEmpty()) {
             return answers;
         }
         List<PodFacts> closed = answers.stream().filter(Answer::closed).map(Answer::pod).toList();
-        Map<PodFacts, Answer> others = ask(namespace, Optional.empty(), closed, addresses).stream()
+        Map<PodFacts, Answer> others = ask(resource, Optional.empty(), closed, addresses).stream()
                 .collect(Collectors.toMap(Answer::pod, a -> a));
         return answers.stream().map(a -> others.getOrDefault(a.pod(), a)).toList();
     }
 
-    private List<Answer> ask(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods, SilentAddresses addresses)
+    private List<Answer> ask(NodeMaintenance resource, Optional<ConnectionSpec> requested, List<PodFacts> pods, SilentAddresses addresses)
             throws KubernetesException {
+        String namespace = resource.getMetadata().getNamespace();
+        FoundPasswords passwords = passwordFinder.in(namespace);
         Map<List<Object>, Object> known = new HashMap<>();
         List<CompletableFuture<Answer>> answers = new ArrayList<>();
         for (PodFacts pod : pods) {
@@ -303,10 +325,13 @@ public final class Census {
             if (!known.containsKey(key)) {
                 known.put(key, way(namespace, requested, pod));
             }
-            answers.add(known.get(key) instanceof Way way ? CompletableFuture.supplyAsync(() -> ask(pod, way, addresses), executor)
+            answers.add(known.get(key) instanceof Way way
+                    ? CompletableFuture.supplyAsync(() -> ask(resource, pod, way, passwords, addresses), executor)
                     : CompletableFuture.completedFuture(Answer.of(pod, (Trouble) known.get(key))));
         }
-        return answers.stream().map(CompletableFuture::join).toList();
+        List<Answer> all = answers.stream().map(CompletableFuture::join).toList();
+        passwords.requireSecretsRead();
+        return all;
     }
 
     private record Way(ConnectionChoice choice, ConnectionSettings settings) {
@@ -325,20 +350,38 @@ public final class Census {
         }
     }
 
-    private Answer ask(PodFacts pod, Way way, SilentAddresses addresses) {
+    private Answer ask(NodeMaintenance resource, PodFacts pod, Way way, FoundPasswords passwords, SilentAddresses addresses) {
+        // the annotation is the owner's way to keep a server's password from the operator
+        Logins logins = pod.reach().ignored() ? Logins.CONFIGURED : passwords.with(way.choice());
+        Endpoint place = way.to(pod);
         try {
-            return Answer.of(pod, addresses.ask(way.to(pod), () -> ServerIdentifier.of(servers, way.to(pod))));
+            return Answer.of(pod, logins.ask(pod, place, login -> addresses.ask(place,
+                    () -> login.equals(place) ? ServerIdentifier.of(servers, login) : servers.report(login))));
         } catch (ServerException e) {
-            return unanswered(pod, way, e);
+            return unanswered(resource, pod, way, e);
         }
     }
 
-    private static Answer unanswered(PodFacts pod, Way way, ServerException e) {
+    /** Hints cost a call to the API server, so they are read only for a pod that may stop the maintenance. */
+    private PodHints hints(NodeMaintenance resource, PodFacts pod, ServerException e) {
+        if (FoundPasswords.explains(e) || pod.reach().ignored()
+                || !pod.kubernetesNode().equals(Optional.of(resource.getSpec().getNodeName()))) {
+            return PodHints.NONE;
+        }
+        try {
+            return kubernetes.hints(resource.getMetadata().getNamespace(), pod.name());
+        } catch (KubernetesException unread) {
+            LOG.debug("the message about pod {} has no hint: {}", pod.name(), unread.getMessage());
+            return PodHints.NONE;
+        }
+    }
+
+    private Answer unanswered(NodeMaintenance resource, PodFacts pod, Way way, ServerException e) {
         return switch (e.kind()) {
             case NotClusterMode, NotRedis, Sentinel -> Answer.of(pod, Silence.NO_SERVER, "");
             case Unreachable -> Answer.of(pod, silence(pod, way, e), way.choice().blame(e.kind()));
-            case AuthenticationFailed, TlsMismatch, NotPermitted, SettingsInvalid, Loading, OutOfMemory, Refused, Unsupported ->
-                    Answer.of(pod, way.choice().trouble(e));
+            case AuthenticationFailed, TlsMismatch -> Answer.of(pod, ConnectionDiagnosis.of(e, way.choice(), hints(resource, pod, e)), e);
+            case NotPermitted, SettingsInvalid, Loading, OutOfMemory, Refused, Unsupported -> Answer.of(pod, way.choice().trouble(e));
         };
     }
 

@@ -8,7 +8,9 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.Connections;
+import dev.redismaintenance.operator.connect.FoundPasswords;
 import dev.redismaintenance.operator.connect.InvalidConnection;
+import dev.redismaintenance.operator.connect.PasswordFinder;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Servers;
 import java.util.List;
@@ -23,6 +25,7 @@ public final class ClusterOverview {
     private final Servers servers;
     private final Executor executor;
     private final Connections connections;
+    private final PasswordFinder passwordFinder;
 
     /**
      * The state of one cluster.
@@ -38,6 +41,7 @@ public final class ClusterOverview {
         this.servers = servers;
         this.executor = executor;
         this.connections = new Connections(kubernetes);
+        this.passwordFinder = new PasswordFinder(kubernetes);
     }
 
     /** @param nodes selects pods of the cluster; the other members are discovered from them */
@@ -54,12 +58,14 @@ public final class ClusterOverview {
                     kubernetes,
                     namespace,
                     PodQuery.named(selected.stream().map(PodFacts::name).toList()));
+            FoundPasswords found = passwordFinder.in(namespace);
             Survey survey;
             do {
                 selected = search.pods().stream().filter(nodes).toList();
-                survey = new Survey(servers, executor, search.pods(), chosen.port(), settings);
+                survey = new Survey(servers, executor, search.pods(), chosen.port(), settings, new SilentAddresses(), found.with(chosen));
                 survey.ask(selected);
                 survey.follow();
+                found.requireSecretsRead();
             } while (search.widen(survey.leads()));
             return new Seen(selected, ViewBuilder.build(survey.probes(), Map.of()), Optional.empty());
         } catch (InvalidConnection e) {

@@ -46,6 +46,11 @@ public record Observation(
         return situation.pod().map(p -> asked.ofPod(p.name())).orElse(asked);
     }
 
+    /** Returns the Secret and key of the password with which the pod's server was asked, in words. */
+    public Optional<String> passwordSource() {
+        return situation.node().map(endpoints::get).flatMap(server -> server.settings().source());
+    }
+
     /** Returns the refusal for {@code blocked}, unless the request can do without the snapshot or the servers. */
     public Optional<Decision> hindrance(NodeMaintenance resource, Request request, boolean outOfPatience) {
         return blocked.filter(b -> !canEndDespite(request, b, outOfPatience) && !neverBegun(resource))

@@ -24,7 +24,9 @@ import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.Connections;
+import dev.redismaintenance.operator.connect.FoundPasswords;
 import dev.redismaintenance.operator.connect.InvalidConnection;
+import dev.redismaintenance.operator.connect.PasswordFinder;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.resource.Children;
@@ -85,6 +87,7 @@ public final class Observer {
     private final Executor executor;
     private final OperatorMemory operatorMemory;
     private final Connections connections;
+    private final PasswordFinder passwordFinder;
     private final RequestedSnapshots requested;
     private final AnnouncedNames names;
 
@@ -98,6 +101,7 @@ public final class Observer {
         this.executor = executor;
         this.operatorMemory = memory;
         this.connections = new Connections(kubernetes);
+        this.passwordFinder = new PasswordFinder(kubernetes);
         this.requested = new RequestedSnapshots(kubernetes, snapshotsKept);
         this.names = new AnnouncedNames();
     }
@@ -194,15 +198,18 @@ public final class Observer {
         private Optional<Trouble> survey(List<PodFacts> candidates) throws KubernetesException {
             pods = candidates.stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
             pod = find(name -> Optional.empty());
+            FoundPasswords found = passwordFinder.in(namespace);
             try {
                 chosen = ConnectionChoice.of(kubernetes, namespace, Optional.ofNullable(self.getSpec().getConnection()),
                         Stream.concat(pod.stream(), podsOfSnapshots()).toList());
-                survey = new Survey(servers, executor, pods.values(), chosen.port(), connections.read(namespace, chosen), silent);
+                survey = new Survey(servers, executor, pods.values(), chosen.port(), connections.read(namespace, chosen), silent,
+                        found.with(chosen));
             } catch (InvalidConnection e) {
                 survey = new Survey(servers, executor, List.of(), 0, ConnectionSettings.PLAIN);
                 return Optional.of(new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage()));
             }
             ask();
+            found.requireSecretsRead();
             return Optional.empty();
         }
 

@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.connect.Logins;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -56,6 +57,7 @@ final class Survey {
     private final int port;
     private final ConnectionSettings settings;
     private final SilentAddresses silentAddresses;
+    private final Logins logins;
     /** Every node names every other: who is where is looked for once. */
     private final Map<String, List<PodFacts>> places = new HashMap<>();
     private final Map<String, Asked> asked = new LinkedHashMap<>();
@@ -82,11 +84,12 @@ final class Survey {
 
     /** @param port of those of which no other is known */
     Survey(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings) {
-        this(servers, executor, pods, port, settings, new SilentAddresses());
+        this(servers, executor, pods, port, settings, new SilentAddresses(), Logins.CONFIGURED);
     }
 
     Survey(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings,
-            SilentAddresses silentAddresses) {
+            SilentAddresses silentAddresses, Logins logins) {
+        this.logins = logins;
         this.silentAddresses = silentAddresses;
         this.servers = servers;
         this.executor = executor;
@@ -343,15 +346,16 @@ final class Survey {
             String why = q.pod().reach().standstill().map(words -> ": " + words).orElse("");
             return new Asked(Probe.silent(q.pod(), "its pod is not running" + why), first, Optional.empty());
         }
+        Logins allowed = q.stranger() && q.pod().reach().ignored() ? Logins.CONFIGURED : logins;
         Set<Endpoint> places = new LinkedHashSet<>();
         q.ports().forEach(p -> q.hosts().forEach(h -> places.add(new Endpoint(h, p, settings))));
         Optional<ServerException> error = Optional.empty();
         for (Endpoint place : places) {
             try {
-                NodeReport report = silentAddresses.ask(place,
-                        () -> q.stranger() ? ServerIdentifier.of(servers, place) : servers.report(place));
+                NodeReport report = allowed.ask(q.pod(), place, login -> silentAddresses.ask(place,
+                        () -> q.stranger() && login.equals(place) ? ServerIdentifier.of(servers, login) : servers.report(login)));
                 if (place.equals(first) || q.expected().filter(id -> !id.equals(report.id())).isEmpty()) {
-                    return new Asked(Probe.answered(q.pod(), report), place, Optional.empty());
+                    return new Asked(Probe.answered(q.pod(), report), logins.used(q.pod(), place), Optional.empty());
                 }
             } catch (ServerException e) {
                 error = error.or(() -> Optional.of(e));
@@ -361,7 +365,8 @@ final class Survey {
                 }
             }
         }
-        return new Asked(Probe.silent(q.pod(), error.map(ServerException::getMessage).orElse("another node answers in its place")), first, error);
+        return new Asked(Probe.silent(q.pod(), error.map(ServerException::getMessage).orElse("another node answers in its place")),
+                logins.used(q.pod(), first), error);
     }
 
     /**

@@ -244,6 +244,7 @@ public final class MachineReport {
         node.setSlots(member.map(m -> m.slots().count()).orElse(0));
         node.setShards((member.filter(Member::voter).isPresent() ? 1 : 0) + "/1");
         node.setProgressPercent(0);
+        Optional.ofNullable(seen.ahead().get(pod)).flatMap(look -> look.observation().passwordSource()).ifPresent(node::setPasswordSource);
         return node;
     }
 

@@ -42,6 +42,11 @@ final class Migrate {
     }
 
     static Migrate between(Line source, Line target, NodeId targetId) throws ServerException {
+        boolean found = target.server().settings().recipient().isPresent();
+        if (found && !target.server().settings().password().equals(source.server().settings().password())) {
+            throw new ServerException(Kind.AuthenticationFailed, source.server() + " needs the password of " + target.server()
+                    + " to migrate keys, but its pod has another one. Give all servers the same password");
+        }
         Optional<NodeRow> seen = Answers.nodes(source).stream().filter(r -> r.id().equals(targetId)).findFirst();
         Map<String, String> settings = Answers.settings(source, "tls-cluster", "cluster-node-timeout");
         boolean tls = "yes".equals(settings.get("tls-cluster"));
@@ -50,10 +55,12 @@ final class Migrate {
                 Setting.ANNOUNCE_CLIENT_IPS.get(1));
         // what CLUSTER NODES says then is for clients, and may be out of a server's reach
         boolean forClients = Setting.ANNOUNCE_CLIENT_IPS.stream().anyMatch(name -> !ports.getOrDefault(name, "").isEmpty());
-        String host = Optional.of(ports.getOrDefault(Setting.ANNOUNCE_IP, "")).filter(h -> !h.isEmpty()).or(() -> forClients ? Optional.empty() : seen.map(r -> r.address().host()))
+        String announcedHost = Optional.of(ports.getOrDefault(Setting.ANNOUNCE_IP, "")).filter(h -> !h.isEmpty()).or(() -> forClients ? Optional.empty() : seen.map(r -> r.address().host()))
                 .filter(h -> !h.isEmpty()).orElse(target.server().host());
+        // a password that was found in a pod goes only to that pod, and anything may listen at an announced address
+        String host = found ? target.server().host() : announcedHost;
         String announced = ports.getOrDefault("cluster-announce-" + kind, "0");
-        String port = announced.equals("0") ? ports.getOrDefault(kind, "0") : announced;
+        String port = found || announced.equals("0") ? ports.getOrDefault(kind, "0") : announced;
         if (port.equals("0")) {
             throw new ServerException(Kind.TlsMismatch, source.server() + " would connect to " + target.server()
                     + (tls ? " with TLS" : " in plain text (tls-cluster no)")

@@ -110,6 +110,10 @@ public final class Exchange {
         if (settings.user().isEmpty() && settings.password().isEmpty()) {
             return server;
         }
+        Optional<String> objection = settings.recipient().flatMap(pod -> pod.objection(server.host()));
+        if (objection.isPresent()) {
+            throw new ServerException(Kind.Unreachable, server + " is not sent the password, because " + objection.get());
+        }
         List<String> passwords = settings.password().isEmpty() ? List.of("") : accepted.inOrder(server);
         Optional<Reply.Failure> refusal = Optional.empty();
         for (String password : passwords) {

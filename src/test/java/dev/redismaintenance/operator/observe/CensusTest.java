@@ -18,6 +18,7 @@ import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -202,7 +203,11 @@ class CensusTest {
 
     private static Kubernetes kubernetes() {
         return (Kubernetes) Proxy.newProxyInstance(Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class},
-                (proxy, method, args) -> method.getName().equals("selectsPods") ? false : Optional.empty());
+                (proxy, method, args) -> switch (method.getName()) {
+                    case "selectsPods" -> false;
+                    case "hints" -> PodHints.NONE;
+                    default -> Optional.empty();
+                });
     }
 
     private Servers servers() {

@@ -17,6 +17,7 @@ import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.support.CordonTape;
 import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.LiteralPassword;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.operator.support.RightsUsed;
 import dev.redismaintenance.operator.support.Scene;
@@ -241,7 +242,8 @@ class RbacIT {
                 }
                 ground.client.resource(o).serverSideApply();
             });
-            try (RedisCluster cluster = spec(ground).password("pa55word").pods(pod -> new PodBuilder(pod).editMetadata().addNewOwnerReference()
+            try (RedisCluster cluster = spec(ground).password("pa55word").pods(pod -> new PodBuilder(LiteralPassword.of("pa55word").apply(pod))
+                            .editMetadata().addNewOwnerReference()
                             .withApiVersion("apps/v1").withKind("StatefulSet").withName("cache").withUid(owner.getMetadata().getUid()).withController(true)
                             .endOwnerReference().endMetadata().build()).create();
                     RunningOperator operator = new RunningOperator(account, ground.namespace)) {

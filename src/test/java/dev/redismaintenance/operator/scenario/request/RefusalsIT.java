@@ -21,6 +21,7 @@ import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.support.Brake;
 import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.LiteralPassword;
 import dev.redismaintenance.operator.support.LonePod;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.operator.support.Untouched;
@@ -275,10 +276,10 @@ class RefusalsIT {
 
     @Test
     void a_missing_and_a_wrong_password() {
-        try (RedisCluster locked = cluster("locked").primaries(1).replicasPerPrimary(0).password("right-secret").create()) {
+        try (RedisCluster locked = cluster("locked").primaries(1).replicasPerPrimary(0).password("right-secret")
+                .pods(LiteralPassword.of("right-secret")).create()) {
             RedisCluster[] both = {cache, locked};
-            refused(both, "locked-0", spec -> { }, Reason.AuthenticationFailed, "requires a password", "spec.connection.auth",
-                    "reads REDIS_PASSWORD from the Secret locked-auth", "auth: {secretName: locked-auth}");
+            refused(both, "locked-0", spec -> { }, Reason.AuthenticationFailed, "requires a password", "spec.connection.auth");
             secret("wrong", Map.of("password", "wrong-secret"));
             refused(both, "locked-0", spec -> spec.setConnection(login("wrong", null)), Reason.AuthenticationFailed, "wrong password");
         }

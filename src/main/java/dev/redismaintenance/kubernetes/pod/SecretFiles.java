@@ -1,0 +1,83 @@
+package dev.redismaintenance.kubernetes.pod;
+
+import dev.redismaintenance.cluster.pod.PasswordSource;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeProjection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the key of a Secret behind a file of a container. */
+record SecretFiles(PodSpec pod, Container container) {
+    /** Returns several keys only for a projected volume that has all keys of several Secrets. */
+    List<PasswordSource> at(String file, String usedAs) {
+        if (!file.startsWith("/")) {
+            return List.of();
+        }
+        List<String> path = segments(file);
+        // the innermost mount hides the others, whatever its volume is
+        Optional<VolumeMount> innermost = container.getVolumeMounts().stream()
+                .filter(mount -> startsWith(path, segments(mount.getMountPath())))
+                .max(Comparator.comparing(
+                        mount -> segments(mount.getMountPath()).size()));
+        return innermost.filter(mount -> segments(mount.getSubPathExpr()).isEmpty()).stream()
+                .flatMap(mount -> pod.getVolumes().stream()
+                        .filter(volume -> volume.getName().equals(mount.getName()))
+                        .flatMap(volume -> in(volume, inVolume(mount, path), usedAs)))
+                .toList();
+    }
+
+    private static List<String> inVolume(VolumeMount mount, List<String> path) {
+        Stream<String> below = path.stream().skip(segments(mount.getMountPath()).size());
+        return Stream.concat(segments(mount.getSubPath()).stream(), below).toList();
+    }
+
+    private static Stream<PasswordSource> in(Volume volume, List<String> path, String usedAs) {
+        if (volume.getSecret() != null) {
+            return key(volume.getSecret().getSecretName(), volume.getSecret().getItems(), path).stream()
+                    .map(key -> new PasswordSource(usedAs, volume.getSecret().getSecretName(), key, true));
+        }
+        return Stream.ofNullable(volume.getProjected())
+                .flatMap(projected -> projected.getSources().stream())
+                .map(VolumeProjection::getSecret)
+                .filter(Objects::nonNull)
+                .flatMap(secret -> key(secret.getName(), secret.getItems(), path).stream()
+                        .map(key -> new PasswordSource(
+                                usedAs,
+                                secret.getName(),
+                                key,
+                                !secret.getItems().isEmpty())))
+                .sorted(Comparator.comparing(source -> !source.certain()));
+    }
+
+    /** A volume with items has only those files. One without has a file for each key. */
+    private static Optional<String> key(String secret, List<KeyToPath> items, List<String> path) {
+        if (secret == null || secret.isEmpty()) {
+            return Optional.empty();
+        }
+        if (items.isEmpty()) {
+            return path.size() == 1 ? Optional.of(path.get(0)) : Optional.empty();
+        }
+        return items.stream()
+                .filter(item -> segments(item.getPath()).equals(path))
+                .map(KeyToPath::getKey)
+                .findFirst();
+    }
+
+    private static boolean startsWith(List<String> path, List<String> folder) {
+        return path.size() >= folder.size() && path.subList(0, folder.size()).equals(folder);
+    }
+
+    private static List<String> segments(String path) {
+        return Stream.ofNullable(path)
+                .flatMap(text -> Stream.of(text.split("/")))
+                .filter(segment -> !segment.isEmpty() && !segment.equals("."))
+                .toList();
+    }
+}

@@ -1,0 +1,69 @@
+package dev.redismaintenance.operator.connect;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.server.PasswordRecipient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/** Checks in the pod cache that a pod still has its address. Two are equal if their pod is, so that equal endpoints share their probes. */
+final class RecipientPod implements PasswordRecipient {
+    /** A confirmation is kept this long, because one observation opens several connections to each server. */
+    static final Duration CONFIRMED = Duration.ofSeconds(1);
+
+    private final Kubernetes kubernetes;
+    private final String namespace;
+    private final PodFacts pod;
+    private final LongSupplier nanoTime;
+    private volatile long confirmedAt;
+    private volatile Optional<Object> confirmedVersion = Optional.empty();
+
+    /** @param readAt when the pod was read, by {@code nanoTime} */
+    RecipientPod(Kubernetes kubernetes, String namespace, PodFacts pod, LongSupplier nanoTime, long readAt) {
+        this.kubernetes = kubernetes;
+        this.namespace = namespace;
+        this.pod = pod;
+        this.nanoTime = nanoTime;
+        this.confirmedAt = readAt;
+    }
+
+    @Override
+    public Optional<String> objection(String host) {
+        long now = nanoTime.getAsLong();
+        if (now - confirmedAt < CONFIRMED.toNanos()) {
+            return Optional.empty();
+        }
+        Optional<Object> version = kubernetes.version(namespace);
+        boolean unchanged = version.isPresent() && version.equals(confirmedVersion);
+        try {
+            if (!unchanged && !runsAt(host)) {
+                return Optional.of("pod " + pod.name() + " no longer runs there");
+            }
+        } catch (KubernetesException e) {
+            return Optional.of("pod " + pod.name() + " cannot be read: " + e.getMessage());
+        }
+        confirmedAt = now;
+        confirmedVersion = version;
+        return Optional.empty();
+    }
+
+    private boolean runsAt(String host) throws KubernetesException {
+        Predicate<PodFacts> same = p -> p.uid().equals(pod.uid()) && p.running() && p.at(host);
+        // the cache may lag behind the observation, so only the API server's "no" counts
+        return kubernetes.pods(namespace).stream().anyMatch(same)
+                || kubernetes.pod(namespace, pod.name()).filter(same).isPresent();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof RecipientPod that && pod.uid().equals(that.pod.uid());
+    }
+
+    @Override
+    public int hashCode() {
+        return pod.uid().hashCode();
+    }
+}
