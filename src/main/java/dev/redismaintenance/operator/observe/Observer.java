@@ -29,6 +29,7 @@ import dev.redismaintenance.operator.connect.InvalidConnection;
 import dev.redismaintenance.operator.connect.PasswordFinder;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.OverrideRequest;
@@ -174,7 +175,7 @@ public final class Observer {
             List<Peer> peers = Peers.of(self, all, List.copyOf(pods.values()), snapshots, view).stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();
             OtherOperations beside = new OtherOperations(peers, lentByOthers(), guests,
-                    Rollout.of(view, pods.values(), serviced(), plans(view)), memory.foreignFailovers().look(view, now));
+                    rollouts(view), memory.foreignFailovers().look(view, now));
             Permissions rights = new Permissions(lacking(denied, Denied::always), lacking(denied, Denied::slots),
                     OverrideRequest.of(overrider(choice)),
                     Intent.keyLoss(self));
@@ -317,10 +318,19 @@ public final class Observer {
             return ofOthersGoing().flatMap(s -> s.loans().stream()).map(Loan::spare).collect(Collectors.toSet());
         }
 
+        private List<Rollout> rollouts(ClusterView view) throws KubernetesException {
+            if (Automatic.ofSinglePod(self)) {
+                return Rollout.paced(view, pods.values(), plans(Rollout.owners(view, pods.values())));
+            }
+            // the webhook holds an update for as long as a drain has its turn
+            return Automatic.requestedBy(self).isPresent() ? List.of()
+                    : Rollout.of(view, pods.values(), serviced(), plans(Rollout.doubtful(view, pods.values(), serviced())));
+        }
+
         /** Who may not read StatefulSets judges by the pods alone. */
-        private Map<String, UpdatePlan> plans(ClusterView view) throws KubernetesException {
+        private Map<String, UpdatePlan> plans(Set<String> owners) throws KubernetesException {
             Map<String, UpdatePlan> plans = new HashMap<>();
-            for (String owner : Rollout.doubtful(view, pods.values(), serviced())) {
+            for (String owner : owners) {
                 if (owner.startsWith(STATEFUL_SET)) {
                     try {
                         kubernetes.updateOf(namespace, owner.substring(STATEFUL_SET.length())).ifPresent(plan -> plans.put(owner, plan));

@@ -25,6 +25,7 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Verdict;
+import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.FieldAuthor;
 import dev.redismaintenance.operator.resource.Finding;
@@ -372,7 +373,10 @@ public final class StatusReport {
     /** What the gate says is what counts: whether the pod then is Ready is its server's affair. */
     private void endpointsRebound() {
         boolean gone = s.pod().isEmpty() && s.recorded().map(r -> r.placement().gated()).orElse(true);
-        if (gone) {
+        if (Automatic.requestedBy(resource).isPresent()) {
+            conditions.add(ConditionType.EndpointsRebound, Unknown, Finding.NotApplicable,
+                    "a maintenance that the webhook has started keeps the pod in its Services");
+        } else if (gone) {
             conditions.add(ConditionType.EndpointsRebound, Unknown, Finding.PodAbsent, "the pod does not exist");
         } else if (s.pod().filter(p -> p.inService().declared()).isEmpty()) {
             conditions.add(ConditionType.EndpointsRebound, Unknown, Finding.NotApplicable, Finding.NotApplicable.sentence());
