@@ -6,7 +6,7 @@ import java.time.Duration;
  * A requested eviction. It is recorded before the request is sent, so that no pod is evicted twice for the same purpose.
  *
  * @param uid the UID of the pod to evict; a pod with the same name and another UID is its replacement
- * @param age the time since the first request
+ * @param age the time since it was recorded
  */
 public record EvictionRecord(String pod, Purpose purpose, String uid, Duration age) {
 
@@ -18,6 +18,8 @@ public record EvictionRecord(String pod, Purpose purpose, String uid, Duration a
         /** The pod may return to its former worker. */
         RETURN,
         /** Not an eviction: the pod did not become ready on another worker, so the maintenance is undone. */
-        GIVEN_UP
+        GIVEN_UP,
+        /** Not an eviction: a PodDisruptionBudget has refused to evict this pod for the first time. */
+        REFUSED
     }
 }

@@ -30,7 +30,8 @@ public enum Reason {
             "Wait, or see why that pod is not ready yet: kubectl describe the NodeMaintenance whose name ends with the name of the pod."),
     EvictingPods(
             "A pod that serves nothing is being evicted, or is starting on another Kubernetes node. The message says why.",
-            "Wait. If the pod is not ready after a minute, the reason becomes NotReadyElsewhere."),
+            "Wait. The reason changes if the pod is not ready after about a minute, or by default after ten if a new Kubernetes node "
+                    + "may come."),
     Uncordoning("The Kubernetes node is being uncordoned."),
     LeavingNodes(
             "The cluster nodes on the Kubernetes node return to service one after another, in reverse order.",
@@ -148,11 +149,13 @@ public enum Reason {
             "Uncordon or add a Kubernetes node, or relax the scheduling rule that the message names, for example maxSkew."),
     BudgetRefuses(
             "A PodDisruptionBudget blocks the eviction of a pod that serves nothing.",
-            "Wait: after 10 seconds the operator deletes the pod."),
+            "Wait: after 10 seconds the operator deletes the pod. In an automatic maintenance, or if deleting is switched off, it does "
+                    + "not: bring back the other pods that the budget counts, or delete the pod yourself."),
     NotReadyElsewhere(
-            "A pod was evicted and did not become ready on another Kubernetes node within a minute. All pods serve again.",
+            "A pod was evicted and did not become ready on another Kubernetes node in time. All pods serve again, unless the "
+                    + "maintenance is automatic.",
             "Fix what the events of the pod report, such as its image or missing resources. Then delete the NodeMaintenance and create "
-                    + "it again."),
+                    + "it again. An automatic maintenance continues when the pod is ready."),
     SwitchedOff(
             "The NodeMaintenance of one of the pods on the Kubernetes node was set to mode Off or dryRun by hand.",
             "Set it back, or delete it: the operator creates it again."),

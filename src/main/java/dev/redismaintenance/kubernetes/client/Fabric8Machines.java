@@ -172,7 +172,7 @@ class Fabric8Machines implements Machines {
         Optional<List<Node>> watched = informers.flatMap(Informers::nodes);
         List<Node> nodes = watched.isPresent() ? watched.get()
                 : PagedList.list("nodes", client.nodes(), node -> Optional.of(NodeReducer.of(node)));
-        return new ReschedulingCheck(found, nodes, new AffinityPods(client, informers).of(found), volumes).verdict();
+        return new ReschedulingCheck(found, nodes, new AffinityPods(client, informers).of(found), volumes).verdictWithNewNodes();
     }
 
     Optional<Pod> wholePod(String namespace, String name) throws KubernetesException {

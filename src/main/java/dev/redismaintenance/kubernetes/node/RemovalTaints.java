@@ -27,15 +27,23 @@ public final class RemovalTaints {
 
     private RemovalTaints() {}
 
-    /** Returns why the Node will be removed, or empty. */
     public static Optional<String> of(Node node) {
+        return of(node, Set.of());
+    }
+
+    /**
+     * Returns why the Node will be removed, or empty.
+     *
+     * @param further the keys of the taints that the administrator has added
+     */
+    public static Optional<String> of(Node node, Set<String> further) {
         if (node.getMetadata().getDeletionTimestamp() != null) {
             return Optional.of("is being deleted");
         }
         List<Taint> taints = node.getSpec() == null ? List.of() : node.getSpec().getTaints();
         return taints.stream()
                 .map(Taint::getKey)
-                .filter(TAINTS::contains)
+                .filter(key -> TAINTS.contains(key) || further.contains(key))
                 .findFirst()
                 .map(key -> "has the taint " + key);
     }

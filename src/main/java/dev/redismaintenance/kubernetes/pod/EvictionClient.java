@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.pod.EvictionResult.Answer;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.ApiWrites;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.Refusal;
 import io.fabric8.kubernetes.api.model.DeleteOptions;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Status;
@@ -77,6 +78,12 @@ public final class EvictionClient {
 
     /** Returns why a PodDisruptionBudget prevents the eviction. The API server also refuses a pod that has several budgets. */
     private static Optional<String> refusal(KubernetesClientException e) {
+        // a webhook or a policy may answer in the words of a budget, but its refusal must never lead to a deletion
+        if (Refusal.of(e)
+                .filter(by -> by == Refusal.WEBHOOK || by == Refusal.POLICY)
+                .isPresent()) {
+            return Optional.empty();
+        }
         return ApiCalls.causes(e, BUDGET)
                 .map(StatusCause::getMessage)
                 .filter(Objects::nonNull)

@@ -21,6 +21,8 @@ public final class ReschedulingCheck {
     private static final int MAX_NAMES = 5;
 
     private final Pod pod;
+    private final List<Node> nodes;
+    private final List<Pod> pods;
     private final List<Node> others;
     private final Map<String, PersistentVolume> volumes;
     private final NodeFilter filter;
@@ -32,12 +34,23 @@ public final class ReschedulingCheck {
      */
     public ReschedulingCheck(Pod pod, List<Node> nodes, List<Pod> pods, Map<String, PersistentVolume> volumes) {
         this.pod = pod;
+        this.nodes = nodes;
+        this.pods = pods;
         this.others = nodes.stream()
                 .filter(n -> PodReader.machine(pod).filter(name(n)::equals).isEmpty())
                 .sorted(Comparator.comparing(ReschedulingCheck::name))
                 .toList();
         this.volumes = volumes;
         this.filter = new NodeFilter(pod, nodes, pods, volumes.values());
+    }
+
+    /** Returns the verdict on the present Kubernetes Nodes, and what can be expected of new ones. */
+    public ReschedulingVerdict verdictWithNewNodes() {
+        ReschedulingVerdict present = verdict();
+        boolean fits = !present.possible()
+                && ManagingOperator.controller(pod).isPresent()
+                && NewNodes.replacementFits(pod, nodes, pods, volumes.values());
+        return new ReschedulingVerdict(present.kind(), present.message(), fits, NewNodes.showAutoscaler(nodes));
     }
 
     public ReschedulingVerdict verdict() {

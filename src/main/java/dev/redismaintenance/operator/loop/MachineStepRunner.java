@@ -6,7 +6,6 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.observe.Ahead;
 import dev.redismaintenance.operator.observe.MachineObservation;
-import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
@@ -27,15 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out one step of the maintenance of a Kubernetes Node. */
-record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner podSteps) {
+record MachineStepRunner(Kubernetes kubernetes, PodEvictor evictor, StepRunner podSteps) {
     private static final Logger LOG = LoggerFactory.getLogger(MachineStepRunner.class);
 
     /** Returns the decision to report: the step, or what happened instead. Returns empty if the end has to go on without uncordoning. */
     Optional<Decision> run(Reconciliation r, Decision.Act act, MachineObservation seen) throws KubernetesException {
         try {
             Decision outcome = act(r, act, seen);
-            return Optional.of(
-                    outcome instanceof Decision.Refuse ? endInPlace(r, act, seen, outcome.message()) : outcome);
+            boolean stays = outcome instanceof Decision.Refuse && !Intent.wants(r.resource());
+            return Optional.of(stays ? endInPlace(r, act, seen, outcome.message()) : outcome);
         } catch (KubernetesException e) {
             // a step that the API server refuses must not keep pods from serving again
             boolean refusedAtEnd = !Intent.wants(r.resource()) && e.forbidden();
@@ -79,7 +78,7 @@ record MachineStepRunner(Kubernetes kubernetes, Observer observer, StepRunner po
             String notes = EvictionNotes.with(resource, g.pod(), g.uid(), EvictionRecord.Purpose.GIVEN_UP, r.now());
             kubernetes.annotateMaintenance(resource, EvictionNotes.ANNOTATION, notes);
         } else if (step instanceof Step.EvictPod evict) {
-            return new PodEvictor(kubernetes, observer).evict(r, evict).orElse(act);
+            return evictor.evict(r, evict).orElse(act);
         } else {
             countSlots(r, step, seen);
         }

@@ -79,8 +79,10 @@ public final class MaintenanceLoop {
         this.errors = new ErrorReporter(kubernetes);
         this.pods = new PodLoop(kubernetes, observer, runner, leases, listener, pace, settings);
         this.machines = new MachineLoop(kubernetes,
-                new MachineObserver(kubernetes, observer, new Census(kubernetes, servers, questions), pace.waitsTooLong()),
-                new MachineStepRunner(kubernetes, observer, runner), leases, listener, pace, settings);
+                new MachineObserver(kubernetes, observer, new Census(kubernetes, servers, questions), pace.waitsTooLong(),
+                        settings.evictions()),
+                new MachineStepRunner(kubernetes, new PodEvictor(kubernetes, observer, settings.evictions()), runner),
+                leases, listener, pace, settings);
     }
 
     /** @throws KubernetesException when the API server could not be asked; to be tried again */

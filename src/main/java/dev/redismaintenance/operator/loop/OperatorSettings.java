@@ -1,5 +1,7 @@
 package dev.redismaintenance.operator.loop;
 
+import dev.redismaintenance.plan.machine.EvictionSettings;
+
 /**
  * What whoever runs the operator has decided for all maintenances.
  *
@@ -7,5 +9,8 @@ package dev.redismaintenance.operator.loop;
  * @param healRestartedClusters whether servers are introduced to each other again that all came back at new addresses
  * @param snapshotsKept        how many snapshots that were made ahead of one pod are kept; 0: all
  */
-public record OperatorSettings(boolean overrideGates, boolean healRestartedClusters, int snapshotsKept) {
+public record OperatorSettings(boolean overrideGates, boolean healRestartedClusters, int snapshotsKept, EvictionSettings evictions) {
+    public OperatorSettings(boolean overrideGates, boolean healRestartedClusters, int snapshotsKept) {
+        this(overrideGates, healRestartedClusters, snapshotsKept, EvictionSettings.DEFAULT);
+    }
 }

@@ -14,6 +14,7 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
+import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.MachineRehearsal;
 import dev.redismaintenance.plan.machine.MachineReturn;
 import dev.redismaintenance.plan.machine.Part;
@@ -55,11 +56,11 @@ public final class Ahead {
         }
     }
 
-    public Ahead(Kubernetes kubernetes, Observer observer, Census census) {
+    public Ahead(Kubernetes kubernetes, Observer observer, Census census, EvictionSettings settings) {
         this.kubernetes = kubernetes;
         this.observer = observer;
         this.census = census;
-        this.movers = new EvictionCandidates(kubernetes);
+        this.movers = new EvictionCandidates(kubernetes, settings);
     }
 
     /**
@@ -97,17 +98,25 @@ public final class Ahead {
         Optional<MachineRehearsal> rehearsal = plain;
         if (evicting.whenNeeded() && rehearsal.filter(MachineRehearsal::movesSlotsOrFails).isPresent()) {
             boolean refused = rehearsal.filter(MachineRehearsal::refused).isPresent();
-            EvictionCandidates.Choice choice = movers(resource, candidates, evicting, refused);
-            // a shard that cannot move may give its slots to one that can
-            Optional<MachineRehearsal> moving = choice.pods().isEmpty() ? Optional.empty()
-                    : Optional.of(MachineRehearsal.moving(candidates, choice.pods()))
-                    .filter(r -> refused && (choice.troubles().isEmpty() || !r.refused()) || !r.movesSlotsOrFails());
+            EvictionCandidates.Choices choices = movers(resource, candidates, evicting, refused);
+            EvictionCandidates.Choice choice = choices.present();
+            // a new Kubernetes Node may never come, so it counts only where nothing else helps
+            Optional<MachineRehearsal> moving = moving(candidates, choice, refused)
+                    .or(() -> refused ? moving(candidates, choices.withNewNodes(), true).filter(r -> !r.refused()) : Optional.empty());
             rehearsal = moving.or(() -> plain);
             troubles.putAll(refused && moving.isEmpty() ? choice.troubles() : Map.of());
         }
         List<String> order = Stream.concat(rehearsal.stream().flatMap(r -> r.parts().stream()).map(MachineRehearsal.One::pod),
                 looks.keySet().stream()).distinct().toList();
         return new Coming(order, ignored, troubles, looks, rehearsal);
+    }
+
+    /** A shard that cannot move may give its slots to one that can. */
+    private static Optional<MachineRehearsal> moving(List<MachineRehearsal.Candidate> candidates, EvictionCandidates.Choice choice,
+            boolean refused) {
+        return choice.pods().isEmpty() ? Optional.empty()
+                : Optional.of(MachineRehearsal.moving(candidates, choice.pods()))
+                .filter(r -> refused && (choice.troubles().isEmpty() || !r.refused()) || !r.movesSlotsOrFails());
     }
 
     /** Of those on the machine: nobody has asked for the maintenance of the others. */
@@ -120,16 +129,15 @@ public final class Ahead {
     }
 
     /** Who may not look whether pods can run elsewhere moves none, where the slots can move instead. */
-    private EvictionCandidates.Choice movers(NodeMaintenance resource, List<MachineRehearsal.Candidate> candidates, EvictionPolicy evicting,
-            boolean refused) throws KubernetesException {
+    private EvictionCandidates.Choices movers(NodeMaintenance resource, List<MachineRehearsal.Candidate> candidates,
+            EvictionPolicy evicting, boolean refused) throws KubernetesException {
         try {
-            return movers.of(resource.getMetadata().getNamespace(), resource.getSpec().getNodeName(),
-                    candidates.stream().map(MachineRehearsal.Candidate::situation).toList(), evicting.asked());
+            return movers.of(resource, candidates.stream().map(MachineRehearsal.Candidate::situation).toList(), evicting.asked());
         } catch (KubernetesException e) {
             if (refused || !e.forbidden()) {
                 throw e;
             }
-            return EvictionCandidates.Choice.NONE;
+            return EvictionCandidates.Choices.NONE;
         }
     }
 

@@ -1,14 +1,18 @@
 package dev.redismaintenance.operator.observe;
 
+import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.PodsToReschedule;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,6 +24,7 @@ import java.util.TreeSet;
 /** Chooses the pods that move to another worker first, because their shards have no copy elsewhere. They must be able to run there. */
 final class EvictionCandidates {
     private final Kubernetes kubernetes;
+    private final EvictionSettings settings;
 
     /**
      * @param pods     the pods that move
@@ -29,31 +34,51 @@ final class EvictionCandidates {
         static final Choice NONE = new Choice(Set.of(), Map.of());
     }
 
-    EvictionCandidates(Kubernetes kubernetes) {
+    /**
+     * @param present      the choice if only the present Kubernetes Nodes count
+     * @param withNewNodes the choice if the expected ones count too
+     */
+    record Choices(Choice present, Choice withNewNodes) {
+        static final Choices NONE = new Choices(Choice.NONE, Choice.NONE);
+    }
+
+    EvictionCandidates(Kubernetes kubernetes, EvictionSettings settings) {
         this.kubernetes = kubernetes;
+        this.settings = settings;
     }
 
     /** @param asked the evictions so far; no pod moves twice */
-    Choice of(String namespace, String machine, Collection<Situation> situations, List<EvictionRecord> asked)
+    Choices of(NodeMaintenance resource, Collection<Situation> situations, List<EvictionRecord> asked)
             throws KubernetesException {
-        Choice choice = new Choice(new TreeSet<>(), new LinkedHashMap<>());
+        Choices choices = new Choices(
+                new Choice(new TreeSet<>(), new LinkedHashMap<>()), new Choice(new TreeSet<>(), new LinkedHashMap<>()));
         Set<NodeId> seen = new HashSet<>();
         // the pods may belong to several clusters
         for (Situation s : situations) {
-            Set<NodeId> here = Set.copyOf(s.view().onMachine(machine));
+            Set<NodeId> here = Set.copyOf(s.view().onMachine(resource.getSpec().getNodeName()));
             if (seen.addAll(here)) {
                 for (PodsToReschedule.Need need : PodsToReschedule.of(s.view(), here, s.released())) {
-                    choose(namespace, machine, need, asked, choice);
+                    choose(resource, need, asked, choices);
                 }
             }
         }
-        return choice;
+        return choices;
+    }
+
+    /** Whoever drains a Node usually replaces it, and cluster-autoscaler adds one only for a pod that is pending. */
+    private boolean expectsNewNode(NodeMaintenance resource, ReschedulingVerdict verdict) {
+        return settings.waitsForNewNodes()
+                && verdict.fitsNewMachine()
+                && (Automatic.is(resource) || verdict.autoscaled());
     }
 
     private void choose(
-            String namespace, String machine, PodsToReschedule.Need need, List<EvictionRecord> asked, Choice choice)
+            NodeMaintenance resource, PodsToReschedule.Need need, List<EvictionRecord> asked, Choices choices)
             throws KubernetesException {
+        String namespace = resource.getMetadata().getNamespace();
+        String machine = resource.getSpec().getNodeName();
         int missing = need.count();
+        List<String> fitNewNode = new ArrayList<>();
         Map<String, Trouble> troubles = new LinkedHashMap<>();
         for (String pod : need.anyOf()) {
             if (missing == 0) {
@@ -74,9 +99,13 @@ final class EvictionCandidates {
             }
             ReschedulingVerdict verdict = kubernetes.elsewhere(namespace, pod);
             if (verdict.possible()) {
-                choice.pods().add(pod);
+                choices.present().pods().add(pod);
+                choices.withNewNodes().pods().add(pod);
                 missing--;
             } else {
+                if (expectsNewNode(resource, verdict)) {
+                    fitNewNode.add(pod);
+                }
                 troubles.put(
                         pod,
                         new Trouble(
@@ -87,7 +116,11 @@ final class EvictionCandidates {
             }
         }
         if (missing > 0) {
-            choice.troubles().putAll(troubles);
+            choices.present().troubles().putAll(troubles);
+        }
+        choices.withNewNodes().pods().addAll(fitNewNode.subList(0, Math.min(missing, fitNewNode.size())));
+        if (missing > fitNewNode.size()) {
+            choices.withNewNodes().troubles().putAll(troubles);
         }
     }
 }

@@ -17,6 +17,7 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
+import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.MachineSituation;
 import dev.redismaintenance.plan.machine.Part;
 import dev.redismaintenance.plan.machine.PodLocation;
@@ -38,13 +39,16 @@ public final class MachineObserver {
     private final Ahead ahead;
     private final PodLocations locations;
     private final Duration tooLong;
+    private final EvictionSettings settings;
 
     /** @param tooLong the time after which a pod that makes no progress counts as overdue */
-    public MachineObserver(Kubernetes kubernetes, Observer observer, Census census, Duration tooLong) {
+    public MachineObserver(
+            Kubernetes kubernetes, Observer observer, Census census, Duration tooLong, EvictionSettings settings) {
         this.kubernetes = kubernetes;
-        this.ahead = new Ahead(kubernetes, observer, census);
+        this.ahead = new Ahead(kubernetes, observer, census, settings);
         this.locations = new PodLocations(kubernetes);
         this.tooLong = tooLong;
+        this.settings = settings;
     }
 
     /** Returns what the resources alone show, for a status that says why nothing else could be read. */
@@ -67,7 +71,7 @@ public final class MachineObserver {
         Map<String, PodLocation> located = locations.of(children);
         List<Part> parts =
                 children.stream().map(child -> part(child, resource, located)).toList();
-        EvictionPolicy evictions = locations.evicting(resource, children, located, now);
+        EvictionPolicy evictions = locations.evicting(resource, children, located, settings, now);
         Ahead.Coming coming;
         if (!Intent.wants(resource)) {
             coming = Intent.dryRun(resource) ? ahead.back(resource, all, parts, now) : Ahead.Coming.NONE;

@@ -6,13 +6,19 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.plan.EvictionRecord.Purpose;
 import dev.redismaintenance.plan.PlacementRisks;
+import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
+import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.PodLocation;
 import dev.redismaintenance.snapshot.Snapshot;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -77,7 +83,11 @@ public final class PodLocations {
     }
 
     public EvictionPolicy evicting(
-            NodeMaintenance resource, List<NodeMaintenance> children, Map<String, PodLocation> locations, Instant now)
+            NodeMaintenance resource,
+            List<NodeMaintenance> children,
+            Map<String, PodLocation> locations,
+            EvictionSettings settings,
+            Instant now)
             throws KubernetesException {
         EvictPods evictPods = Objects.requireNonNullElse(resource.getSpec().getEvictPods(), EvictPods.WhenNeeded);
         boolean returning =
@@ -88,12 +98,35 @@ public final class PodLocations {
                 : Set.of();
         Map<String, String> returnReasons = returning ? returnReasons(machine, children, locations) : new HashMap<>();
         returnReasons.keySet().removeAll(unowned);
+        List<EvictionRecord> asked = EvictionNotes.read(resource, now);
+        boolean newNodes =
+                settings.waitsForNewNodes() && (Automatic.is(resource) || awaitsAutoscaler(resource, children, asked));
         return new EvictionPolicy(
                 evictPods != EvictPods.Never,
                 evictPods == EvictPods.Always,
                 unowned,
-                EvictionNotes.read(resource, now),
-                returnReasons);
+                asked,
+                returnReasons,
+                newNodes ? settings.rescheduleTimeout() : Duration.ZERO);
+    }
+
+    /** Reads the Kubernetes Nodes only for a moved pod that has used up its usual time, because there may be thousands. */
+    private boolean awaitsAutoscaler(NodeMaintenance resource, List<NodeMaintenance> children, List<EvictionRecord> asked)
+            throws KubernetesException {
+        Set<String> late = asked.stream()
+                .filter(e -> e.purpose() == Purpose.MOVE && e.age().compareTo(EvictionPolicy.START_TIMEOUT) >= 0)
+                .map(EvictionRecord::pod)
+                .collect(Collectors.toSet());
+        List<NodeMaintenance> moving = children.stream()
+                .filter(child -> Children.scope(child) == Scope.MOVE
+                        && late.contains(child.getSpec().getPodName()))
+                .toList();
+        if (moving.isEmpty() || !Intent.wants(resource) || asked.stream().anyMatch(e -> e.purpose() == Purpose.GIVEN_UP)) {
+            return false;
+        }
+        String namespace = resource.getMetadata().getNamespace();
+        Optional<PodFacts> pod = podOf(moving.get(0), podsOf(namespace, moving)).filter(p -> !p.ready());
+        return pod.isPresent() && kubernetes.elsewhere(namespace, pod.get().name()).autoscaled();
     }
 
     private Set<String> unowned(String namespace, PodQuery query) throws KubernetesException {

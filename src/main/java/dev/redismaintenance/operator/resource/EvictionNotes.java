@@ -31,13 +31,29 @@ public final class EvictionNotes {
 
     /** Returns the annotation with this eviction added. A repeated request keeps the time of the first. */
     public static String with(NodeMaintenance resource, String pod, String uid, Purpose purpose, Instant now) {
-        String prefix = purpose + "/" + pod + "/" + uid + "/";
-        String before = text(resource);
+        return with(text(resource), pod, uid, purpose, now);
+    }
+
+    /** Adds an entry to an annotation that is newer than the resource. */
+    public static String with(String before, String pod, String uid, Purpose purpose, Instant now) {
+        String prefix = prefix(pod, uid, purpose);
         return Arrays.stream(before.split(",")).anyMatch(entry -> entry.startsWith(prefix))
                 ? before
                 : Stream.of(before, prefix + TimeText.of(now))
                         .filter(entry -> !entry.isEmpty())
                         .collect(Collectors.joining(","));
+    }
+
+    /** Returns the annotation with this eviction at the present time. */
+    public static String renewed(NodeMaintenance resource, String pod, String uid, Purpose purpose, Instant now) {
+        String others = Arrays.stream(text(resource).split(","))
+                .filter(entry -> !entry.startsWith(prefix(pod, uid, purpose)))
+                .collect(Collectors.joining(","));
+        return with(others, pod, uid, purpose, now);
+    }
+
+    private static String prefix(String pod, String uid, Purpose purpose) {
+        return purpose + "/" + pod + "/" + uid + "/";
     }
 
     private static String text(NodeMaintenance resource) {

@@ -1,5 +1,8 @@
 package dev.redismaintenance.plan.machine;
 
+import static dev.redismaintenance.plan.machine.EvictionPolicy.DRAIN_TIME;
+import static dev.redismaintenance.plan.machine.EvictionPolicy.START_TIMEOUT;
+
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -17,15 +20,13 @@ import java.util.Optional;
  *
  * <ol>
  * <li>While entering, a pod is evicted if its shard has no copy outside the worker. It returns to service on another worker, and then the
- * rest of its shard can leave. If it does not become ready there, it may return and the maintenance is given up.</li>
+ * rest of its shard can leave. If it does not become ready there, it may return and the maintenance is given up. An automatic
+ * maintenance lets the drain evict the pod if it does so soon, and is never given up.</li>
  * <li>With {@code evictPods: Always}, all pods are evicted once all are in maintenance.</li>
  * <li>While leaving, a pod that runs elsewhere is evicted once, so that the scheduler can put it back.</li>
  * </ol>
  */
 final class EvictionPlanner {
-    /** How long a recreated pod may fail to start: image pulls are retried, and the scheduler waits for room. */
-    static final Duration START_TIMEOUT = Duration.ofSeconds(60);
-
     private final MachineSituation s;
 
     EvictionPlanner(MachineSituation situation) {
@@ -45,6 +46,9 @@ final class EvictionPlanner {
         boolean moved =
                 asked.isPresent() ? !stillExists(p, asked.get()) : p.seat().isPresent() && !isHere(p);
         if (!moved) {
+            if (p.state() == State.LEFT && isLeftToDrain(p, asked)) {
+                return Optional.of(EvictionPolicy.waitForDrain(p.pod()));
+            }
             return p.state() == State.LEFT
                     ? evict(
                             p,
@@ -61,18 +65,45 @@ final class EvictionPlanner {
                             + " now runs on Kubernetes Node "
                             + p.seat().flatMap(PodLocation::machine).orElse("?") + " and returns to service there"));
         }
+        return Optional.of(awaitStart(p, asked));
+    }
+
+    private boolean isLeftToDrain(Part p, Optional<EvictionRecord> asked) {
+        return s.automatic()
+                && p.seat().filter(PodLocation::terminating).isEmpty()
+                && asked.filter(e -> e.age().compareTo(DRAIN_TIME) < 0).isPresent();
+    }
+
+    private Decision awaitStart(Part p, Optional<EvictionRecord> asked) {
         Optional<String> cause = unreadyCause(p);
         String message = "pod " + p.pod() + " was evicted and is not ready on another Kubernetes Node yet"
                 + cause.map(w -> ": " + w).orElse("");
-        return Optional.of(
-                cause.isPresent()
-                                && asked.filter(e -> e.age().compareTo(START_TIMEOUT) >= 0)
-                                        .isPresent()
-                        ? Decisions.act(
-                                new Step.GiveUp(p.pod(), asked.get().uid()),
-                                Reason.NotReadyElsewhere,
-                                message + "; the maintenance is given up")
-                        : Decisions.wait(Reason.EvictingPods, message));
+        boolean scheduled = p.seat().flatMap(PodLocation::machine).isPresent();
+        Duration newNodeTime = s.evicting().newNodeTime();
+        // a pod on a new Node may fail its first image pull, so giving up waits for the whole time, and only a report does not
+        Duration limit = s.automatic() && scheduled ? START_TIMEOUT : longer(START_TIMEOUT, newNodeTime);
+        Duration timeout = s.automatic() ? limit.plus(DRAIN_TIME) : limit;
+        if (cause.isEmpty() || asked.filter(e -> e.age().compareTo(timeout) >= 0).isEmpty()) {
+            boolean needsNode = cause.isPresent() && !scheduled && !newNodeTime.isZero();
+            return Decisions.wait(
+                    Reason.EvictingPods, message + (needsNode ? "; a new Kubernetes Node may still come" : ""));
+        }
+        if (!s.automatic()) {
+            return Decisions.act(
+                    new Step.GiveUp(p.pod(), asked.get().uid()),
+                    Reason.NotReadyElsewhere,
+                    message + "; the maintenance is given up");
+        }
+        // giving up would not bring the pod back, because the cordon or taint is the drain's
+        String fix = scheduled ? "Fix that" : "Add or uncordon a Kubernetes Node that can take it";
+        return Decisions.refuse(
+                scheduled ? Reason.NotReadyElsewhere : Reason.NoOtherMachine,
+                message + ". " + fix + ", or end the drain of " + s.kubernetesNode()
+                        + ". The maintenance continues when the pod is ready");
+    }
+
+    private static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) >= 0 ? one : other;
     }
 
     /** Undoes the maintenance after a moved pod did not become ready, so that the cluster is no worse off than before. */

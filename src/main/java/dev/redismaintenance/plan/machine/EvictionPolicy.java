@@ -1,6 +1,10 @@
 package dev.redismaintenance.plan.machine;
 
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.plan.Reason;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,19 +17,39 @@ import java.util.Set;
  * @param unowned       pods without a controller: they are never evicted, as {@code kubectl drain} refuses it without {@code --force}
  * @param asked         the evictions requested so far
  * @param returnReasons by pod, why it should return from another worker
+ * @param newNodeTime   how long an evicted pod may wait for a new Kubernetes Node; zero if none is expected
  */
 public record EvictionPolicy(
         boolean whenNeeded,
         boolean always,
         Set<String> unowned,
         List<EvictionRecord> asked,
-        Map<String, String> returnReasons) {
-    public static final EvictionPolicy NEVER = new EvictionPolicy(false, false, Set.of(), List.of(), Map.of());
+        Map<String, String> returnReasons,
+        Duration newNodeTime) {
+    public static final EvictionPolicy NEVER =
+            new EvictionPolicy(false, false, Set.of(), List.of(), Map.of(), Duration.ZERO);
+
+    /** How long a recreated pod may fail to start: image pulls are retried, and the scheduler waits for room. */
+    public static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
+    /**
+     * How long an automatic maintenance leaves an eviction to the drain. Drains retry by name, so after an eviction by the operator they
+     * would hit the pod's successor. The slowest known one, Cluster API, retries every 20 seconds.
+     */
+    static final Duration DRAIN_TIME = Duration.ofSeconds(25);
 
     public EvictionPolicy {
         unowned = Set.copyOf(unowned);
         asked = List.copyOf(asked);
         returnReasons = Map.copyOf(returnReasons);
+    }
+
+    /** Returns the decision during {@link #DRAIN_TIME}. */
+    public static Decision waitForDrain(String pod) {
+        return Decisions.wait(
+                Reason.EvictingPods,
+                "pod " + pod + " serves nothing and must move to another Kubernetes Node first. If no drain evicts it within "
+                        + DRAIN_TIME.toSeconds() + " s, the operator does");
     }
 
     /** Returns whether the pod is evicted once all pods are in maintenance. */

@@ -147,6 +147,25 @@ class RefusedWritesIT {
     }
 
     @Test
+    void a_webhook_that_answers_like_a_budget_is_not_taken_for_one(@TempDir Path directory) throws Exception {
+        Map<String, Object> details = Map.of("causes", List.of(Map.of("reason", "DisruptionBudget", "message", "zone a")));
+        try (DenyingWebhook webhook = new DenyingWebhook(directory)) {
+            admission.webhook(webhook);
+            for (Map<String, Object> status : List.<Map<String, Object>>of(
+                    Map.of("code", 429, "message", "not now", "details", details),
+                    Map.of("code", 429, "message", "This pod has more than one PodDisruptionBudget"))) {
+                webhook.denyWith(status);
+
+                assertRefused(
+                        "create pods/eviction",
+                        () -> kubernetes.evict(namespace, POD, pod.uid()),
+                        "denied the request",
+                        "Ask the owner of that webhook");
+            }
+        }
+    }
+
+    @Test
     void a_webhook_that_is_down_or_hangs_is_named(@TempDir Path directory) throws Exception {
         try (DenyingWebhook webhook = new DenyingWebhook(directory)) {
             admission.webhook(webhook);

@@ -2,6 +2,7 @@ package dev.redismaintenance.kubernetes.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.redismaintenance.kubernetes.scheduling.NodeReducer;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RemovalTaintsTest {
     private static Node tainted(String key, String value, String effect) {
@@ -60,6 +62,15 @@ class RemovalTaintsTest {
     void candidates_machines_that_wait_and_new_or_lost_ones_are_not_about_to_be_removed(
             String key, String value, String effect) {
         assertEquals(Optional.empty(), RemovalTaints.of(tainted(key, value, effect)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"example.com/retiring", "karpenter.sh/disrupted"})
+    void further_taints_count_beside_the_known_ones_also_on_a_cached_node(String key) {
+        Set<String> further = Set.of("example.com/retiring");
+        Node cached = NodeReducer.of(tainted(key, "soon", "PreferNoSchedule"));
+        assertEquals(Optional.of("has the taint " + key), RemovalTaints.of(cached, further));
+        assertEquals(Optional.empty(), RemovalTaints.of(tainted("example.com/retired", "", "NoSchedule"), further));
     }
 
     @Test

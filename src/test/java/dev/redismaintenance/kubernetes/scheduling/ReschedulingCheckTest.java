@@ -1,6 +1,7 @@
 package dev.redismaintenance.kubernetes.scheduling;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
@@ -78,6 +79,48 @@ class ReschedulingCheckTest {
     @Test
     void a_pod_that_requires_nothing_can_run_on_every_other_machine() {
         assertEquals(new ReschedulingVerdict(Kind.POSSIBLE, "pod cache-0 can run on worker-2, worker-3"), of(""));
+    }
+
+    private ReschedulingVerdict withNewNodes(String spec, Map<String, PersistentVolume> volumes) {
+        List<Node> cached = nodes.stream().map(NodeReducer::of).toList();
+        return new ReschedulingCheck(pod("cache-0", "worker-1", spec), cached, pods, volumes).verdictWithNewNodes();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "nodeSelector: {zone: zone-1} | true",
+                "nodeSelector: {kubernetes.io/hostname: worker-1} | false",
+                "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{" + ON_HOSTS + "}]}} | true",
+                "topologySpreadConstraints: [{whenUnsatisfiable: DoNotSchedule, maxSkew: 1, " + ON_HOSTS + "}] | true"
+            })
+    void a_new_machine_like_its_own_takes_a_pod_unless_the_pod_names_its_machine(String spec, boolean fits) {
+        nodes.set(0, node("worker-1", "taints: [{key: karpenter.sh/disrupted, effect: NoSchedule}]"));
+        pods.addAll(List.of(pod("cache-2", "worker-2", ""), pod("cache-3", "worker-3", "")));
+        pods.addAll(List.of(pod("cache-4", "worker-2", ""), pod("cache-5", "worker-3", "")));
+        assertEquals(fits, withNewNodes(spec, Map.of()).fitsNewMachine());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"zone, zone-1, true", "kubernetes.io/hostname, worker-1, false", "disks, 4, false"})
+    void a_volume_of_a_zone_follows_to_a_new_machine_and_one_of_a_machine_does_not(
+            String key, String value, boolean fits) {
+        nodes.subList(1, 3).clear();
+        PersistentVolume volume = volume(
+                "nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: %s, operator: In, values: ['%s']}]}]}}"
+                        .formatted(key, value));
+        assertEquals(fits, withNewNodes("", Map.of("data-cache-0", volume)).fitsNewMachine());
+    }
+
+    @Test
+    void an_autoscaler_shows_by_its_taints_or_labels() {
+        assertFalse(withNewNodes("", Map.of()).autoscaled());
+        nodes.set(1, node("worker-2", "taints: [{key: DeletionCandidateOfClusterAutoscaler, effect: PreferNoSchedule}]"));
+        assertTrue(withNewNodes("", Map.of()).autoscaled());
+        nodes.remove(1);
+        nodes.get(0).getMetadata().getLabels().put("karpenter.sh/nodepool", "default");
+        assertTrue(withNewNodes("", Map.of()).autoscaled());
     }
 
     @Test

@@ -29,7 +29,7 @@ public final class DenyingWebhook implements AutoCloseable {
     private final HttpsServer server;
     private final String certificate;
     private final AtomicInteger requests = new AtomicInteger();
-    private volatile int code = 400;
+    private volatile Map<String, Object> status = Map.of("code", 400, "message", MESSAGE);
     private volatile Behaviour behaviour = Behaviour.DENIES;
 
     public enum Behaviour {
@@ -84,7 +84,12 @@ public final class DenyingWebhook implements AutoCloseable {
     }
 
     public void denyWith(int statusCode) {
-        code = statusCode;
+        denyWith(Map.of("code", statusCode, "message", MESSAGE));
+    }
+
+    /** @param fields the fields of the Status that the webhook answers with */
+    public void denyWith(Map<String, Object> fields) {
+        status = fields;
         behaviour = Behaviour.DENIES;
     }
 
@@ -107,7 +112,7 @@ public final class DenyingWebhook implements AutoCloseable {
                     "allowed",
                     false,
                     "status",
-                    Map.of("code", code, "message", MESSAGE));
+                    status);
             byte[] body = Serialization.asJson(Map.of(
                             "apiVersion", "admission.k8s.io/v1", "kind", "AdmissionReview", "response", response))
                     .getBytes(StandardCharsets.UTF_8);
