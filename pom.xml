@@ -85,6 +85,11 @@
       <artifactId>vertx-web</artifactId>
     </dependency>
     <dependency>
+      <!-- encodes the certificate of the webhook, which the JDK has no API for -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
       <version>${jedis.version}</version>

@@ -38,9 +38,11 @@ public interface OperatorConfig {
     /** Further keys of taints which announce that a Node will be removed. */
     Optional<List<String>> automaticRemovalTaints();
 
-    @WithDefault("60s")
+    /** How long a pod that had to move may wait for a new Kubernetes Node. With zero, no pod is evicted unless a present Node fits it. */
+    @WithDefault("10m")
     Duration rescheduleTimeout();
 
+    /** Whether a person's maintenance deletes a pod that serves nothing if a PodDisruptionBudget refuses its eviction for 10 seconds. */
     @WithDefault("true")
     boolean deleteAfterRefusedEviction();
 
@@ -75,6 +77,10 @@ public interface OperatorConfig {
         /** How long an eviction counts that nobody repeats. */
         @WithDefault("360")
         int requestSeconds();
+
+        /** How long the webhook still answers after SIGTERM. */
+        @WithDefault("5s")
+        Duration shutdownDelay();
 
         /** The operator's own namespace, which holds the Service and the Secret. */
         Optional<String> namespace();

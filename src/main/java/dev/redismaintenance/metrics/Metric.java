@@ -35,6 +35,9 @@ public enum Metric {
     GATE_REFUSALS("redis_maintenance_gate_refusals_total", Type.COUNTER, Unit.NONE, "How often a safety check started to fail.", GATE),
     FAILOVERS("redis_maintenance_failovers_total", Type.COUNTER, Unit.NONE, "Failovers that the operator requested: Promoted if the replica took over, NotPromoted if it did not and the failover was requested again.", OUTCOME),
     TURNS("redis_maintenance_turns_total", Type.COUNTER, Unit.NONE, "How often the operator read a cluster, by its decision: Act, Wait, Refuse, Planned or Done.", OUTCOME, REASON),
+    WEBHOOK_ANSWERS("redis_maintenance_webhook_answers_total", Type.COUNTER, Unit.NONE,
+            "Answers of the webhook: Allowed, Refused (the pod has to stay for now), Unauthorized (no valid token), Malformed, or Failed "
+                    + "(an internal error or overload). Absent without the webhook.", OUTCOME),
     RECONCILIATIONS("redis_maintenance_reconciliations_total", Type.COUNTER, Unit.NONE, "Reconciliations: Succeeded, or Failed (the API server did not answer, or an internal error) and repeated.", OUTCOME);
 
     /** How Prometheus reads it. */

@@ -9,5 +9,13 @@ public enum Outcome {
     /** The replica took over. */
     Promoted,
     /** The replica did not take over, and the failover was requested again. */
-    NotPromoted
+    NotPromoted,
+    /** The webhook let the pod go. */
+    Allowed,
+    /** The webhook answered that the pod has to stay for now. */
+    Refused,
+    /** The caller of the webhook showed no valid token. */
+    Unauthorized,
+    /** The request to the webhook was no AdmissionReview, or too large. */
+    Malformed
 }

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -131,6 +132,13 @@ public final class OperatorMetrics implements LoopListener {
     /** Of slots that have arrived. */
     public void moved(long bytes) {
         counter(Metric.MOVED_BYTES).increment(bytes);
+    }
+
+    /** Shows the answers of the webhook from now on, and returns what counts one. */
+    public Consumer<Outcome> webhookAnswers() {
+        List.of(Outcome.Allowed, Outcome.Refused, Outcome.Unauthorized, Outcome.Malformed, Outcome.Failed)
+                .forEach(o -> counter(Metric.WEBHOOK_ANSWERS, o.name()));
+        return outcome -> counter(Metric.WEBHOOK_ANSWERS, outcome.name()).increment();
     }
 
     void reconciled(Outcome outcome) {

@@ -1,0 +1,106 @@
+package dev.redismaintenance.webhook;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.redismaintenance.operator.drains.Disruption;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The fields of an AdmissionReview that the webhook needs. The review of a deletion holds the whole pod, so the rest is skipped unread.
+ *
+ * @param fields the values by their JSON pointers
+ */
+record AdmissionRequest(Map<String, String> fields) {
+    static final String API_VERSION = "admission.k8s.io/v1";
+
+    private static final String STATEFULSET_CONTROLLER = "system:serviceaccount:kube-system:statefulset-controller";
+    private static final JsonFactory JSON = new JsonFactory();
+    private static final String VERSION = "/apiVersion";
+    private static final String UID = "/request/uid";
+    private static final String GROUP = "/request/resource/group";
+    private static final String RESOURCE = "/request/resource/resource";
+    private static final String SUBRESOURCE = "/request/subResource";
+    private static final String OPERATION = "/request/operation";
+    private static final String NAMESPACE = "/request/namespace";
+    private static final String NAME = "/request/name";
+    private static final String USER = "/request/userInfo/username";
+    private static final String DRY_RUN = "/request/dryRun";
+    /** {@code kubectl drain --dry-run=server} sets only this one. */
+    private static final String EVICTION_DRY_RUN = "/request/object/deleteOptions/dryRun/0";
+
+    private static final String EVICTED_UID = "/request/object/deleteOptions/preconditions/uid";
+    private static final String DELETED_UID = "/request/oldObject/metadata/uid";
+    private static final Set<String> NEEDED = Set.of(
+            VERSION, UID, GROUP, RESOURCE, SUBRESOURCE, OPERATION, NAMESPACE, NAME, USER, DRY_RUN, EVICTION_DRY_RUN, EVICTED_UID,
+            DELETED_UID);
+
+    /** @throws IOException if the body is no AdmissionReview of version 1 */
+    static AdmissionRequest parse(byte[] body) throws IOException {
+        Map<String, String> fields = new HashMap<>();
+        try (JsonParser parser = JSON.createParser(body)) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token.isStructStart() && NEEDED.stream().noneMatch(below(pointer(parser)))) {
+                    parser.skipChildren();
+                } else if (token.isScalarValue() && token != JsonToken.VALUE_NULL && NEEDED.contains(pointer(parser))) {
+                    fields.put(pointer(parser), parser.getText());
+                }
+            }
+        }
+        AdmissionRequest request = new AdmissionRequest(Map.copyOf(fields));
+        if (!request.text(VERSION).equals(API_VERSION) || request.uid().isEmpty()) {
+            throw new IOException("apiVersion or request.uid is wrong or missing");
+        }
+        return request;
+    }
+
+    private static String pointer(JsonParser parser) {
+        return parser.getParsingContext().pathAsPointer().toString();
+    }
+
+    private static Predicate<String> below(String pointer) {
+        String prefix = pointer + "/";
+        return needed -> needed.startsWith(prefix);
+    }
+
+    String uid() {
+        return text(UID);
+    }
+
+    /**
+     * Returns the disruption, or empty for a request that is never held. The configuration has the same exemptions; they are repeated
+     * here, so that a changed configuration cannot hold people, kubelets or the operator's own pods.
+     */
+    Optional<Disruption> disruption(String ownNamespace) {
+        boolean pod = text(GROUP).isEmpty() && text(RESOURCE).equals("pods") && !text(NAME).isEmpty();
+        if (!pod || text(NAMESPACE).equals(ownNamespace) || text(NAMESPACE).equals("kube-system")) {
+            return Optional.empty();
+        }
+        if (is("CREATE", "eviction")) {
+            return Optional.of(of(Disruption.Kind.EVICTION, EVICTED_UID));
+        }
+        if (is("DELETE", "") && text(USER).equals(STATEFULSET_CONTROLLER)) {
+            return Optional.of(of(Disruption.Kind.CONTROLLER_DELETION, DELETED_UID));
+        }
+        return Optional.empty();
+    }
+
+    private boolean is(String operation, String subresource) {
+        return text(OPERATION).equals(operation) && text(SUBRESOURCE).equals(subresource);
+    }
+
+    private Disruption of(Disruption.Kind kind, String uidField) {
+        boolean dryRun = text(DRY_RUN).equals("true") || fields.containsKey(EVICTION_DRY_RUN);
+        Optional<String> podUid = Optional.of(text(uidField)).filter(value -> !value.isEmpty());
+        return new Disruption(text(NAMESPACE), text(NAME), podUid, kind, dryRun);
+    }
+
+    private String text(String pointer) {
+        return fields.getOrDefault(pointer, "");
+    }
+}

@@ -1,0 +1,70 @@
+package dev.redismaintenance.webhook;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.SecureRandom;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Date;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+
+/**
+ * Issues self-signed certificates. The API server trusts the certificate itself, so there is no authority whose key would need care.
+ * Bouncy Castle only encodes, and only the pod that issues loads it.
+ */
+final class CertificateIssuer {
+    /** The clock of an API server may be behind. */
+    private static final Duration BACKDATED = Duration.ofHours(1);
+
+    private static final int SERIAL_BITS = 127;
+    private static final int PEM_LINE = 64;
+
+    private CertificateIssuer() {}
+
+    static ServerCertificate issue(String dnsName, Instant now, Duration lifetime) {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            KeyPair pair = generator.generateKeyPair();
+            BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(0);
+            // A common name has at most 64 characters, which the DNS name can exceed.
+            X500Name name = new X500Name("CN=redis-maintenance-" + serial.toString(16));
+            Date from = Date.from(now.minus(BACKDATED));
+            byte[] certificate = new JcaX509v3CertificateBuilder(
+                            name, serial, from, Date.from(now.plus(lifetime)), name, pair.getPublic())
+                    .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+                    .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+                    .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
+                    .addExtension(
+                            Extension.subjectAlternativeName, false, new GeneralNames(new GeneralName(GeneralName.dNSName, dnsName)))
+                    .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()))
+                    .getEncoded();
+            return ServerCertificate.parse(
+                    pem("CERTIFICATE", certificate), pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
+        } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
+            throw new IllegalStateException("no certificate can be issued for " + dnsName, e);
+        }
+    }
+
+    private static String pem(String label, byte[] content) {
+        String lines = Base64.getMimeEncoder(PEM_LINE, "\n".getBytes(StandardCharsets.US_ASCII))
+                .encodeToString(content);
+        return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
+    }
+}

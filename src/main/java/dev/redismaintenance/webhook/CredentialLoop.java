@@ -1,0 +1,113 @@
+package dev.redismaintenance.webhook;
+
+import dev.redismaintenance.webhook.CredentialPlanner.Issue;
+import dev.redismaintenance.webhook.CredentialPlanner.Register;
+import dev.redismaintenance.webhook.CredentialPlanner.Step;
+import dev.redismaintenance.webhook.CredentialPlanner.Store;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the Secret, the configuration and this pod's server in agreement. Every operator pod runs one, and none of them leads. */
+final class CredentialLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(CredentialLoop.class);
+    /** A repair takes three writes. More in a row mean that someone else writes too, so the rest waits for the next run. */
+    private static final int MAX_WRITES = 6;
+
+    private final WebhookSettings settings;
+    private final WebhookObjects objects;
+    private final Server server;
+    private final Clock clock;
+    private final CredentialPlanner planner;
+    private final Optional<MountedCertificate> mounted;
+    private Credentials served = Credentials.NONE;
+
+    /** The part of the HTTPS server that the loop controls. */
+    interface Server {
+        void accept(Credentials credentials);
+
+        void present(ServerCertificate certificate) throws WebhookProblem;
+    }
+
+    CredentialLoop(WebhookSettings settings, WebhookObjects objects, Server server, Clock clock) {
+        this.settings = settings;
+        this.objects = objects;
+        this.server = server;
+        this.clock = clock;
+        this.planner = new CredentialPlanner(settings);
+        this.mounted = settings.certificate().map(folder -> new MountedCertificate(folder, settings.dnsName()));
+    }
+
+    /** Returns whether the API server can call this pod now. It is false while others keep changing the objects. */
+    boolean run() throws WebhookProblem {
+        for (int writes = 0; writes < MAX_WRITES; writes++) {
+            // The configuration is read first. So a write from an outdated Secret conflicts with the write from the newer one.
+            List<Registration> registered = objects.registrations();
+            Credentials stored = read(registered);
+            Instant now = clock.instant();
+            if (planner.usable(stored.current(), now)) {
+                serve(stored);
+            }
+            Optional<Step> step = planner.next(stored, served, registered, now);
+            if (step.isEmpty()) {
+                serveMounted(registered, now);
+                return true;
+            }
+            take(step.get(), now);
+        }
+        return false;
+    }
+
+    /** Without the Secret, the token is still replaced from memory, because it would expire otherwise. */
+    private Credentials read(List<Registration> registered) throws WebhookProblem {
+        try {
+            return objects.credentials();
+        } catch (WebhookProblem problem) {
+            Instant now = clock.instant();
+            // Other pods may have moved on to credentials that this one cannot read, and their token must stay.
+            boolean own = registered.stream()
+                    .allMatch(entry -> served.accepts(entry.path(), now, settings.timing().tokenPeriod()));
+            if (own && !served.renewing() && planner.register(served, registered, now).orElse(null) instanceof Register step) {
+                objects.register(new Register(Optional.empty(), step.path()));
+            }
+            throw problem;
+        }
+    }
+
+    private void serve(Credentials stored) throws WebhookProblem {
+        served = stored;
+        server.accept(stored);
+        if (settings.issuesCertificate()) {
+            server.present(stored.current().flatMap(Credential::certificate).orElseThrow());
+        }
+    }
+
+    private void serveMounted(List<Registration> registered, Instant now) throws WebhookProblem {
+        if (mounted.isEmpty()) {
+            return;
+        }
+        server.present(mounted.get().read(now));
+        if (registered.stream().anyMatch(entry -> entry.bundle().isEmpty())) {
+            throw new WebhookProblem("The ValidatingWebhookConfiguration " + settings.configuration()
+                    + " has no caBundle. Check that the cainjector of cert-manager runs.");
+        }
+    }
+
+    private void take(Step step, Instant now) throws WebhookProblem {
+        if (step instanceof Issue issue) {
+            Optional<ServerCertificate> certificate = settings.issuesCertificate()
+                    ? Optional.of(CertificateIssuer.issue(settings.dnsName(), now, settings.timing().lifetime()))
+                    : Optional.empty();
+            if (objects.store(issue.with(new Credential(TokenKey.random(), certificate)))) {
+                LOG.info("the webhook has new keys in the Secret {}/{}", settings.namespace(), settings.secret());
+            }
+        } else if (step instanceof Store store) {
+            objects.store(store.credentials());
+        } else if (step instanceof Register register) {
+            objects.register(register);
+        }
+    }
+}

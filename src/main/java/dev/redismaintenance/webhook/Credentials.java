@@ -1,0 +1,59 @@
+package dev.redismaintenance.webhook;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The content of the Secret. The pods serve the current credential. The next and the previous one exist only during a renewal, and are
+ * trusted too.
+ *
+ * @param registeredAt when a pod first saw that the configuration agrees with this stage of a renewal
+ */
+record Credentials(
+        Optional<Credential> current,
+        Optional<Credential> next,
+        Optional<Credential> previous,
+        Optional<Instant> registeredAt) {
+    static final Credentials NONE = new Credentials(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    static Credentials of(Credential current) {
+        return new Credentials(Optional.of(current), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    Credentials withNext(Credential issued) {
+        return new Credentials(current, Optional.of(issued), previous, Optional.empty());
+    }
+
+    Credentials promoted() {
+        return new Credentials(next, Optional.empty(), current, Optional.empty());
+    }
+
+    Credentials registered(Instant now) {
+        return new Credentials(current, next, previous, Optional.of(now));
+    }
+
+    boolean renewing() {
+        return next.isPresent() || previous.isPresent();
+    }
+
+    /** Returns the certificates that the API server has to trust. */
+    String bundle() {
+        return all().stream()
+                .flatMap(credential -> credential.certificate().stream())
+                .map(ServerCertificate::pem)
+                .collect(Collectors.joining());
+    }
+
+    boolean accepts(String path, Instant now, Duration tokenPeriod) {
+        return all().stream().anyMatch(credential -> credential.tokenKey().accepts(path, now, tokenPeriod));
+    }
+
+    /** The order is by age, so that a promotion does not change the bundle. */
+    private List<Credential> all() {
+        return Stream.of(previous, current, next).flatMap(Optional::stream).toList();
+    }
+}

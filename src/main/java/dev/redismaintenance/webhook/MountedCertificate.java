@@ -1,0 +1,44 @@
+package dev.redismaintenance.webhook;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Reads the certificate from a mounted Secret of the type {@code kubernetes.io/tls}. One thread uses an instance. */
+final class MountedCertificate {
+    private final Path folder;
+    private final String dnsName;
+    private Optional<ServerCertificate> last = Optional.empty();
+
+    MountedCertificate(Path folder, String dnsName) {
+        this.folder = folder;
+        this.dnsName = dnsName;
+    }
+
+    ServerCertificate read(Instant now) throws WebhookProblem {
+        try {
+            String pem = Files.readString(folder.resolve("tls.crt"));
+            String key = Files.readString(folder.resolve("tls.key"));
+            if (last.filter(known -> known.pem().equals(pem) && known.keyPem().equals(key)).isEmpty()) {
+                last = Optional.of(ServerCertificate.parse(pem, key));
+            }
+        } catch (IOException e) {
+            throw problem(e.toString());
+        } catch (GeneralSecurityException e) {
+            throw problem(e.getMessage());
+        }
+        Optional<String> defect = last.orElseThrow().defect(dnsName, now);
+        if (defect.isPresent()) {
+            throw problem(defect.get());
+        }
+        return last.orElseThrow();
+    }
+
+    private WebhookProblem problem(String cause) {
+        return new WebhookProblem(
+                "The certificate in " + folder + " cannot be used: " + cause + ". Check the Certificate of cert-manager.");
+    }
+}

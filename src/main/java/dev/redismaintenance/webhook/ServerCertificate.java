@@ -1,0 +1,93 @@
+package dev.redismaintenance.webhook;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.PemKeyCertOptions;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.X509KeyManager;
+
+/**
+ * A certificate with its private key.
+ *
+ * @param pem    the certificate, followed by its chain
+ * @param keyPem the private key
+ */
+record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instant notBefore, Instant notAfter) {
+    /** The tag of a dNSName in a GeneralName (RFC 5280, section 4.2.1.6). */
+    private static final Integer DNS_NAME = 2;
+
+    /** Reads an RSA or EC key in any of the encodings that cert-manager writes, and checks that it belongs to the certificate. */
+    static ServerCertificate parse(String pem, String keyPem) throws GeneralSecurityException {
+        X509KeyManager keys = keyManager(options(pem, keyPem));
+        String alias = Stream.of("EC", "RSA")
+                .flatMap(type -> Stream.ofNullable(keys.chooseServerAlias(type, null, null)))
+                .findFirst()
+                .orElseThrow(() -> new GeneralSecurityException("the key is neither an RSA nor an EC key"));
+        X509Certificate certificate = keys.getCertificateChain(alias)[0];
+        requirePair(certificate, keys.getPrivateKey(alias));
+        Collection<List<?>> names = Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
+        return new ServerCertificate(
+                pem,
+                keyPem,
+                names.stream()
+                        .filter(name -> DNS_NAME.equals(name.get(0)))
+                        .map(name -> name.get(1).toString())
+                        .collect(Collectors.toUnmodifiableSet()),
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant());
+    }
+
+    private static X509KeyManager keyManager(PemKeyCertOptions options) throws GeneralSecurityException {
+        try {
+            // Vert.x needs an instance only to read files.
+            return (X509KeyManager) options.getKeyManagerFactory(null).getKeyManagers()[0];
+        } catch (Exception e) {
+            throw new GeneralSecurityException("the certificate or its key is not valid PEM", e);
+        }
+    }
+
+    private static void requirePair(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
+        Signature signature = Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
+        signature.initSign(key);
+        byte[] signed = signature.sign();
+        signature.initVerify(certificate.getPublicKey());
+        if (!signature.verify(signed)) {
+            throw new GeneralSecurityException("the key belongs to another certificate");
+        }
+    }
+
+    /** Returns why the API server would reject this certificate, even if it trusts the issuer. */
+    Optional<String> defect(String dnsName, Instant now) {
+        if (!dnsNames.contains(dnsName)) {
+            return Optional.of("it lacks the DNS name " + dnsName);
+        }
+        if (now.isBefore(notBefore) || now.isAfter(notAfter)) {
+            return Optional.of("it is valid only from " + notBefore + " to " + notAfter);
+        }
+        return Optional.empty();
+    }
+
+    PemKeyCertOptions options() {
+        return options(pem, keyPem);
+    }
+
+    private static PemKeyCertOptions options(String pem, String keyPem) {
+        return new PemKeyCertOptions().setCertValue(Buffer.buffer(pem)).setKeyValue(Buffer.buffer(keyPem));
+    }
+
+    /** Leaves out the key. */
+    @Override
+    public String toString() {
+        return "a certificate that is valid until " + notAfter;
+    }
+}

@@ -1,0 +1,190 @@
+package dev.redismaintenance.webhook;
+
+import dev.redismaintenance.metrics.Outcome;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.SSLOptions;
+import java.net.HttpURLConnection;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the webhook over HTTPS. It listens once it has a certificate, and reads a body only after the token was shown. */
+final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
+    /** The API server accepts objects of up to 3 MiB, and the review of a deletion holds one pod. */
+    static final int MAX_BODY_BYTES = 4 * 1024 * 1024;
+
+    private static final Logger LOG = LoggerFactory.getLogger(WebhookServer.class);
+    private static final int MAX_BUFFERED_BYTES = 2 * MAX_BODY_BYTES;
+    private static final long BODY_TIMEOUT_MILLIS = 10_000;
+    /** The API server closes an idle connection after 90 s. Closing it first could meet a request that is under way. */
+    private static final int IDLE_SECONDS = 120;
+
+    private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
+
+    private final WebhookSettings settings;
+    private final Reviewer reviewer;
+    private final Consumer<Outcome> answered;
+    private final Clock clock;
+    /** The event loop is not that of Quarkus, where an answer would wait behind the lists and watches of the Kubernetes client. */
+    private final Vertx vertx = Vertx.vertx(new VertxOptions()
+            .setEventLoopPoolSize(1)
+            .setWorkerPoolSize(1)
+            .setInternalBlockingPoolSize(1)
+            .setUseDaemonThread(true)
+            .setFileSystemOptions(
+                    new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false)));
+
+    private final Connections connections = new Connections(vertx);
+    private volatile Credentials credentials = Credentials.NONE;
+    private volatile Optional<HttpServer> server = Optional.empty();
+    private volatile boolean leaving;
+    private Optional<ServerCertificate> presented = Optional.empty();
+    private Instant nextWarning = Instant.MIN;
+    private int bufferedBytes;
+
+    WebhookServer(WebhookSettings settings, Reviewer reviewer, Consumer<Outcome> answered, Clock clock) {
+        this.settings = settings;
+        this.reviewer = reviewer;
+        this.answered = answered;
+        this.clock = clock;
+    }
+
+    @Override
+    public void accept(Credentials accepted) {
+        credentials = accepted;
+    }
+
+    /** Open connections stay open when the certificate changes. */
+    @Override
+    public void present(ServerCertificate certificate) throws WebhookProblem {
+        if (presented.equals(Optional.of(certificate))) {
+            return;
+        }
+        try {
+            if (server.isPresent()) {
+                await(server.get().updateSSLOptions(new SSLOptions().setKeyCertOptions(certificate.options()), true));
+            } else {
+                server = Optional.of(await(listen(certificate)));
+            }
+        } catch (CompletionException e) {
+            throw new WebhookProblem("The webhook cannot serve at %s:%d: %s. Check its host and port."
+                    .formatted(settings.host(), settings.port(), e.getCause()));
+        }
+        presented = Optional.of(certificate);
+        LOG.info("the webhook is served at port {} with {}", port(), certificate);
+    }
+
+    private Future<HttpServer> listen(ServerCertificate certificate) {
+        HttpServerOptions options = new HttpServerOptions()
+                .setHost(settings.host())
+                .setPort(settings.port())
+                .setSsl(true)
+                .setKeyCertOptions(certificate.options())
+                .setIdleTimeout(IDLE_SECONDS);
+        return vertx.createHttpServer(options)
+                .connectionHandler(connections::opened)
+                .exceptionHandler(e -> warn("a connection to the webhook failed before its first request: "
+                        + e.getClass().getSimpleName() + ". If it came from the API server, check the caBundle"))
+                .requestHandler(this::receive)
+                .listen();
+    }
+
+    int port() {
+        return server.orElseThrow().actualPort();
+    }
+
+    private void receive(HttpServerRequest request) {
+        String path = Optional.ofNullable(request.path()).orElse("");
+        if (!credentials.accepts(path, clock.instant(), settings.timing().tokenPeriod())) {
+            // The path is left out, because it may be a token that another pod accepts.
+            warn("the webhook refused a request without a valid token from " + request.remoteAddress());
+            String message = "Only the API server may call this webhook. The path holds no valid token.";
+            send(request, Answer.error(Outcome.Unauthorized, HttpURLConnection.HTTP_FORBIDDEN, message), false);
+        } else if (!request.method().equals(HttpMethod.POST)) {
+            send(request, Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_METHOD, "The method must be POST."), false);
+        } else {
+            read(request, connections.keep(request.connection()));
+        }
+    }
+
+    private void read(HttpServerRequest request, boolean keepOpen) {
+        Buffer body = Buffer.buffer();
+        long deadline = vertx.setTimer(BODY_TIMEOUT_MILLIS, timer -> request.connection().close());
+        request.handler(chunk -> append(request, body, chunk));
+        request.end().onComplete(received -> {
+            vertx.cancelTimer(deadline);
+            bufferedBytes -= body.length();
+            if (received.succeeded() && !request.response().ended()) {
+                send(request, reviewer.answer(body.getBytes()), keepOpen && !leaving);
+            }
+        });
+    }
+
+    private void append(HttpServerRequest request, Buffer body, Buffer chunk) {
+        if (request.response().ended()) {
+            return;
+        }
+        if (body.length() + chunk.length() > MAX_BODY_BYTES) {
+            String message = "A request has at most " + MAX_BODY_BYTES + " bytes.";
+            send(request, Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_ENTITY_TOO_LARGE, message), false);
+        } else if (bufferedBytes + chunk.length() > MAX_BUFFERED_BYTES) {
+            String message = "The webhook receives too many large requests at a time. Try again.";
+            send(request, Answer.error(Outcome.Failed, HttpURLConnection.HTTP_UNAVAILABLE, message), false);
+        } else {
+            bufferedBytes += chunk.length();
+            body.appendBuffer(chunk);
+        }
+    }
+
+    private void send(HttpServerRequest request, Answer answer, boolean keepOpen) {
+        answered.accept(answer.outcome());
+        request.response().setStatusCode(answer.status()).putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
+        if (keepOpen) {
+            request.response().end(answer.json());
+            return;
+        }
+        // Closing with unread data resets the connection, which can discard the answer. The timers bound the wait for the rest.
+        Future<Void> received = request.isEnded() ? Future.succeededFuture() : request.end();
+        Future<Void> sent = request.response()
+                .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE)
+                .end(answer.json());
+        Future.join(received, sent).onComplete(done -> request.connection().close());
+    }
+
+    /** Strangers can cause these warnings, so they must not fill the log. */
+    private void warn(String text) {
+        Instant now = clock.instant();
+        if (now.isAfter(nextWarning)) {
+            nextWarning = now.plus(WARNING_PAUSE);
+            LOG.warn("{} (such warnings appear at most once a minute)", text);
+        }
+    }
+
+    /** Ends each connection after its next answer, so that the API server connects anew and reaches another pod. */
+    void leave() {
+        leaving = true;
+    }
+
+    private static <T> T await(Future<T> future) {
+        return future.toCompletionStage().toCompletableFuture().join();
+    }
+
+    @Override
+    public void close() {
+        await(vertx.close());
+    }
+}

@@ -1,0 +1,42 @@
+package dev.redismaintenance.webhook;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The objects of the webhook, and the address of its server.
+ *
+ * @param namespace   the operator's own, which holds the Service and the Secret
+ * @param certificate the folder with {@code tls.crt} and {@code tls.key}; without it, the operator issues its own certificate
+ */
+public record WebhookSettings(
+        String namespace,
+        String configuration,
+        String service,
+        String secret,
+        Optional<Path> certificate,
+        String host,
+        int port,
+        Timing timing) {
+
+    /**
+     * @param poll        the pause between two reads of the Secret and the configuration
+     * @param settle      how long each stage of a renewal lasts, so that every operator pod and API server learns of it
+     * @param tokenPeriod how often the token is replaced
+     * @param lifetime    how long a certificate is valid
+     */
+    public record Timing(Duration poll, Duration settle, Duration tokenPeriod, Duration lifetime) {
+        public static final Timing DEFAULT =
+                new Timing(Duration.ofSeconds(2), Duration.ofMinutes(1), Duration.ofMinutes(10), Duration.ofDays(365));
+    }
+
+    /** Returns the name that the API server expects in the certificate. */
+    String dnsName() {
+        return service + "." + namespace + ".svc";
+    }
+
+    boolean issuesCertificate() {
+        return certificate.isEmpty();
+    }
+}
