@@ -1,0 +1,50 @@
+package dev.redismaintenance.webhook;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetSocket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Stands in for kube-proxy on loopback: each new connection goes to the next endpoint, and an open one stays where it is. */
+final class ServiceProxy implements AutoCloseable {
+    static final String HOST = "127.0.0.1";
+
+    final List<Integer> endpoints = new CopyOnWriteArrayList<>();
+
+    private final Vertx vertx = Vertx.vertx();
+    private final NetClient client = vertx.createNetClient();
+    private final AtomicInteger turn = new AtomicInteger();
+    private final NetServer server = vertx.createNetServer()
+            .connectHandler(this::forward)
+            .listen(0, HOST)
+            .toCompletionStage()
+            .toCompletableFuture()
+            .join();
+
+    int port() {
+        return server.actualPort();
+    }
+
+    private void forward(NetSocket caller) {
+        List<Integer> ports = List.copyOf(endpoints);
+        if (ports.isEmpty()) {
+            caller.close();
+            return;
+        }
+        caller.pause();
+        client.connect(ports.get(turn.getAndIncrement() % ports.size()), HOST)
+                .onFailure(refused -> caller.close())
+                .onSuccess(endpoint -> {
+                    caller.pipeTo(endpoint);
+                    endpoint.pipeTo(caller);
+                });
+    }
+
+    @Override
+    public void close() {
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+}
