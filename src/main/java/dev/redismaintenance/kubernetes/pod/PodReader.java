@@ -68,7 +68,7 @@ public final class PodReader {
                 controller(pod), ListeningReader.read(pod.getSpec().getContainers()),
                 Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), started(pod), Optional.empty(), label(pod, INSTANCE),
                 server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()),
-                "true".equals(orEmpty(pod.getMetadata().getAnnotations()).get(IGNORE)));
+                "true".equals(orEmpty(pod.getMetadata().getAnnotations()).get(IGNORE)), PasswordReader.read(pod.getSpec()));
     }
 
     public static Optional<Reach.Controller> controller(Pod pod) {
