@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.plan.machine.EvictionSettings;
+import java.time.Duration;
 
 /**
  * What whoever runs the operator has decided for all maintenances.
@@ -12,5 +13,10 @@ import dev.redismaintenance.plan.machine.EvictionSettings;
 public record OperatorSettings(boolean overrideGates, boolean healRestartedClusters, int snapshotsKept, EvictionSettings evictions) {
     public OperatorSettings(boolean overrideGates, boolean healRestartedClusters, int snapshotsKept) {
         this(overrideGates, healRestartedClusters, snapshotsKept, EvictionSettings.DEFAULT);
+    }
+
+    public OperatorSettings(boolean overrideGates, boolean healRestartedClusters, int snapshotsKept, Duration rescheduleTimeout,
+            boolean deleteAfterRefusal) {
+        this(overrideGates, healRestartedClusters, snapshotsKept, new EvictionSettings(rescheduleTimeout, deleteAfterRefusal));
     }
 }
