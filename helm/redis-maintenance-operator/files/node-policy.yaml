@@ -7,9 +7,13 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    # Argo CD reports a difference unless the defaults of the API server are written out here.
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       # the target cannot be changed later
-      - { apiGroups: [redis-maintenance.dev], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: [nodemaintenances] }
+      - { apiGroups: [redis-maintenance.dev], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: [nodemaintenances], scope: "*" }
   variables:
     - { name: acts, expression: "(!has(object.spec.mode) || !(object.spec.mode in ['Off', 'Leave'])) && (!has(object.spec.dryRun) || !object.spec.dryRun)" }
     - name: acted

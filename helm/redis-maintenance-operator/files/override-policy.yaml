@@ -7,8 +7,12 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    # Argo CD reports a difference unless the defaults of the API server are written out here.
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
-      - { apiGroups: [redis-maintenance.dev], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: [nodemaintenances] }
+      - { apiGroups: [redis-maintenance.dev], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: [nodemaintenances], scope: "*" }
   variables:
     - { name: wanted, expression: "has(object.spec.overrideGates) ? object.spec.overrideGates : []" }
     - { name: had, expression: "oldObject != null && has(oldObject.spec.overrideGates) ? oldObject.spec.overrideGates : []" }

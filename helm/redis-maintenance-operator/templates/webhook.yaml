@@ -29,6 +29,7 @@ webhooks:
     failurePolicy: {{ $webhook.failurePolicy }}
     timeoutSeconds: {{ $webhook.timeoutSeconds | int }}
     matchPolicy: Equivalent
+    objectSelector: {}
     # The operator writes caBundle and service.path. An upgrade keeps them as long as they are not set here.
     clientConfig:
       service: { name: {{ include "rmo.webhook" . }}, namespace: {{ .Release.Namespace | quote }}, port: 443 }

@@ -6,10 +6,15 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    # Argo CD reports a difference unless the defaults of the API server are written out here.
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - apiGroups: [admissionregistration.k8s.io]
         apiVersions: ["*"]
         operations: [UPDATE]
+        scope: "*"
         resources: [validatingwebhookconfigurations]
         resourceNames: [redis-maintenance-operator-webhook]
   matchConditions:
@@ -20,7 +25,8 @@ spec:
     - { name: old, expression: "dyn(oldObject).webhooks[0]" }
   validations:
     - expression: >-
-        has(object.webhooks) && size(object.webhooks) == 1 && size(oldObject.webhooks) == 1 && [
+        has(object.webhooks) && size(object.webhooks) == 1 && size(oldObject.webhooks) == 1
+        && has(variables.new.clientConfig.service) && [
         [dyn(object).metadata, dyn(oldObject).metadata, dyn(['managedFields', 'generation', 'resourceVersion'])],
         [variables.new, variables.old, dyn(['clientConfig'])],
         [variables.new.clientConfig, variables.old.clientConfig, dyn(['caBundle', 'service'])],

@@ -30,6 +30,7 @@ webhooks:
     failurePolicy: Ignore
     timeoutSeconds: 3
     matchPolicy: Equivalent
+    objectSelector: {}
     # The operator writes caBundle and service.path. An upgrade keeps them as long as they are not set here.
     clientConfig:
       service: { name: redis-maintenance-operator-webhook, namespace: redis-maintenance, port: 443 }

@@ -25,6 +25,7 @@ final class CrdFinish implements CRDPostProcessor {
     public HasMetadata process(HasMetadata crd, String crdVersion) {
         CustomResourceDefinitionVersion version = ((CustomResourceDefinition) crd).getSpec().getVersions().get(0);
         columnsAsDeclared(version);
+        withoutDefaultPriority(version);
         JSONSchemaProps schema = version.getSchema().getOpenAPIV3Schema();
         schema.setDescription(NodeMaintenance.DESCRIPTION);
         Map<String, JSONSchemaProps> spec = schema.getProperties().get("spec").getProperties();
@@ -42,6 +43,11 @@ final class CrdFinish implements CRDPostProcessor {
     /** The generator sorts them by path, which would print the age first. */
     private static void columnsAsDeclared(CustomResourceDefinitionVersion version) {
         version.getAdditionalPrinterColumns().sort(Comparator.comparingInt((CustomResourceColumnDefinition column) -> COLUMNS.indexOf(column.getName())));
+    }
+
+    /** The API server drops a priority of 0, and Argo CD would report that as a difference for good. */
+    private static void withoutDefaultPriority(CustomResourceDefinitionVersion version) {
+        version.getAdditionalPrinterColumns().stream().filter(column -> column.getPriority() == 0).forEach(column -> column.setPriority(null));
     }
 
     /** Several writers may own single items, and order does not count. */
