@@ -107,7 +107,8 @@ final class OperatorBeans {
         String process = Optional.ofNullable(System.getenv("HOSTNAME")).orElse("operator");
         return new MaintenanceLoop(kubernetes, new JedisServers(), new CountedSlotWork(new JedisSlotWork(), metrics::moved), questions(),
                 labour(), metrics, Clock.systemUTC(), Pace.DEFAULT.withOverdue(config.overdueAfter()),
-                new OperatorSettings(config.overrideGates(), config.healRestartedClusters(), config.snapshotsKept()),
+                new OperatorSettings(config.overrideGates(), config.healRestartedClusters(), config.snapshotsKept(),
+                        config.rescheduleTimeout(), config.deleteAfterRefusedEviction()),
                 NamespaceLease.Candidate.named(process, config.leaseDuration(), System::nanoTime));
     }
 
@@ -135,8 +136,12 @@ final class OperatorBeans {
             DrainSettings settings = new DrainSettings(config.automaticTriggers(), Duration.ofSeconds(config.automaticCordonSeconds()),
                     Optional.of(config.webhook()).filter(OperatorConfig.Webhook::enabled).map(OperatorBeans::webhookSettings));
             DrainLoop drains = new DrainLoop(kubernetes, loop.memory(), settings, Clock.systemUTC());
-            new AutomaticDrains(new DrainSource(informers), drains, loop.memory(), metrics::drainsWait).start(timer);
+            new AutomaticDrains(drainSource(informers, config), drains, loop.memory(), metrics::drainsWait).start(timer);
         }
+    }
+
+    private static DrainSource drainSource(Informers informers, OperatorConfig config) {
+        return new DrainSource(informers, Set.copyOf(config.automaticRemovalTaints().orElse(List.of())));
     }
 
     private static DrainSettings.Webhook webhookSettings(OperatorConfig.Webhook webhook) {
@@ -146,8 +151,8 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    DisruptionPolicy disruptionPolicy(Kubernetes kubernetes, Informers informers, MaintenanceLoop loop) {
-        return new PodProtection(new DrainSource(informers), kubernetes, loop.memory(),
+    DisruptionPolicy disruptionPolicy(Kubernetes kubernetes, Informers informers, MaintenanceLoop loop, OperatorConfig config) {
+        return new PodProtection(drainSource(informers, config), kubernetes, loop.memory(),
                 Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), Clock.systemUTC());
     }
 

@@ -18,7 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads the input of automatic maintenance from the informers alone: the opt-in annotations and the Kubernetes Nodes. */
-public record DrainSource(Informers informers) implements ProtectedPods {
+public record DrainSource(Informers informers, Set<String> removalTaints) implements ProtectedPods {
+    public DrainSource(Informers informers) {
+        this(informers, Set.of());
+    }
+
     /** Returns the pods that have the annotation, by namespace. */
     public Map<String, Set<String>> askingPods() {
         return informers.askingPods();
@@ -56,7 +60,7 @@ public record DrainSource(Informers informers) implements ProtectedPods {
 
     @Override
     public boolean isLeaving(String kubernetesNode) {
-        return informers.node(kubernetesNode).map(DrainSource::machine).filter(m -> m.cordoned() || m.removal().isPresent()).isPresent();
+        return informers.node(kubernetesNode).map(this::machine).filter(m -> m.cordoned() || m.removal().isPresent()).isPresent();
     }
 
     private Optional<StatefulSetFacts> statefulSet(String namespace, PodFacts pod) {
@@ -78,17 +82,17 @@ public record DrainSource(Informers informers) implements ProtectedPods {
     public Optional<List<Machine>> machines() {
         return informers
                 .nodes()
-                .map(nodes -> nodes.stream().map(DrainSource::machine).toList());
+                .map(nodes -> nodes.stream().map(this::machine).toList());
     }
 
-    private static Machine machine(Node node) {
+    private Machine machine(Node node) {
         Map<String, String> notes =
                 Optional.ofNullable(node.getMetadata().getAnnotations()).orElse(Map.of());
         return new Machine(
                 node.getMetadata().getName(),
                 NodeReader.cordoned(node),
                 Fabric8Machines.words(notes.get(Machines.CORDONED_FOR)),
-                RemovalTaints.of(node),
+                RemovalTaints.of(node, removalTaints),
                 Fabric8Machines.words(notes.get(Machines.DECLINED)));
     }
 }

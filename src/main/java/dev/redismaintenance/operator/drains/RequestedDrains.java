@@ -14,6 +14,7 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.machine.DrainAction;
 import dev.redismaintenance.plan.machine.DrainPlanner;
+import dev.redismaintenance.plan.machine.IgnoredPods;
 import dev.redismaintenance.plan.machine.LeaveRequests;
 import dev.redismaintenance.plan.machine.LeaveRequests.Asked;
 import java.time.Duration;
@@ -101,12 +102,14 @@ final class RequestedDrains {
 
     /**
      * A maintenance that only waits for the update must not hold the update up. Neither must one whose pod is asked to leave again, as in a
-     * rollback: the new maintenance of that pod takes its snapshot over.
+     * rollback: the new maintenance of that pod takes its snapshot over. A pod that cannot be restored holds up only updates.
      */
     private boolean blocks(NodeMaintenance m) {
         boolean askedAgain = Automatic.ofSinglePod(m) && !Intent.wants(m) && running.where(m) != DrainPlanner.Pods.HERE
                 && askedOf(RunningDrains.turn(m)).findAny().isPresent();
-        return !Reported.awaitsUpdate(m) && !askedAgain;
+        boolean stuck = Automatic.ofSinglePod(m) && !Intent.wants(m) && Reported.is(m, ConditionType.Stalled)
+                && held().stream().noneMatch(one -> one.kind() == LeaveRequest.Kind.Update);
+        return !Reported.awaitsUpdate(m) && !askedAgain && !stuck;
     }
 
     private String lapsed(NodeMaintenance m) {
@@ -154,8 +157,9 @@ final class RequestedDrains {
         }
         NodeMaintenance m = own.get();
         if (Intent.hasNodeName(m)) {
-            return Reported.settled(m) && pod.mark().isEmpty()
-                    && m.getStatus().getNodes().stream().noneMatch(node -> pod.name().equals(node.getPodName()));
+            // a pod that the status does not mention may have opted in since the last check
+            return Reported.settled(m) && pod.mark().isEmpty() && ConditionList.find(m, ConditionType.Ready)
+                    .filter(ready -> IgnoredPods.in(ready.getMessage()).contains(pod.name())).isPresent();
         }
         boolean broken = one.kind() == LeaveRequest.Kind.Update && !pod.ready() && Reported.is(m, ConditionType.Stalled);
         return pod.mark().isEmpty() && (broken || Reported.stalledBy(m, Reason.NotAClusterMember));
