@@ -121,6 +121,20 @@ class AutomaticTest {
     }
 
     @Test
+    void two_forgotten_cordons_get_ever_longer_turns() {
+        world.pods.cordon("worker-0");
+        world.pods.cordon("worker-1");
+        List<Long> lengths = new ArrayList<>();
+        for (int turn = 0; turn < 3; turn++) {
+            until("its turn", () -> world.ready("worker-0").startsWith("True"));
+            long start = world.clock().instant().getEpochSecond();
+            until("its end", () -> !world.ready("worker-0").startsWith("True"));
+            lengths.add(Math.round((world.clock().instant().getEpochSecond() - start) / 30.0));
+        }
+        assertEquals(List.of(1L, 2L, 4L), lengths);
+    }
+
+    @Test
     void a_plain_drain_finds_pods_that_serve_nothing_and_all_is_as_before_when_the_machine_is_back() {
         String before = world.state();
         for (String machine : MACHINES) {
