@@ -1,0 +1,96 @@
+package dev.redismaintenance.operator.scenario.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.app.RunningOperator;
+import dev.redismaintenance.ground.PodController;
+import dev.redismaintenance.ground.RedisCluster;
+import dev.redismaintenance.ground.Traffic;
+import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.Maintenances;
+import dev.redismaintenance.plan.Reason;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** A pod must move first, its budget refuses, and no Kubernetes Node is free: real servers and a real API server. */
+class NewNodeIT {
+    private static final String NODE = "worker-1";
+
+    @Test
+    void an_automatic_maintenance_waits_for_the_budget_and_then_for_a_node() {
+        try (Ground ground = new Ground();
+                RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet)
+                        .namespace(ground.namespace)
+                        .name("cache")
+                        .image("valkey:9.1")
+                        .primaries(3)
+                        .replicasPerPrimary(0)
+                        .layout(NODE, NODE, NODE)
+                        .pods(NewNodeIT::optedIn)
+                        .args("--cluster-node-timeout", "5000", "--save", "3600 1")
+                        .create();
+                PodController controller = new PodController(ground.client, ground.namespace, 3);
+                RunningOperator operator = new RunningOperator(ground.account(), ground.namespace);
+                Traffic traffic = Traffic.on(cluster).start()) {
+            controller.budget(0);
+            ground.kubelet.nodes().forEach(node -> cordon(ground, node, true));
+            Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
+            String uid = first(ground).getMetadata().getUid();
+
+            ground.client.resource(automatic(ground)).create();
+            maintenances.awaitStalled(NODE, Reason.BudgetRefuses);
+            assertEquals(uid, first(ground).getMetadata().getUid());
+            assertNull(first(ground).getMetadata().getDeletionTimestamp());
+
+            ground.client.policy().v1().podDisruptionBudget().inNamespace(ground.namespace).delete();
+            Awaitility.await("a pending pod")
+                    .atMost(Duration.ofSeconds(90))
+                    .until(() -> first(ground), pod -> pod != null && pod.getSpec().getNodeName() == null);
+
+            cordon(ground, "worker-2", false);
+            maintenances.awaitReady(NODE, Reason.InMaintenance);
+            assertEquals("worker-2", first(ground).getSpec().getNodeName());
+            traffic.awaitWrites(200);
+            Traffic.Report report = traffic.stop();
+            assertEquals(0, report.lost(), report::toString);
+        }
+    }
+
+    private static Pod optedIn(Pod pod) {
+        return new PodBuilder(PodController.owned(pod))
+                .editMetadata()
+                .addToAnnotations(AutomaticOptIn.ANNOTATION, "true")
+                .endMetadata()
+                .build();
+    }
+
+    private static NodeMaintenance automatic(Ground ground) {
+        NodeMaintenance m = new NodeMaintenance();
+        m.setMetadata(ApiCalls.named(ground.namespace, NODE)
+                .addToLabels(Automatic.LABEL, "true")
+                .build());
+        m.setSpec(new NodeMaintenanceSpec());
+        m.getSpec().setNodeName(NODE);
+        return m;
+    }
+
+    private static Pod first(Ground ground) {
+        return ground.client.pods().inNamespace(ground.namespace).withName("cache-0").get();
+    }
+
+    private static void cordon(Ground ground, String node, boolean unschedulable) {
+        Ground.edit(ground.client.nodes().withName(node), n -> {
+            n.getSpec().setUnschedulable(unschedulable);
+            return n;
+        });
+    }
+}
