@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -300,9 +299,7 @@ public final class MachinePlanner {
     }
 
     private String ignored() {
-        return s.ignored().isEmpty() ? "" : "; ignored, because they are not cluster nodes: "
-                + s.ignored().stream().sorted().limit(10).collect(Collectors.joining(", "))
-                + (s.ignored().size() > 10 ? " and " + (s.ignored().size() - 10) + " more" : "");
+        return IgnoredPods.text(s.ignored());
     }
 
     private Optional<Decision> uncordon() {
