@@ -78,7 +78,7 @@ class ArchitectureTest {
             entry("operator.loop", "api", "cluster..", "gate", "kubernetes", "snapshot", "plan", "plan.pod", "plan.member",
                     "plan.rehearsal", "plan.machine", "server", "operator.resource", "operator.underway", "operator.memory",
                     "operator.observe", "operator.report", "operator.idle"),
-            entry("operator.drains", "api", "cluster..", "kubernetes", "kubernetes.client", "plan.machine", "operator.resource",
+            entry("operator.drains", "api", "cluster..", "kubernetes", "kubernetes.client", "plan", "plan.machine", "operator.resource",
                     "operator.underway", "operator.memory", "operator.report", "snapshot", "threads"),
             entry("operator.sdk", "api", "cluster..", "gate", "kubernetes..", "metrics", "snapshot", "plan", "plan.pod",
                     "operator.resource", "operator.memory", "operator.report", "operator.loop", "operator.drains", "threads"),

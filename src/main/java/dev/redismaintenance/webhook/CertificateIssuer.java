@@ -10,8 +10,10 @@ import java.security.SecureRandom;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Date;
+import java.util.Set;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -45,9 +47,10 @@ final class CertificateIssuer {
             BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(0);
             // A common name has at most 64 characters, which the DNS name can exceed.
             X500Name name = new X500Name("CN=redis-maintenance-" + serial.toString(16));
-            Date from = Date.from(now.minus(BACKDATED));
+            Instant from = now.minus(BACKDATED).truncatedTo(ChronoUnit.SECONDS);
+            Instant until = now.plus(lifetime).truncatedTo(ChronoUnit.SECONDS);
             byte[] certificate = new JcaX509v3CertificateBuilder(
-                            name, serial, from, Date.from(now.plus(lifetime)), name, pair.getPublic())
+                            name, serial, Date.from(from), Date.from(until), name, pair.getPublic())
                     .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
                     .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
@@ -55,8 +58,8 @@ final class CertificateIssuer {
                             Extension.subjectAlternativeName, false, new GeneralNames(new GeneralName(GeneralName.dNSName, dnsName)))
                     .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()))
                     .getEncoded();
-            return ServerCertificate.parse(
-                    pem("CERTIFICATE", certificate), pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
+            String key = pem("PRIVATE KEY", pair.getPrivate().getEncoded());
+            return new ServerCertificate(pem("CERTIFICATE", certificate), key, Set.of(dnsName), from, until);
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
             throw new IllegalStateException("no certificate can be issued for " + dnsName, e);
         }

@@ -42,10 +42,11 @@ record Credentials(
 
     /** Returns the certificates that the API server has to trust. */
     String bundle() {
-        return all().stream()
-                .flatMap(credential -> credential.certificate().stream())
-                .map(ServerCertificate::pem)
-                .collect(Collectors.joining());
+        return certificates().map(ServerCertificate::pem).collect(Collectors.joining());
+    }
+
+    Stream<ServerCertificate> certificates() {
+        return all().stream().flatMap(credential -> credential.certificate().stream());
     }
 
     boolean accepts(String path, Instant now, Duration tokenPeriod) {

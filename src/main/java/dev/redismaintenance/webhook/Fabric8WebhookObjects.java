@@ -73,9 +73,8 @@ final class Fabric8WebhookObjects implements WebhookObjects {
                 .inNamespace(settings.namespace())
                 .withName(settings.secret())
                 .get());
-        // Reading a certificate costs a signature, so unchanged data are not read again.
         if (!data(read).equals(data(secret))) {
-            credentials = SecretData.read(data(read));
+            credentials = SecretData.read(data(read), credentials);
         }
         secret = read;
         return credentials;
@@ -86,7 +85,10 @@ final class Fabric8WebhookObjects implements WebhookObjects {
         Secret written = new SecretBuilder(secret)
                 .withData(SecretData.write(data(secret), changed))
                 .build();
-        return write(secretName, "update", () -> client.resource(written).update());
+        return write(secretName, "update", () -> {
+            secret = client.resource(written).update();
+            credentials = SecretData.read(data(secret), changed);
+        });
     }
 
     @Override

@@ -22,7 +22,7 @@ final class MountedCertificate {
         try {
             String pem = Files.readString(folder.resolve("tls.crt"));
             String key = Files.readString(folder.resolve("tls.key"));
-            if (last.filter(known -> known.pem().equals(pem) && known.keyPem().equals(key)).isEmpty()) {
+            if (last.filter(known -> known.consistsOf(pem, key)).isEmpty()) {
                 last = Optional.of(ServerCertificate.parse(pem, key));
             }
         } catch (IOException e) {

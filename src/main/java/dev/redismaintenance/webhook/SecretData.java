@@ -25,11 +25,12 @@ final class SecretData {
 
     private SecretData() {}
 
-    static Credentials read(Map<String, String> data) {
+    /** @param known has certificates that need not be parsed again, which is slow */
+    static Credentials read(Map<String, String> data, Credentials known) {
         return new Credentials(
-                credential(data, CURRENT),
-                credential(data, NEXT),
-                credential(data, PREVIOUS),
+                credential(data, CURRENT, known),
+                credential(data, NEXT, known),
+                credential(data, PREVIOUS, known),
                 text(data, REGISTERED_AT).flatMap(SecretData::time));
     }
 
@@ -53,19 +54,23 @@ final class SecretData {
         });
     }
 
-    private static Optional<Credential> credential(Map<String, String> data, String prefix) {
+    private static Optional<Credential> credential(Map<String, String> data, String prefix, Credentials known) {
         return text(data, prefix + TOKEN_KEY)
                 .flatMap(TokenKey::parse)
-                .map(key -> new Credential(key, certificate(data, prefix)));
+                .map(key -> new Credential(key, certificate(data, prefix, known)));
     }
 
-    private static Optional<ServerCertificate> certificate(Map<String, String> data, String prefix) {
+    private static Optional<ServerCertificate> certificate(Map<String, String> data, String prefix, Credentials known) {
         Optional<String> pem = text(data, prefix + CERTIFICATE);
         if (pem.isEmpty()) {
             return Optional.empty();
         }
+        String key = text(data, prefix + KEY).orElse("");
+        Optional<ServerCertificate> same = known.certificates()
+                .filter(certificate -> certificate.consistsOf(pem.get(), key))
+                .findFirst();
         try {
-            return Optional.of(ServerCertificate.parse(pem.get(), text(data, prefix + KEY).orElse("")));
+            return same.isPresent() ? same : Optional.of(ServerCertificate.parse(pem.get(), key));
         } catch (GeneralSecurityException e) {
             LOG.warn("{}{} in the Secret of the webhook is ignored: {}", prefix, CERTIFICATE, e.getMessage());
             return Optional.empty();

@@ -77,6 +77,10 @@ record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instan
         return Optional.empty();
     }
 
+    boolean consistsOf(String otherPem, String otherKeyPem) {
+        return pem.equals(otherPem) && keyPem.equals(otherKeyPem);
+    }
+
     PemKeyCertOptions options() {
         return options(pem, keyPem);
     }

@@ -51,7 +51,8 @@ public final class Webhook implements AutoCloseable {
             if (loop.run()) {
                 report(new Health(true, Optional.empty()));
             } else {
-                report("Something else keeps changing the Secret or the configuration of the webhook. Let it ignore the operator's fields.");
+                report("Something else keeps changing the Secret or the configuration of the webhook. "
+                        + "Let it ignore the operator's fields.");
             }
         } catch (WebhookProblem e) {
             report(e.getMessage());

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.operator.drains.DrainSettings.Trigger;
+import dev.redismaintenance.webhook.WebhookSettings;
+import dev.redismaintenance.webhook.WebhookSettings.Timing;
 import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
@@ -13,10 +15,14 @@ import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The environment variables are an interface for users, so this test spells each of them out. */
 class OperatorConfigTest {
@@ -93,6 +99,56 @@ class OperatorConfigTest {
         assertEquals(Optional.of("/certificate"), rest.certificate());
         assertEquals(Optional.of("127.0.0.1"), rest.host());
         assertEquals(Optional.of("9444"), rest.port());
+    }
+
+    private static WebhookSettings webhook(String name, String value) throws IOException {
+        Map<String, String> environment = new HashMap<>(Map.of(
+                "REDIS_MAINTENANCE_WEBHOOK_NAMESPACE", "home",
+                "REDIS_MAINTENANCE_WEBHOOK_CONFIGURATION", "configuration",
+                "REDIS_MAINTENANCE_WEBHOOK_SERVICE", "service",
+                "REDIS_MAINTENANCE_WEBHOOK_SECRET", "secret",
+                "REDIS_MAINTENANCE_WEBHOOK_HOST", "127.0.0.1",
+                "REDIS_MAINTENANCE_WEBHOOK_SERVICE_HOST", "10.96.0.9"));
+        environment.put(name, value);
+        return WebhookStarter.settings(read(environment).webhook());
+    }
+
+    @Test
+    void the_variables_of_the_webhook_are_read_and_the_port_that_a_kubelet_sets_is_ignored() throws IOException {
+        assertFalse(read(Map.of()).webhook().enabled());
+        assertEquals(
+                new WebhookSettings(
+                        "home", "configuration", "service", "secret", Optional.of(Path.of("/tls")), "127.0.0.1", 8443, Timing.DEFAULT),
+                webhook("REDIS_MAINTENANCE_WEBHOOK_CERTIFICATE", "/tls"));
+        assertEquals(8444, webhook("REDIS_MAINTENANCE_WEBHOOK_PORT", "8444").port());
+        assertEquals(8443, webhook("REDIS_MAINTENANCE_WEBHOOK_PORT", "tcp://10.96.0.9:443").port());
+        OperatorConfig.Webhook changed = read(Map.of(
+                        "REDIS_MAINTENANCE_WEBHOOK_ENABLED", "true",
+                        "REDIS_MAINTENANCE_WEBHOOK_REQUEST_SECONDS", "30",
+                        "REDIS_MAINTENANCE_WEBHOOK_SHUTDOWN_DELAY", "9s"))
+                .webhook();
+        assertTrue(changed.enabled());
+        assertEquals(30, changed.requestSeconds());
+        assertEquals(Duration.ofSeconds(9), changed.shutdownDelay());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SECRET, ''", "NAMESPACE, ''", "PORT, https", "PORT, 65536", "PORT, 0"})
+    void a_missing_or_wrong_variable_of_the_webhook_is_refused_by_its_name(String name, String value) {
+        String variable = "REDIS_MAINTENANCE_WEBHOOK_" + name;
+        String message = assertThrows(IllegalArgumentException.class, () -> webhook(variable, value)).getMessage();
+        assertTrue(message.contains(variable), message);
+    }
+
+    @Test
+    void the_variables_of_evictions_by_the_operator_replace_the_defaults() throws IOException {
+        OperatorConfig config = read(Map.of(
+                "REDIS_MAINTENANCE_AUTOMATIC_REMOVAL_TAINTS", "example.com/a,b",
+                "REDIS_MAINTENANCE_RESCHEDULE_TIMEOUT", "0s",
+                "REDIS_MAINTENANCE_DELETE_AFTER_REFUSED_EVICTION", "false"));
+        assertEquals(Optional.of(List.of("example.com/a", "b")), config.automaticRemovalTaints());
+        assertEquals(Duration.ZERO, config.rescheduleTimeout());
+        assertFalse(config.deleteAfterRefusedEviction());
     }
 
     @Test
