@@ -75,7 +75,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, namespace: cache, target: node/worker-1 }
             exp_annotations:
-              summary: "The drain of node/worker-1 has waited for ten minutes until pods of namespace cache may leave. Drain tools have time limits."
+              summary: "A drain, an eviction or a rolling update has waited for ten minutes until pods of namespace cache may leave node/worker-1. Drain tools have time limits."
               runbook: docs/troubleshooting.md#drainwaiting
 
   - name: a move that hangs is told of, and neither a slow one nor one that is over

@@ -76,6 +76,8 @@ class ChartIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"{}", "watchNamespaces: [a, b]", "{watchNamespaces: [a], nodes: { list: false }, nodeName: { allowed: false }}", "nodeName: { allowed: true }",
+            "automatic: { enabled: true, webhook: { enabled: true } }",
+            "{watchNamespaces: [a], automatic: { enabled: true, webhook: { enabled: true, ingressFrom: [{ podSelector: {} }] } }}",
             """
             replicas: 1
             commonLabels: { team: caches }

@@ -15,13 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Does {@code kubectl apply -k} install the same objects as the chart? Only what says that Helm did it may differ. */
 @Core
 class KustomizeIT {
 
     @ParameterizedTest
-    @CsvSource({"cluster, ''", "cluster-node-name, 'nodeName: { allowed: true }'"})
+    @CsvSource({"cluster, ''", "cluster-node-name, 'nodeName: { allowed: true }'",
+            "cluster-webhook, 'automatic: { enabled: true, webhook: { enabled: true } }'"})
     void for_all_namespaces_they_are_the_same_and_a_namespace_is_made_as_well(String overlay, String values) throws Exception {
         Map<String, Object> ours = byName(Kubectl.run("kustomize", "k8s/overlays/" + overlay));
         // helm makes it with --create-namespace
@@ -43,6 +45,19 @@ class KustomizeIT {
         assertSame(byName(Chart.render(Chart.NAME, "redis-maintenance", "automatic: { enabled: true }")), ours);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "resources: [%1$s/overlays/cluster-webhook]",
+        "resources: [%1$s/overlays/cluster]\ncomponents: [%1$s/components/node-name, %1$s/components/automatic, %1$s/components/webhook]"})
+    void in_another_namespace_they_are_the_same_with_the_webhook(String kustomization, @TempDir Path directory) throws Exception {
+        Path overlay = directory.toRealPath();
+        Files.writeString(overlay.resolve("kustomization.yaml"),
+                "namespace: operators\n" + kustomization.formatted(overlay.relativize(Path.of("k8s").toRealPath())));
+        Map<String, Object> ours = byName(Kubectl.run("kustomize", overlay.toString()));
+        ours.remove("Namespace /operators");
+        assertSame(byName(Chart.render(Chart.NAME, "operators", WebhookValuesTest.enabled(""))), ours);
+    }
+
     @Test
     void for_one_namespace_they_are_the_same_with_what_a_cluster_has_once() throws Exception {
         Map<String, Object> ours = byName(Kubectl.run("kustomize", "k8s/overlays/namespaced"));
@@ -62,6 +77,10 @@ class KustomizeIT {
             Map<?, ?> metadata = (Map<?, ?>) object.get("metadata");
             without(metadata, "labels", List.of("helm.sh/chart", "app.kubernetes.io/managed-by"));
             without(metadata, "annotations", List.of("helm.sh/resource-policy"));
+            // kustomize does not know that these kinds have no namespace, and the API server ignores the one that it sets
+            if (object.get("kind").toString().startsWith("ValidatingAdmissionPolicy")) {
+                metadata.remove("namespace");
+            }
             object.computeIfPresent("rules", (key, rules) -> permissions((List<?>) rules));
             String namespace = metadata.get("namespace") instanceof String said ? said : "";
             if (objects.put(object.get("kind") + " " + namespace + "/" + metadata.get("name"), plain(object)) != null) {

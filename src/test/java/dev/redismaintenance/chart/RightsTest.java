@@ -21,6 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Which rights does the chart give to whom? Every one is listed here, so that one more fails; that none of them can be left out is
@@ -70,6 +72,29 @@ class RightsTest {
     }
 
     @Test
+    void the_webhook_adds_its_own_secret_its_own_configuration_and_for_all_namespaces_their_list() {
+        Set<String> secret = Set.of("get secrets " + WebhookValuesTest.WEBHOOK, "update secrets " + WebhookValuesTest.WEBHOOK);
+        String configuration = " validatingwebhookconfigurations " + WebhookValuesTest.WEBHOOK;
+        Set<String> automatic = operator("home", "automatic: { enabled: true }").get("everywhere");
+        assertEquals(Map.of("home", secret, "everywhere",
+                plus(automatic, "get" + configuration, "patch" + configuration, "list namespaces", "watch namespaces")),
+                operator("home", WebhookValuesTest.enabled("")));
+
+        Map<String, Set<String>> some = operator("home", "{watchNamespaces: [a], automatic: { enabled: true }}");
+        assertEquals(Map.of("home", secret, "a", some.get("a"), "everywhere",
+                plus(some.get("everywhere"), "get" + configuration + "-home", "patch" + configuration + "-home")),
+                operator("home", WebhookValuesTest.enabled("") + "watchNamespaces: [a]"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nodeName: { allowed: true }\n", "automatic: { enabled: true }\n"})
+    void an_operator_that_must_not_delete_pods_has_no_right_to(String values) {
+        Set<String> lost = operator("a", values).get("everywhere");
+        lost.removeAll(operator("a", values + "operator: { deleteAfterRefusedEviction: false }").get("everywhere"));
+        assertEquals(Set.of("delete pods"), lost);
+    }
+
+    @Test
     void the_page_on_security_lists_what_each_value_grants_and_no_more() throws IOException {
         Set<String> byDefault = documented("By default");
         Set<String> wholeNodes = documented("With `nodeName.allowed` or `automatic.enabled`");
@@ -80,6 +105,9 @@ class RightsTest {
         assertEquals(with(always, wholeNodes), operator("a", least.formatted("nodeName: { allowed: true }")).get("everywhere"));
         assertEquals(with(always, automatic), operator("a", least.formatted("automatic: { enabled: true }")).get("everywhere"));
         assertEquals(with(byDefault, automatic), operator("a", "automatic: { enabled: true }").get("everywhere"));
+        Map<String, Set<String>> webhook = operator("a", WebhookValuesTest.enabled(""));
+        assertEquals(with(with(byDefault, automatic), documented("With `automatic.webhook.enabled`")),
+                with(webhook.get("everywhere"), webhook.get("a")));
     }
 
     /** From the first column of the table under a heading: {@code `resource`: verb, verb}, with semicolons between several. */

@@ -67,6 +67,9 @@ class UpgradeValuesTest {
                 "6dd4899 | ''",
                 "498532b | ''",
                 "6dd4899 | automatic: { enabled: true, cordonSeconds: 0 }",
+                "6dd4899 | automatic: { enabled: true, webhook: { enabled: true } }",
+                "498532b | automatic: { enabled: true, webhook: { enabled: true, certManager: { enabled: true } } }",
+                "498532b | operator: { deleteAfterRefusedEviction: false }",
                 "498532b | createdObjects: { labels: { team: caches } }"
             })
     void the_values_of_a_release_give_the_objects_of_a_new_installation(

@@ -1,0 +1,158 @@
+package dev.redismaintenance.chart;
+
+import static dev.redismaintenance.chart.WebhookValuesTest.HOME;
+import static dev.redismaintenance.chart.WebhookValuesTest.WEBHOOK;
+import static dev.redismaintenance.chart.WebhookValuesTest.enabled;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.ground.ArgoCd;
+import dev.redismaintenance.ground.ControlPlane;
+import dev.redismaintenance.ground.Kubectl;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The webhook's objects from installation to removal. kubectl writes to them with the operator's account, as the operator does. */
+class WebhookInstallIT {
+    private static final String OVERLAY = "k8s/overlays/cluster-webhook";
+    private static final String AS_OPERATOR = "kubectl --as system:serviceaccount:" + HOME + ":" + Chart.NAME + " -n " + HOME + " ";
+    private static final String CONFIGURATION = "validatingwebhookconfiguration/" + WEBHOOK;
+    private static final List<String> FORBIDDEN_PATCHES = List.of(
+            add("/webhooks/0/clientConfig/service/namespace", "\"shop\""),
+            add("/webhooks/0/clientConfig/service/port", "444"),
+            add("/webhooks/0/clientConfig", "{\"url\": \"https://webhook.invalid\"}"),
+            add("/webhooks/0/rules/0/resources", "[\"secrets\"]"),
+            add("/webhooks/0/failurePolicy", "\"Fail\""),
+            add("/webhooks/0/namespaceSelector", "{}"),
+            add("/metadata/finalizers", "[\"example.com/stay\"]"),
+            add("/metadata/labels/team", "\"caches\""),
+            "{\"op\": \"remove\", \"path\": \"/webhooks/0/matchConditions\"}",
+            "{\"op\": \"remove\", \"path\": \"/webhooks\"}",
+            "{\"op\": \"copy\", \"from\": \"/webhooks/0\", \"path\": \"/webhooks/-\"}, " + add("/webhooks/1/name", "\"b.example.com\""));
+
+    private ControlPlane api;
+    private Path kubeconfig;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        api = ControlPlane.start();
+        kubeconfig = Files.writeString(directory.resolve("kubeconfig"), api.kubeconfig());
+    }
+
+    @AfterEach
+    void stop() {
+        if (api != null) {
+            api.close();
+        }
+    }
+
+    /** Flux compares with a server-side dry run, as the first does. Argo CD applies like the second by default. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--server-side", ""})
+    void what_the_operator_writes_is_no_difference_and_survives_the_next_apply(String mode) throws Exception {
+        shell("kubectl apply " + mode + " -k " + OVERLAY);
+        writeAsOperator();
+
+        assertEquals("", shell("env -u KUBECTL_EXTERNAL_DIFF kubectl diff " + mode + " -k " + OVERLAY));
+        shell("kubectl apply " + mode + " -k " + OVERLAY);
+        assertWritesKept();
+
+        // No controller runs here that would finish the deletion of the namespace.
+        shell("kubectl delete --wait=false -k " + OVERLAY);
+        assertNothingLeft();
+    }
+
+    @Test
+    void argo_cd_calls_the_chart_synced_after_the_operator_has_written_and_notices_another_change(@TempDir Path files) throws Exception {
+        try (ArgoCd argoCd = new ArgoCd()) {
+            String manifests = Chart.render(Chart.NAME, HOME, enabled(""));
+            argoCd.start(api, Chart.NAME, manifests);
+            shell("kubectl create namespace " + HOME + " && kubectl apply -f " + Files.writeString(files.resolve("all.yaml"), manifests));
+            writeAsOperator();
+
+            assertEquals("Synced", argoCd.syncStatus(false));
+            assertEquals("Synced", argoCd.syncStatus(true));
+
+            shell("kubectl patch " + CONFIGURATION + " --type json -p '[" + add("/webhooks/0/timeoutSeconds", "4") + "]'");
+            assertEquals("OutOfSync", argoCd.syncStatus(false));
+        }
+    }
+
+    @Test
+    void helm_adds_the_webhook_to_an_old_release_keeps_what_the_operator_writes_and_removes_it_again() throws Exception {
+        Path released = Path.of("src/test/resources/released/498532b-chart.tgz");
+        HelmProcess.install(api.kubeconfig(), released, Chart.NAME, HOME, "{}");
+        HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, enabled(""));
+        writeAsOperator();
+
+        HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, enabled("timeoutSeconds: 5") + "commonLabels: { a: b }");
+        assertEquals("5", shell("kubectl get " + CONFIGURATION + " -o jsonpath='{.webhooks[0].timeoutSeconds}'"));
+        assertWritesKept();
+
+        HelmProcess.uninstall(api.kubeconfig(), Chart.NAME, HOME);
+        assertNothingLeft();
+    }
+
+    @Test
+    void the_operator_may_change_only_the_certificate_and_the_path_of_its_own_webhook() throws Exception {
+        shell("kubectl apply --server-side -k " + OVERLAY);
+        Awaitility.await("the policy is in force").atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertDenied(FORBIDDEN_PATCHES.get(0)));
+
+        FORBIDDEN_PATCHES.forEach(this::assertDenied);
+        writeAsOperator();
+        for (String request : List.of("patch validatingwebhookconfiguration/other", "create validatingwebhookconfigurations",
+                "delete " + CONFIGURATION, "patch validatingadmissionpolicy/" + WEBHOOK, "update secret/other", "create secrets",
+                "list secrets", "update secret/" + WEBHOOK + " -n default")) {
+            assertEquals("no", shell(AS_OPERATOR + "auth can-i " + request + " || true").strip(), request);
+        }
+        shell("kubectl patch " + CONFIGURATION + " --type json -p '[" + add("/webhooks/0/timeoutSeconds", "4") + "]'");
+    }
+
+    private void assertDenied(String operations) {
+        Exception e = assertThrows(IllegalStateException.class, () -> shell(patch(operations) + " --dry-run=server"), operations);
+        assertTrue(e.getMessage().contains("may only change caBundle and service.path"), e.getMessage());
+    }
+
+    private void writeAsOperator() {
+        Awaitility.await("the permissions are in force").atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(() -> {
+            shell(patch(add("/webhooks/0/clientConfig/caBundle", "\"Y2E=\"") + ", " + add("/webhooks/0/clientConfig/service/path", "\"/token\"")));
+            // Without --raw, kubectl would add the data to the annotation of the last apply.
+            shell(AS_OPERATOR + "get secret " + WEBHOOK + " -o json | sed '1s/{/{\"data\": {\"key\": \"a2V5\"},/' | " + AS_OPERATOR
+                    + "replace -f - --raw /api/v1/namespaces/" + HOME + "/secrets/" + WEBHOOK);
+        });
+    }
+
+    private void assertWritesKept() throws Exception {
+        assertEquals("Y2E= /token", shell("kubectl get " + CONFIGURATION
+                + " -o jsonpath='{.webhooks[0].clientConfig.caBundle} {.webhooks[0].clientConfig.service.path}'"));
+        assertEquals("a2V5", shell("kubectl get secret " + WEBHOOK + " -n " + HOME + " -o jsonpath='{.data.key}'"));
+    }
+
+    private void assertNothingLeft() throws Exception {
+        String names = shell("kubectl get --all-namespaces -o name validatingwebhookconfigurations,validatingadmissionpolicies,"
+                + "validatingadmissionpolicybindings,clusterroles,clusterrolebindings,roles,rolebindings,services,secrets");
+        assertEquals(List.of(), names.lines().filter(name -> name.contains(Chart.NAME)).toList());
+    }
+
+    private static String patch(String operations) {
+        return AS_OPERATOR + "patch " + CONFIGURATION + " --type json -p '[" + operations + "]'";
+    }
+
+    private static String add(String path, String json) {
+        return "{\"op\": \"add\", \"path\": \"" + path + "\", \"value\": " + json + "}";
+    }
+
+    private String shell(String command) throws Exception {
+        return Kubectl.shell(kubeconfig, command);
+    }
+}
