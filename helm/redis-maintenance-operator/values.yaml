@@ -12,7 +12,8 @@ nodeName:
 
 automatic:
   # Whether maintenance begins by itself when a Kubernetes Node is drained, for clusters that ask for it with the annotation
-  # `redis-maintenance.dev/automatic: "true"` on their StatefulSet or their pods. It includes the rights of `nodeName.allowed`.
+  # `redis-maintenance.dev/automatic: "true"` on their StatefulSet or their pods; with the webhook and without `watchNamespaces`, also on
+  # their namespace. It includes the rights of `nodeName.allowed`.
   enabled: false
   # What tells that a Kubernetes Node is about to go: `Cordon`, and `Removal`, which is the taint of an autoscaler or the Node's deletion.
   triggers: [Cordon, Removal]
