@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 /** Keeps the Secret, the configuration and this pod's server in agreement. Every operator pod runs one, and none of them leads. */
 final class CredentialLoop {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialLoop.class);
-    /** A repair takes three writes. More in a row mean that someone else writes too, so the rest waits for the next run. */
-    private static final int MAX_WRITES = 6;
+    /** A repair takes three writes, and may lose races with other pods. More mean that something else writes too. */
+    private static final int MAX_WRITES = 8;
 
     private final WebhookSettings settings;
     private final WebhookObjects objects;
@@ -41,8 +41,8 @@ final class CredentialLoop {
         this.mounted = settings.certificate().map(folder -> new MountedCertificate(folder, settings.dnsName()));
     }
 
-    /** Returns whether the API server can call this pod now. It is false while others keep changing the objects. */
-    boolean run() throws WebhookProblem {
+    /** Returns when the API server can call this pod. */
+    void run() throws WebhookProblem {
         for (int writes = 0; writes < MAX_WRITES; writes++) {
             // The configuration is read first. So a write from an outdated Secret conflicts with the write from the newer one.
             List<Registration> registered = objects.registrations();
@@ -54,11 +54,12 @@ final class CredentialLoop {
             Optional<Step> step = planner.next(stored, served, registered, now);
             if (step.isEmpty()) {
                 serveMounted(registered, now);
-                return true;
+                return;
             }
             take(step.get(), now);
         }
-        return false;
+        throw new WebhookProblem(
+                "Something else keeps changing the Secret or the configuration of the webhook. Let it ignore the operator's fields.");
     }
 
     /** Without the Secret, the token is still replaced from memory, because it would expire otherwise. */

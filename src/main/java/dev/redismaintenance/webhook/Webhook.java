@@ -48,12 +48,11 @@ public final class Webhook implements AutoCloseable {
 
     private void update() {
         try {
-            if (loop.run()) {
-                report(new Health(true, Optional.empty()));
-            } else {
-                report("Something else keeps changing the Secret or the configuration of the webhook. "
-                        + "Let it ignore the operator's fields.");
+            loop.run();
+            if (!health.ready()) {
+                server.warmUp();
             }
+            report(new Health(true, Optional.empty()));
         } catch (WebhookProblem e) {
             report(e.getMessage());
         } catch (RuntimeException e) {

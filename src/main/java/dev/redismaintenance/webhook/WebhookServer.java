@@ -52,6 +52,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     private volatile Credentials credentials = Credentials.NONE;
     private volatile Optional<HttpServer> server = Optional.empty();
     private volatile boolean leaving;
+    private volatile boolean warmingUp;
     private Optional<ServerCertificate> presented = Optional.empty();
     private Instant nextWarning = Instant.MIN;
     private int bufferedBytes;
@@ -103,6 +104,19 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
                 .listen();
     }
 
+    /** Has the server answer a few dry runs, which are not counted. It must have its certificate and credentials. */
+    void warmUp() throws WebhookProblem {
+        String path = credentials.current().orElseThrow().tokenKey().path(clock.instant(), settings.timing().tokenPeriod());
+        warmingUp = true;
+        try {
+            await(WarmUp.call(vertx, settings.host(), port(), presented.orElseThrow(), path));
+        } catch (CompletionException e) {
+            throw new WebhookProblem("The webhook does not answer its own call: " + e.getCause() + ". The operator tries again.");
+        } finally {
+            warmingUp = false;
+        }
+    }
+
     int port() {
         return server.orElseThrow().actualPort();
     }
@@ -151,7 +165,9 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     }
 
     private void send(HttpServerRequest request, Answer answer, boolean keepOpen) {
-        answered.accept(answer.outcome());
+        if (!warmingUp) {
+            answered.accept(answer.outcome());
+        }
         request.response().setStatusCode(answer.status()).putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
         if (keepOpen) {
             request.response().end(answer.json());

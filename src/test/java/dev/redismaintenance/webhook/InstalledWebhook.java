@@ -117,7 +117,8 @@ public final class InstalledWebhook implements AutoCloseable {
         WebhookSettings settings = new WebhookSettings(
                 home, name(ValidatingWebhookConfiguration.class), name(Service.class), name(Secret.class), certificate, ServiceProxy.HOST,
                 port, timing);
-        DisruptionPolicy probed = asked -> asked.pod().equals(PROBE) ? Optional.of(PROBE + " is held") : policy.refusal(asked);
+        DisruptionPolicy probed = asked ->
+                List.of(PROBE, WarmUp.POD).contains(asked.pod()) ? Optional.of(PROBE + " is held") : policy.refusal(asked);
         Webhook webhook = Webhook.start(account, settings, probed, answers::add);
         ports.put(webhook, port);
         return webhook;

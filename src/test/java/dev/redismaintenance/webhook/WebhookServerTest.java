@@ -147,6 +147,14 @@ class WebhookServerTest {
     }
 
     @Test
+    void the_warm_up_reaches_the_policy_only_with_dry_runs_and_is_not_counted() throws WebhookProblem {
+        server.warmUp();
+
+        assertEquals(List.of(true), asked.stream().map(Disruption::dryRun).distinct().toList());
+        assertEquals(List.of(), answers);
+    }
+
+    @Test
     void a_port_that_is_taken_is_named() {
         try (WebhookServer second = server(server.port())) {
             String problem = assertThrows(WebhookProblem.class, () -> second.present(CERTIFICATE)).getMessage();
