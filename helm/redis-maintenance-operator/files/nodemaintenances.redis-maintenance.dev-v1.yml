@@ -16,31 +16,24 @@ spec:
   - additionalPrinterColumns:
     - jsonPath: ".status.target"
       name: "Target"
-      priority: 0
       type: "string"
     - jsonPath: ".status.shards"
       name: "Shards"
-      priority: 0
       type: "string"
     - jsonPath: ".status.progress"
       name: "Progress"
-      priority: 0
       type: "string"
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
       name: "Phase"
-      priority: 0
       type: "string"
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
       name: "Ready"
-      priority: 0
       type: "string"
     - jsonPath: ".status.snapshot.name"
       name: "Snapshot"
-      priority: 0
       type: "string"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
-      priority: 0
       type: "date"
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].message"
       name: "Message"
