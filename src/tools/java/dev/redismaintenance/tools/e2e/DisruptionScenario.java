@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Runs one {@link DisruptionCase} under client traffic on a new cluster, with the operator and its webhook installed. */
 final class DisruptionScenario {
@@ -90,12 +91,17 @@ final class DisruptionScenario {
         print("--namespace", Installation.NAMESPACE, "get", "pods", "-o", "wide");
         print("--namespace", Installation.NAMESPACE, "logs", "--selector", "app.kubernetes.io/name=" + Chart.NAME, "--prefix",
                 "--since-time=" + began, "--tail=200");
+        print(line -> line.startsWith("apiserver_admission_webhook_fail_open_count"), "get", "--raw", "/metrics");
+    }
+
+    private static void print(String... arguments) {
+        print(line -> true, arguments);
     }
 
     /** An error here must not hide the failure that is being explained. */
-    private static void print(String... arguments) {
+    private static void print(Predicate<String> shown, String... arguments) {
         try {
-            Kube.typed(arguments).lines().forEach(line -> System.out.println("           " + line));
+            Kube.typed(arguments).lines().filter(shown).forEach(line -> System.out.println("           " + line));
         } catch (IllegalStateException e) {
             Cli.say("# %s", e.getMessage());
         }
