@@ -18,6 +18,7 @@ import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -33,12 +34,12 @@ class NewNodeIT {
                         .name("cache")
                         .image("valkey:9.1")
                         .primaries(3)
-                        .replicasPerPrimary(0)
-                        .layout(NODE, NODE, NODE)
+                        .replicasPerPrimary(1)
+                        .layout(NODE, NODE, NODE, NODE, NODE, NODE)
                         .pods(NewNodeIT::optedIn)
-                        .args("--cluster-node-timeout", "5000", "--save", "3600 1")
+                        .args("--cluster-node-timeout", "5000", "--save", "3600 1", "--repl-diskless-sync-delay", "0")
                         .create();
-                PodController controller = new PodController(ground.client, ground.namespace, 3);
+                PodController controller = new PodController(ground.client, ground.namespace, 6);
                 RunningOperator operator = new RunningOperator(ground.account(), ground.namespace);
                 Traffic traffic = Traffic.on(cluster).start()) {
             controller.budget(0);
@@ -57,12 +58,21 @@ class NewNodeIT {
                     .until(() -> first(ground), pod -> pod != null && pod.getSpec().getNodeName() == null);
 
             cordon(ground, "worker-2", false);
+            List.of("cache-4", "cache-5").forEach(pod -> evictWhenReleased(ground, pod));
             maintenances.awaitReady(NODE, Reason.InMaintenance);
             assertEquals("worker-2", first(ground).getSpec().getNodeName());
             traffic.awaitWrites(200);
             Traffic.Report report = traffic.stop();
             assertEquals(0, report.lost(), report::toString);
         }
+    }
+
+    private static void evictWhenReleased(Ground ground, String name) {
+        var pod = ground.client.pods().inNamespace(ground.namespace).withName(name);
+        Awaitility.await("the label on " + name)
+                .atMost(Duration.ofSeconds(90))
+                .until(() -> "true".equals(pod.get().getMetadata().getLabels().get("redis-maintenance.dev/drainable")));
+        pod.evict();
     }
 
     private static Pod optedIn(Pod pod) {
@@ -84,7 +94,7 @@ class NewNodeIT {
     }
 
     private static Pod first(Ground ground) {
-        return ground.client.pods().inNamespace(ground.namespace).withName("cache-0").get();
+        return ground.client.pods().inNamespace(ground.namespace).withName("cache-3").get();
     }
 
     private static void cordon(Ground ground, String node, boolean unschedulable) {
