@@ -101,7 +101,7 @@ public final class PodProtection implements DisruptionPolicy {
             return "pod " + pod + " has to hand over its data first. A dry run starts no maintenance";
         }
         String cause = memory.of(disruption.namespace()).drains().causes().getOrDefault(pod, "its maintenance starts");
-        return "pod " + pod + " has to hand over its data first; " + cause + ". To let it go without a handover: kubectl label pod "
-                + pod + " -n " + disruption.namespace() + " redis-maintenance.dev/drainable=true";
+        return "pod " + pod + " has to hand over its data first; " + cause + ". To let it go without a handover: kubectl delete pod "
+                + pod + " -n " + disruption.namespace();
     }
 }

@@ -14,6 +14,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.pod.EnterPlanner;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -21,6 +22,9 @@ import java.util.Optional;
  * label lets programs drain only such pods. A recreated pod does not have the label.
  */
 final class DrainableLabeler {
+    /** The StatefulSet controller deletes a pod 0.1 seconds after its label (measured). Clients need it longer, to get their MOVED. */
+    private static final Duration REDIRECT_TIME = Duration.ofSeconds(2);
+
     private DrainableLabeler() {}
 
     /** Runs before the status is written, so that a program that waits for Ready can evict the pod at once. */
@@ -28,13 +32,19 @@ final class DrainableLabeler {
             throws KubernetesException {
         Optional<Boolean> change = seen.mark()
                 .filter(mark -> !mark.open() && !Intent.dryRun(r.resource()))
-                .flatMap(mark -> mayGo(r, seen, decision).filter(may -> may != mark.drainable()));
+                .flatMap(mark -> mayGo(r, seen, decision).filter(may -> may != mark.drainable()))
+                .filter(may -> !may || !redirectsClients(r, seen));
         // another holder of the Lease may be giving the node its shard back, and sets the label itself
         if (change.isPresent() && r.lease().take(r.name()).isEmpty()) {
             // the pod may have been recreated under another name
             kubernetes.sayDrainable(
                     r.namespace().name(), seen.pod().orElseThrow().name(), change.get());
         }
+    }
+
+    private static boolean redirectsClients(Reconciliation r, Situation seen) {
+        return Automatic.ofSinglePod(r.resource()) && r.memory().phases().waited(r.now()).compareTo(REDIRECT_TIME) < 0
+                && seen.recorded().filter(recorded -> !recorded.placement().own().slots().isEmpty()).isPresent();
     }
 
     /** A drained pod that is ready on another worker is a replica like any other. Its next eviction has to be asked for again. */

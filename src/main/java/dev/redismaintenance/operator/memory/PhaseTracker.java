@@ -68,6 +68,11 @@ public final class PhaseTracker {
         current = current.map(p -> new Phase(p.reason(), p.since(), p.advanced(), p.copies(), Optional.of(failure)));
     }
 
+    /** Returns for how long the reason of the last decision has lasted. */
+    public Duration waited(Instant now) {
+        return current.map(phase -> phase.waited(now)).orElse(Duration.ZERO);
+    }
+
     /** Returns whether this process has decided nothing for the resource yet. */
     public boolean isNew() {
         return current.isEmpty();

@@ -166,7 +166,7 @@ class EvictionRequestsTest {
         }
         String refusal = single.evict("cache-0").orElseThrow();
         assertTrue(refusal.contains("NodeMaintenance cache-0 is stalled"), refusal);
-        assertTrue(refusal.endsWith("kubectl label pod cache-0 -n cache redis-maintenance.dev/drainable=true"), refusal);
+        assertTrue(refusal.endsWith("kubectl delete pod cache-0 -n cache"), refusal);
         DrainLoop.Place place = new DrainLoop.Place("cache", single.world.pods.machineOf("cache-0"));
         assertTrue(single.waiting().get(place).compareTo(Duration.ofSeconds(25)) > 0);
         single.world.pods.label("cache-0", true);

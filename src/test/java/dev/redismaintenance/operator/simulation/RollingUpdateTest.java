@@ -155,6 +155,17 @@ class RollingUpdateTest {
     }
 
     @Test
+    void a_former_primary_redirects_its_clients_for_two_seconds_before_it_may_go() {
+        makePrimary(k, "cache-5");
+        world.pods.template("v2");
+        k.until("handed over", () -> !k.updateStep() && world.ready("cache-5").equals("False WaitingForRelease"));
+        k.second();
+        assertFalse(world.pods.find("cache-5").orElseThrow().leave().drainable());
+        k.second();
+        assertTrue(world.pods.find("cache-5").orElseThrow().leave().drainable());
+    }
+
+    @Test
     void a_scale_down_is_never_held() {
         k.scaledDown.add("cache-2");
         assertEquals(Optional.empty(), k.ask("cache-2", Disruption.Kind.CONTROLLER_DELETION, false));
