@@ -3,6 +3,7 @@ package dev.redismaintenance.webhook;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore.PrivateKeyEntry;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
@@ -28,13 +29,9 @@ record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instan
 
     /** Reads an RSA or EC key in any of the encodings that cert-manager writes, and checks that it belongs to the certificate. */
     static ServerCertificate parse(String pem, String keyPem) throws GeneralSecurityException {
-        X509KeyManager keys = keyManager(options(pem, keyPem));
-        String alias = Stream.of("EC", "RSA")
-                .flatMap(type -> Stream.ofNullable(keys.chooseServerAlias(type, null, null)))
-                .findFirst()
-                .orElseThrow(() -> new GeneralSecurityException("the key is neither an RSA nor an EC key"));
-        X509Certificate certificate = keys.getCertificateChain(alias)[0];
-        requirePair(certificate, keys.getPrivateKey(alias));
+        PrivateKeyEntry entry = entry(pem, keyPem);
+        X509Certificate certificate = (X509Certificate) entry.getCertificate();
+        requirePair(certificate, entry.getPrivateKey());
         Collection<List<?>> names = Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
         return new ServerCertificate(
                 pem,
@@ -81,12 +78,18 @@ record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instan
         return pem.equals(otherPem) && keyPem.equals(otherKeyPem);
     }
 
-    PemKeyCertOptions options() {
-        return options(pem, keyPem);
+    PrivateKeyEntry entry() throws GeneralSecurityException {
+        return entry(pem, keyPem);
     }
 
-    private static PemKeyCertOptions options(String pem, String keyPem) {
-        return new PemKeyCertOptions().setCertValue(Buffer.buffer(pem)).setKeyValue(Buffer.buffer(keyPem));
+    private static PrivateKeyEntry entry(String pem, String keyPem) throws GeneralSecurityException {
+        X509KeyManager keys =
+                keyManager(new PemKeyCertOptions().setCertValue(Buffer.buffer(pem)).setKeyValue(Buffer.buffer(keyPem)));
+        String alias = Stream.of("EC", "RSA")
+                .flatMap(type -> Stream.ofNullable(keys.chooseServerAlias(type, null, null)))
+                .findFirst()
+                .orElseThrow(() -> new GeneralSecurityException("the key is neither an RSA nor an EC key"));
+        return new PrivateKeyEntry(keys.getPrivateKey(alias), keys.getCertificateChain(alias));
     }
 
     /** Leaves out the key. */

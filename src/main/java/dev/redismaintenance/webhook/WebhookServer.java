@@ -11,8 +11,9 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.SSLOptions;
+import io.vertx.core.net.KeyCertOptions;
 import java.net.HttpURLConnection;
+import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,6 +50,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
                     new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false)));
 
     private final Connections connections = new Connections(vertx);
+    private final ServerKeys keys = new ServerKeys();
     private volatile Credentials credentials = Credentials.NONE;
     private volatile Optional<HttpServer> server = Optional.empty();
     private volatile boolean leaving;
@@ -76,11 +78,12 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             return;
         }
         try {
-            if (server.isPresent()) {
-                await(server.get().updateSSLOptions(new SSLOptions().setKeyCertOptions(certificate.options()), true));
-            } else {
-                server = Optional.of(await(listen(certificate)));
+            keys.replace(certificate.entry());
+            if (server.isEmpty()) {
+                server = Optional.of(await(listen()));
             }
+        } catch (GeneralSecurityException e) {
+            throw new WebhookProblem("The certificate of the webhook cannot be loaded: " + e.getMessage() + ". Replace it.");
         } catch (CompletionException e) {
             throw new WebhookProblem("The webhook cannot serve at %s:%d: %s. Check its host and port."
                     .formatted(settings.host(), settings.port(), e.getCause()));
@@ -89,12 +92,12 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
         LOG.info("the webhook is served at port {} with {}", port(), certificate);
     }
 
-    private Future<HttpServer> listen(ServerCertificate certificate) {
+    private Future<HttpServer> listen() {
         HttpServerOptions options = new HttpServerOptions()
                 .setHost(settings.host())
                 .setPort(settings.port())
                 .setSsl(true)
-                .setKeyCertOptions(certificate.options())
+                .setKeyCertOptions(KeyCertOptions.wrap(keys))
                 .setIdleTimeout(IDLE_SECONDS);
         return vertx.createHttpServer(options)
                 .connectionHandler(connections::opened)

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,6 +153,27 @@ class WebhookServerTest {
 
         assertEquals(List.of(true), asked.stream().map(Disruption::dryRun).distinct().toList());
         assertEquals(List.of(), answers);
+    }
+
+    @Test
+    void no_new_connection_fails_while_the_certificate_is_replaced() throws Exception {
+        ServerCertificate next = CertificateIssuer.issue("service.home.svc", NOW, Duration.ofDays(1));
+        tls = WebhookConnection.trusting(CERTIFICATE.pem() + next.pem());
+        FutureTask<Void> replacing = new FutureTask<>(() -> {
+            for (ServerCertificate certificate : List.of(next, CERTIFICATE, next)) {
+                server.present(certificate);
+            }
+            return null;
+        });
+
+        new Thread(replacing).start();
+        while (!replacing.isDone()) {
+            assertEquals(200, connect().post(PATH, EVICTION).status());
+        }
+
+        replacing.get();
+        tls = WebhookConnection.trusting(next.pem());
+        assertEquals(200, connect().post(PATH, EVICTION).status());
     }
 
     @Test
