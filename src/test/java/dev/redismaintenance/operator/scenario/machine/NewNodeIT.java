@@ -3,6 +3,8 @@ package dev.redismaintenance.operator.scenario.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.app.RunningOperator;
@@ -48,6 +50,10 @@ class NewNodeIT {
             String uid = first(ground).getMetadata().getUid();
 
             ground.client.resource(automatic(ground)).create();
+            maintenances.await(
+                    NODE,
+                    "left to the drain",
+                    m -> Maintenances.has(m, ConditionType.Ready, ConditionStatus.False, Reason.EvictingPods));
             maintenances.awaitStalled(NODE, Reason.BudgetRefuses);
             assertEquals(uid, first(ground).getMetadata().getUid());
             assertNull(first(ground).getMetadata().getDeletionTimestamp());
