@@ -121,7 +121,8 @@ final class PodRunner {
             boolean started = false;
             while (!ended()) {
                 Pod current = current();
-                if (current.getMetadata().getDeletionTimestamp() != null) {
+                if (current.getMetadata().getDeletionTimestamp() != null
+                        && !current.getMetadata().getAnnotations().containsKey(TestKubelet.IN_PRESTOP)) {
                     terminate(current);
                     return;
                 }

@@ -29,6 +29,8 @@ import java.util.stream.IntStream;
  * {@link ReadinessProbe}.
  */
 public final class TestKubelet implements AutoCloseable {
+    /** A deleted pod with this annotation gets no SIGTERM yet, as while its preStop hook runs. */
+    public static final String IN_PRESTOP = "test/in-prestop";
 
     private final KubernetesClient client;
     private final Map<String, String> nodeAddresses;
