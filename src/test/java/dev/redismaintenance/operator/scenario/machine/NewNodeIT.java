@@ -20,7 +20,6 @@ import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
-import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -64,21 +63,12 @@ class NewNodeIT {
                     .until(() -> first(ground), pod -> pod != null && pod.getSpec().getNodeName() == null);
 
             cordon(ground, "worker-2", false);
-            List.of("cache-4", "cache-5").forEach(pod -> evictWhenReleased(ground, pod));
-            maintenances.awaitReady(NODE, Reason.InMaintenance);
+            maintenances.awaitGone(NODE + "-cache-3");
             assertEquals("worker-2", first(ground).getSpec().getNodeName());
             traffic.awaitWrites(200);
             Traffic.Report report = traffic.stop();
             assertEquals(0, report.lost(), report::toString);
         }
-    }
-
-    private static void evictWhenReleased(Ground ground, String name) {
-        var pod = ground.client.pods().inNamespace(ground.namespace).withName(name);
-        Awaitility.await("the label on " + name)
-                .atMost(Duration.ofSeconds(90))
-                .until(() -> "true".equals(pod.get().getMetadata().getLabels().get("redis-maintenance.dev/drainable")));
-        pod.evict();
     }
 
     private static Pod optedIn(Pod pod) {
