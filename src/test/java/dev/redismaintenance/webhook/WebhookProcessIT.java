@@ -1,0 +1,81 @@
+package dev.redismaintenance.webhook;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.LonePod;
+import dev.redismaintenance.tools.image.OperatorRun;
+import dev.redismaintenance.tools.image.PodAccess;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhookConfiguration;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The packaged operator serves the webhook. No Redis server runs. */
+class WebhookProcessIT {
+    private static final Path JAR = Path.of(System.getProperty("operator.jar", "target/quarkus-app/quarkus-run.jar"));
+    private static final String PREFIX = "REDIS_MAINTENANCE_WEBHOOK_";
+
+    private final int port = InstalledWebhook.freePort();
+    private final ConditionFactory patiently =
+            Awaitility.await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(200));
+
+    @Test
+    void it_names_a_missing_secret_then_serves_and_still_answers_after_sigterm(@TempDir Path directory) throws Exception {
+        try (Ground ground = new Ground(1);
+                InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace, "Fail")) {
+            LonePod.pending(ground.client, ground.namespace, "web-0");
+            installed.secret().delete();
+            try (OperatorRun operator = start(ground, installed, directory)) {
+                patiently.ignoreExceptions().until(() -> operator.get("/q/health/ready").body(), body -> body.contains("does not exist"));
+                assertEquals(503, operator.get("/q/health/ready").statusCode());
+
+                installed.replace(Secret.class);
+                patiently.until(() -> operator.get("/q/health/ready").statusCode() == 200);
+                installed.addEndpoint(port);
+                patiently.until(() -> installed.evict("web-0", true).getMessage(), message -> message.startsWith("no error"));
+                String metrics = operator.get("/q/metrics").body();
+                assertTrue(metrics.contains("redis_maintenance_webhook_answers_total{outcome=\"Allowed\"} 1.0"), metrics);
+
+                ProcessHandle.of(operator.pid()).orElseThrow().destroy();
+                patiently.until(operator::log, log -> log.contains("until this pod has left its Service"));
+                String answer = installed.evict("web-0", true).getMessage();
+                assertTrue(answer.startsWith("no error"), answer);
+                operator.end();
+
+                assertTrue(operator.log().contains("does not exist"));
+                assertFalse(operator.log().contains(installed.clientConfig().getService().getPath().substring(1)));
+                assertFalse(operator.log().contains("ERROR"), operator.log());
+            }
+        }
+    }
+
+    private OperatorRun start(Ground ground, InstalledWebhook installed, Path directory) throws IOException {
+        Map<String, String> environment = new HashMap<>(PodAccess.admin(ground.api).elsewhere(directory));
+        environment.put("QUARKUS_OPERATOR_SDK_NAMESPACES", ground.namespace);
+        environment.put("QUARKUS_LOG_LEVEL", "DEBUG");
+        environment.put("REDIS_MAINTENANCE_AUTOMATIC", "true");
+        environment.putAll(Map.of(
+                PREFIX + "ENABLED", "true",
+                PREFIX + "NAMESPACE", installed.home,
+                PREFIX + "CONFIGURATION", installed.name(ValidatingWebhookConfiguration.class),
+                PREFIX + "SERVICE", installed.name(Service.class),
+                PREFIX + "SECRET", installed.name(Secret.class),
+                PREFIX + "HOST", ServiceProxy.HOST,
+                PREFIX + "PORT", String.valueOf(port)));
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command = List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", JAR.toAbsolutePath().toString());
+        return OperatorRun.start(command, directory, environment);
+    }
+}
