@@ -7,9 +7,11 @@ import java.util.stream.Stream;
 /** The parts of the benchmark. Each can be run alone, and then replaces only its own text on the page. */
 enum BenchPart {
     RESOURCES,
-    UNRELATED;
+    UNRELATED,
+    WEBHOOK;
 
     static final String UNRELATED_HEADING = "\n## Beside unrelated pods\n";
+    static final String WEBHOOK_HEADING = "\n## The webhook\n";
 
     /** @param words as in {@code BENCH_PARTS}; none means all */
     static List<BenchPart> of(String words) {
@@ -25,12 +27,17 @@ enum BenchPart {
                 .filter(part -> part.name().toLowerCase(Locale.ROOT).equals(word))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "BENCH_PARTS: \"" + word + "\" is neither resources nor unrelated"));
+                        "BENCH_PARTS: \"" + word + "\" is not resources, unrelated or webhook"));
     }
 
     /** Returns the page with this part's section replaced by the text. */
     String replaced(String page, String text) {
-        int border = page.contains(UNRELATED_HEADING) ? page.indexOf(UNRELATED_HEADING) : page.length();
-        return this == RESOURCES ? text + page.substring(border) : page.substring(0, border) + text;
+        int webhook = page.contains(WEBHOOK_HEADING) ? page.indexOf(WEBHOOK_HEADING) : page.length();
+        int unrelated = page.contains(UNRELATED_HEADING) ? page.indexOf(UNRELATED_HEADING) : webhook;
+        return switch (this) {
+            case RESOURCES -> text + page.substring(unrelated);
+            case UNRELATED -> page.substring(0, unrelated) + text + page.substring(webhook);
+            case WEBHOOK -> page.substring(0, webhook) + text;
+        };
     }
 }

@@ -40,6 +40,10 @@ record KubernetesCluster(
 
     /** The parameters are those of {@link OperatorUnderTest}. */
     static KubernetesCluster start(Optional<Path> image, Path directory) throws IOException {
+        return start(image, directory, WITH_HEAP_OPTION);
+    }
+
+    static KubernetesCluster start(Optional<Path> image, Path directory, String values) throws IOException {
         ControlPlane api = ControlPlane.startAudited();
         KubernetesClient client = api.client();
         Ground.install(client);
@@ -56,7 +60,7 @@ record KubernetesCluster(
                 .args("--save", "", "--cluster-node-timeout", "15000", "--repl-diskless-sync-delay", "0")
                 .pods(KubernetesCluster::gatedAndAutomatic)
                 .create();
-        OperatorUnderTest operator = new OperatorUnderTest(api, client, WITH_HEAP_OPTION, image, directory);
+        OperatorUnderTest operator = new OperatorUnderTest(api, client, values, image, directory);
         return new KubernetesCluster(api, client, kubelet, servers, operator);
     }
 

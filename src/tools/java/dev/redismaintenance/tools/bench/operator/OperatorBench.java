@@ -73,7 +73,11 @@ public final class OperatorBench {
         try {
             List<Bar> bars = new ArrayList<>();
             for (BenchPart part : BenchPart.of(Optional.ofNullable(System.getenv("BENCH_PARTS")).orElse(""))) {
-                bars.addAll(part == BenchPart.RESOURCES ? resources() : unrelated());
+                bars.addAll(switch (part) {
+                    case RESOURCES -> resources();
+                    case UNRELATED -> unrelated();
+                    case WEBHOOK -> webhook();
+                });
             }
             bars.forEach(System.out::println);
             System.out.println("written to " + PAGE);
@@ -88,6 +92,12 @@ public final class OperatorBench {
     private static List<Bar> unrelated() throws Exception {
         ScaleFindings findings = new ScaleBench(number("BENCH_PODS", ScaleBench.PODS), number("BENCH_ROUNDS", ScaleBench.ROUNDS)).run();
         write(BenchPart.UNRELATED, ScalePage.text(findings));
+        return findings.bars();
+    }
+
+    private static List<Bar> webhook() throws Exception {
+        WebhookFindings findings = new WebhookBench(number("BENCH_PODS", ScaleBench.PODS), WINDOW_SECONDS).run();
+        write(BenchPart.WEBHOOK, findings.text());
         return findings.bars();
     }
 

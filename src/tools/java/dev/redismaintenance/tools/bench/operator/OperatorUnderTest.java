@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * the image where it was made, else the packaged jar with the image's options of Java.
  */
 final class OperatorUnderTest {
-    private static final String HOME = "operator-home";
+    static final String HOME = "operator-home";
     private static final Path IMAGE = Path.of("target/image.tar");
     private static final Path UNPACKED = Path.of("target/image/bench");
     private static final String THIS_JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -63,7 +63,12 @@ final class OperatorUnderTest {
         List<HasMetadata> objects = Chart.objects(HOME, values);
         objects.stream().filter(o -> o instanceof ServiceAccount || o.getApiVersion().startsWith("rbac.")).forEach(o -> client.resource(o).serverSideApply());
         this.environment = Chart.of(Deployment.class, objects).get(0).getSpec().getTemplate().getSpec().getContainers().get(0).getEnv().stream()
-                .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
+                .collect(Collectors.toMap(EnvVar::getName, OperatorUnderTest::value));
+    }
+
+    /** The chart takes only the pod's namespace from a field. */
+    private static String value(EnvVar variable) {
+        return variable.getValueFrom() == null ? variable.getValue() : HOME;
     }
 
     /** The image, if it was made and can be run here. */

@@ -48,6 +48,10 @@ final class UnrelatedPods {
         return UnrelatedPod.bytes(client, namespaces.get(0), 0);
     }
 
+    Pod stored(int number) {
+        return client.resource(manifest(number)).require();
+    }
+
     /** Adds pods in new namespaces until there are this many. */
     void growTo(int total) throws IOException, InterruptedException {
         while (count() < total) {
