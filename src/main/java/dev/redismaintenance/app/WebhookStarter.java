@@ -69,19 +69,21 @@ final class WebhookStarter {
     }
 
     private static String required(Optional<String> value, String name) {
-        return value.orElseThrow(
-                () -> new IllegalArgumentException("The webhook is enabled, but " + PREFIX + name + " is empty. Set it."));
+        return value.orElseThrow(() ->
+                new IllegalArgumentException("The webhook is enabled, but " + PREFIX + name + " is empty. Set it."));
     }
 
     private static int port(String text) {
         if (!text.matches("[1-9]\\d{0,4}") || Integer.parseInt(text) > MAX_PORT) {
-            throw new IllegalArgumentException(PREFIX + "PORT is " + text + ". Set it to a number from 1 to " + MAX_PORT + ".");
+            throw new IllegalArgumentException(
+                    PREFIX + "PORT is " + text + ". Set it to a number from 1 to " + MAX_PORT + ".");
         }
         return Integer.parseInt(text);
     }
 
     private static HealthCheckResponse readiness(Webhook.Health health) {
-        HealthCheckResponseBuilder response = HealthCheckResponse.named("webhook").status(health.ready());
+        HealthCheckResponseBuilder response =
+                HealthCheckResponse.named("webhook").status(health.ready());
         health.problem().ifPresent(problem -> response.withData("problem", problem));
         return response.build();
     }

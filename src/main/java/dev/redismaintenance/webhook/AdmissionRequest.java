@@ -37,7 +37,18 @@ record AdmissionRequest(Map<String, String> fields) {
     private static final String EVICTED_UID = "/request/object/deleteOptions/preconditions/uid";
     private static final String DELETED_UID = "/request/oldObject/metadata/uid";
     private static final Set<String> NEEDED = Set.of(
-            VERSION, UID, GROUP, RESOURCE, SUBRESOURCE, OPERATION, NAMESPACE, NAME, USER, DRY_RUN, EVICTION_DRY_RUN, EVICTED_UID,
+            VERSION,
+            UID,
+            GROUP,
+            RESOURCE,
+            SUBRESOURCE,
+            OPERATION,
+            NAMESPACE,
+            NAME,
+            USER,
+            DRY_RUN,
+            EVICTION_DRY_RUN,
+            EVICTED_UID,
             DELETED_UID);
 
     /** @throws IOException if the body is no AdmissionReview of version 1 */
@@ -77,7 +88,9 @@ record AdmissionRequest(Map<String, String> fields) {
      * here, so that a changed configuration cannot hold people, kubelets or the operator's own pods.
      */
     Optional<Disruption> disruption(String ownNamespace) {
-        boolean pod = text(GROUP).isEmpty() && text(RESOURCE).equals("pods") && !text(NAME).isEmpty();
+        boolean pod = text(GROUP).isEmpty()
+                && text(RESOURCE).equals("pods")
+                && !text(NAME).isEmpty();
         if (!pod || text(NAMESPACE).equals(ownNamespace) || text(NAMESPACE).equals("kube-system")) {
             return Optional.empty();
         }

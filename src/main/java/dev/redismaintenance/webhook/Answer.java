@@ -15,13 +15,14 @@ record Answer(Outcome outcome, int status, String json) {
      */
     static Answer review(String uid, Optional<String> refusal) {
         JsonObject response = new JsonObject().put("uid", uid).put("allowed", refusal.isEmpty());
-        refusal.ifPresent(text -> response.put(
-                "status", status(TOO_MANY_REQUESTS, text).put("reason", "TooManyRequests")));
+        refusal.ifPresent(
+                text -> response.put("status", status(TOO_MANY_REQUESTS, text).put("reason", "TooManyRequests")));
         JsonObject review = new JsonObject()
                 .put("apiVersion", AdmissionRequest.API_VERSION)
                 .put("kind", "AdmissionReview")
                 .put("response", response);
-        return new Answer(refusal.isEmpty() ? Outcome.Allowed : Outcome.Refused, HttpURLConnection.HTTP_OK, review.encode());
+        return new Answer(
+                refusal.isEmpty() ? Outcome.Allowed : Outcome.Refused, HttpURLConnection.HTTP_OK, review.encode());
     }
 
     /** The body is a Status, so that the API server repeats the message in its own error. */

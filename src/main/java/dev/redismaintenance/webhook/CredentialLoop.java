@@ -44,7 +44,8 @@ final class CredentialLoop {
     /** Returns when the API server can call this pod. */
     void run() throws WebhookProblem {
         for (int writes = 0; writes < MAX_WRITES; writes++) {
-            // The configuration is read first. So a write from an outdated Secret conflicts with the write from the newer one.
+            // The configuration is read first. So a write from an outdated Secret conflicts with the write from the
+            // newer one.
             List<Registration> registered = objects.registrations();
             Credentials stored = read(registered);
             Instant now = clock.instant();
@@ -70,8 +71,11 @@ final class CredentialLoop {
             Instant now = clock.instant();
             // Other pods may have moved on to credentials that this one cannot read, and their token must stay.
             boolean own = registered.stream()
-                    .allMatch(entry -> served.accepts(entry.path(), now, settings.timing().tokenPeriod()));
-            if (own && !served.renewing() && planner.register(served, registered, now).orElse(null) instanceof Register step) {
+                    .allMatch(entry ->
+                            served.accepts(entry.path(), now, settings.timing().tokenPeriod()));
+            if (own
+                    && !served.renewing()
+                    && planner.register(served, registered, now).orElse(null) instanceof Register step) {
                 objects.register(new Register(Optional.empty(), step.path()));
             }
             throw problem;
@@ -100,7 +104,8 @@ final class CredentialLoop {
     private void take(Step step, Instant now) throws WebhookProblem {
         if (step instanceof Issue issue) {
             Optional<ServerCertificate> certificate = settings.issuesCertificate()
-                    ? Optional.of(CertificateIssuer.issue(settings.dnsName(), now, settings.timing().lifetime()))
+                    ? Optional.of(CertificateIssuer.issue(
+                            settings.dnsName(), now, settings.timing().lifetime()))
                     : Optional.empty();
             if (objects.store(issue.with(new Credential(TokenKey.random(), certificate)))) {
                 LOG.info("the webhook has new keys in the Secret {}/{}", settings.namespace(), settings.secret());

@@ -42,7 +42,8 @@ final class CredentialPlanner {
     /** @param served what this pod has served so far */
     Optional<Step> next(Credentials stored, Credentials served, List<Registration> registered, Instant now) {
         if (!usable(stored.current(), now)) {
-            // An emptied Secret starts an ordinary renewal from what is served, so it opens no gap and still revokes the keys.
+            // An emptied Secret starts an ordinary renewal from what is served, so it opens no gap and still revokes
+            // the keys.
             boolean keep = usable(served.current(), now);
             return Optional.of(new Issue(keep ? Credentials.of(served.current().orElseThrow()) : Credentials.NONE));
         }
@@ -57,7 +58,8 @@ final class CredentialPlanner {
         TokenKey key = credentials.current().orElseThrow().tokenKey();
         String path = key.path(now, settings.timing().tokenPeriod());
         // A pod whose clock is ahead has written this one. Writing the older one back would make the two alternate.
-        String ahead = key.path(now.plus(settings.timing().tokenPeriod()), settings.timing().tokenPeriod());
+        String ahead = key.path(
+                now.plus(settings.timing().tokenPeriod()), settings.timing().tokenPeriod());
         Optional<String> bundle = settings.issuesCertificate() ? Optional.of(credentials.bundle()) : Optional.empty();
         boolean agrees = registered.stream()
                 .allMatch(entry -> (entry.path().equals(path) || entry.path().equals(ahead))
@@ -94,7 +96,8 @@ final class CredentialPlanner {
         }
         return credential
                 .flatMap(Credential::certificate)
-                .filter(certificate -> certificate.defect(settings.dnsName(), now).isEmpty())
+                .filter(certificate ->
+                        certificate.defect(settings.dnsName(), now).isEmpty())
                 .isPresent();
     }
 }

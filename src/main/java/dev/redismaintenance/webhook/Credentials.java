@@ -18,7 +18,8 @@ record Credentials(
         Optional<Credential> next,
         Optional<Credential> previous,
         Optional<Instant> registeredAt) {
-    static final Credentials NONE = new Credentials(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    static final Credentials NONE =
+            new Credentials(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     static Credentials of(Credential current) {
         return new Credentials(Optional.of(current), Optional.empty(), Optional.empty(), Optional.empty());

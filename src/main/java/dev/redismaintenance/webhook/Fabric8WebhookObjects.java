@@ -40,7 +40,8 @@ final class Fabric8WebhookObjects implements WebhookObjects {
 
     @Override
     public List<Registration> registrations() throws WebhookProblem {
-        GenericKubernetesResource read = get(configurationName, () -> configuration().get());
+        GenericKubernetesResource read =
+                get(configurationName, () -> configuration().get());
         JsonNode webhooks = client.getKubernetesSerialization()
                 .convertValue(read.getAdditionalProperties(), JsonNode.class)
                 .path("webhooks");
@@ -69,10 +70,12 @@ final class Fabric8WebhookObjects implements WebhookObjects {
 
     @Override
     public Credentials credentials() throws WebhookProblem {
-        Secret read = get(secretName, () -> client.secrets()
-                .inNamespace(settings.namespace())
-                .withName(settings.secret())
-                .get());
+        Secret read = get(
+                secretName,
+                () -> client.secrets()
+                        .inNamespace(settings.namespace())
+                        .withName(settings.secret())
+                        .get());
         if (!data(read).equals(data(secret))) {
             credentials = SecretData.read(data(read), credentials);
         }

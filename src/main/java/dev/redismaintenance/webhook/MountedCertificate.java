@@ -38,7 +38,7 @@ final class MountedCertificate {
     }
 
     private WebhookProblem problem(String cause) {
-        return new WebhookProblem(
-                "The certificate in " + folder + " cannot be used: " + cause + ". Check the Certificate of cert-manager.");
+        return new WebhookProblem("The certificate in " + folder + " cannot be used: " + cause
+                + ". Check the Certificate of cert-manager.");
     }
 }

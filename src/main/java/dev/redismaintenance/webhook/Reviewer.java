@@ -27,7 +27,8 @@ final class Reviewer {
             request = AdmissionRequest.parse(body);
         } catch (IOException e) {
             // The exception is left out, because it can quote the body, and so the environment of a pod.
-            String message = "The body is not an AdmissionReview of " + AdmissionRequest.API_VERSION + " with a request.uid.";
+            String message =
+                    "The body is not an AdmissionReview of " + AdmissionRequest.API_VERSION + " with a request.uid.";
             return Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_REQUEST, message);
         }
         Optional<Disruption> disruption = request.disruption(ownNamespace);

@@ -47,7 +47,8 @@ final class SecretData {
 
     private static void put(Map<String, String> data, String prefix, Optional<Credential> credential) {
         List.of(TOKEN_KEY, CERTIFICATE, KEY).forEach(part -> data.remove(prefix + part));
-        credential.ifPresent(present -> data.put(prefix + TOKEN_KEY, encode(present.tokenKey().hex())));
+        credential.ifPresent(present ->
+                data.put(prefix + TOKEN_KEY, encode(present.tokenKey().hex())));
         credential.flatMap(Credential::certificate).ifPresent(certificate -> {
             data.put(prefix + CERTIFICATE, encode(certificate.pem()));
             data.put(prefix + KEY, encode(certificate.keyPem()));

@@ -54,7 +54,8 @@ record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instan
     }
 
     private static void requirePair(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
-        Signature signature = Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
+        Signature signature =
+                Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
         signature.initSign(key);
         byte[] signed = signature.sign();
         signature.initVerify(certificate.getPublicKey());
@@ -83,8 +84,8 @@ record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instan
     }
 
     private static PrivateKeyEntry entry(String pem, String keyPem) throws GeneralSecurityException {
-        X509KeyManager keys =
-                keyManager(new PemKeyCertOptions().setCertValue(Buffer.buffer(pem)).setKeyValue(Buffer.buffer(keyPem)));
+        X509KeyManager keys = keyManager(
+                new PemKeyCertOptions().setCertValue(Buffer.buffer(pem)).setKeyValue(Buffer.buffer(keyPem)));
         String alias = Stream.of("EC", "RSA")
                 .flatMap(type -> Stream.ofNullable(keys.chooseServerAlias(type, null, null)))
                 .findFirst()

@@ -45,7 +45,9 @@ final class ServerKeys extends X509ExtendedKeyManager {
 
     @Override
     public X509Certificate[] getCertificateChain(String alias) {
-        return Stream.of(entry(alias).getCertificateChain()).map(X509Certificate.class::cast).toArray(X509Certificate[]::new);
+        return Stream.of(entry(alias).getCertificateChain())
+                .map(X509Certificate.class::cast)
+                .toArray(X509Certificate[]::new);
     }
 
     @Override
@@ -54,7 +56,11 @@ final class ServerKeys extends X509ExtendedKeyManager {
     }
 
     private PrivateKeyEntry entry(String alias) {
-        return entries.stream().filter(named -> named.alias().equals(alias)).findFirst().orElseThrow().entry();
+        return entries.stream()
+                .filter(named -> named.alias().equals(alias))
+                .findFirst()
+                .orElseThrow()
+                .entry();
     }
 
     @Override

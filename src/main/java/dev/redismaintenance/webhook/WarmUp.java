@@ -46,7 +46,8 @@ final class WarmUp {
                 .setIdleTimeout(TIMEOUT_MILLIS);
         Future<Buffer> last = Future.succeededFuture();
         for (int i = 0; i < CALLS; i++) {
-            last = last.compose(before -> client.request(request).compose(open -> open.send(DRY_RUN).compose(HttpClientResponse::body)));
+            last = last.compose(before ->
+                    client.request(request).compose(open -> open.send(DRY_RUN).compose(HttpClientResponse::body)));
         }
         return last.eventually(() -> client.close()).mapEmpty();
     }

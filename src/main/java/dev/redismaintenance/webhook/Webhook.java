@@ -32,7 +32,8 @@ public final class Webhook implements AutoCloseable {
         public static final Health STARTING = new Health(false, Optional.of("The webhook is starting."));
     }
 
-    private Webhook(KubernetesClient client, WebhookSettings settings, DisruptionPolicy policy, Consumer<Outcome> answered) {
+    private Webhook(
+            KubernetesClient client, WebhookSettings settings, DisruptionPolicy policy, Consumer<Outcome> answered) {
         Clock clock = Clock.systemUTC();
         this.server = new WebhookServer(settings, new Reviewer(policy, settings.namespace()), answered, clock);
         this.loop = new CredentialLoop(settings, new Fabric8WebhookObjects(client, settings), server, clock);
@@ -42,7 +43,8 @@ public final class Webhook implements AutoCloseable {
     public static Webhook start(
             KubernetesClient client, WebhookSettings settings, DisruptionPolicy policy, Consumer<Outcome> answered) {
         Webhook webhook = new Webhook(client, settings, policy, answered);
-        webhook.thread.scheduleWithFixedDelay(webhook::update, 0, settings.timing().poll().toMillis(), TimeUnit.MILLISECONDS);
+        webhook.thread.scheduleWithFixedDelay(
+                webhook::update, 0, settings.timing().poll().toMillis(), TimeUnit.MILLISECONDS);
         return webhook;
     }
 
@@ -56,7 +58,8 @@ public final class Webhook implements AutoCloseable {
         } catch (WebhookProblem e) {
             report(e.getMessage());
         } catch (RuntimeException e) {
-            report(TokenKey.redact("The credentials of the webhook cannot be updated: " + e + ". The operator tries again."));
+            report(TokenKey.redact(
+                    "The credentials of the webhook cannot be updated: " + e + ". The operator tries again."));
         }
     }
 
@@ -66,7 +69,8 @@ public final class Webhook implements AutoCloseable {
 
     private void report(Health now) {
         if (!now.equals(health) && !thread.isShutdown()) {
-            now.problem().ifPresentOrElse(problem -> LOG.warn("{}", problem), () -> LOG.info("the webhook is registered"));
+            now.problem()
+                    .ifPresentOrElse(problem -> LOG.warn("{}", problem), () -> LOG.info("the webhook is registered"));
             health = now;
         }
     }

@@ -83,7 +83,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
                 server = Optional.of(await(listen()));
             }
         } catch (GeneralSecurityException e) {
-            throw new WebhookProblem("The certificate of the webhook cannot be loaded: " + e.getMessage() + ". Replace it.");
+            throw new WebhookProblem(
+                    "The certificate of the webhook cannot be loaded: " + e.getMessage() + ". Replace it.");
         } catch (CompletionException e) {
             throw new WebhookProblem("The webhook cannot serve at %s:%d: %s. Check its host and port."
                     .formatted(settings.host(), settings.port(), e.getCause()));
@@ -109,12 +110,17 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
 
     /** Has the server answer a few dry runs, which are not counted. It must have its certificate and credentials. */
     void warmUp() throws WebhookProblem {
-        String path = credentials.current().orElseThrow().tokenKey().path(clock.instant(), settings.timing().tokenPeriod());
+        String path = credentials
+                .current()
+                .orElseThrow()
+                .tokenKey()
+                .path(clock.instant(), settings.timing().tokenPeriod());
         warmingUp = true;
         try {
             await(WarmUp.call(vertx, settings.host(), port(), presented.orElseThrow(), path));
         } catch (CompletionException e) {
-            throw new WebhookProblem("The webhook does not answer its own call: " + e.getCause() + ". The operator tries again.");
+            throw new WebhookProblem(
+                    "The webhook does not answer its own call: " + e.getCause() + ". The operator tries again.");
         } finally {
             warmingUp = false;
         }
@@ -132,7 +138,10 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             String message = "Only the API server may call this webhook. The path holds no valid token.";
             send(request, Answer.error(Outcome.Unauthorized, HttpURLConnection.HTTP_FORBIDDEN, message), false);
         } else if (!request.method().equals(HttpMethod.POST)) {
-            send(request, Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_METHOD, "The method must be POST."), false);
+            send(
+                    request,
+                    Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_METHOD, "The method must be POST."),
+                    false);
         } else {
             read(request, connections.keep(request.connection()));
         }
@@ -140,7 +149,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
 
     private void read(HttpServerRequest request, boolean keepOpen) {
         Buffer body = Buffer.buffer();
-        long deadline = vertx.setTimer(BODY_TIMEOUT_MILLIS, timer -> request.connection().close());
+        long deadline = vertx.setTimer(
+                BODY_TIMEOUT_MILLIS, timer -> request.connection().close());
         request.handler(chunk -> append(request, body, chunk));
         request.end().onComplete(received -> {
             vertx.cancelTimer(deadline);
@@ -176,7 +186,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             request.response().end(answer.json());
             return;
         }
-        // Closing with unread data resets the connection, which can discard the answer. The timers bound the wait for the rest.
+        // Closing with unread data resets the connection, which can discard the answer. The timers bound the wait for
+        // the rest.
         Future<Void> received = request.isEnded() ? Future.succeededFuture() : request.end();
         Future<Void> sent = request.response()
                 .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE)

@@ -118,10 +118,19 @@ class OperatorConfigTest {
         assertFalse(read(Map.of()).webhook().enabled());
         assertEquals(
                 new WebhookSettings(
-                        "home", "configuration", "service", "secret", Optional.of(Path.of("/tls")), "127.0.0.1", 8443, Timing.DEFAULT),
+                        "home",
+                        "configuration",
+                        "service",
+                        "secret",
+                        Optional.of(Path.of("/tls")),
+                        "127.0.0.1",
+                        8443,
+                        Timing.DEFAULT),
                 webhook("REDIS_MAINTENANCE_WEBHOOK_CERTIFICATE", "/tls"));
         assertEquals(8444, webhook("REDIS_MAINTENANCE_WEBHOOK_PORT", "8444").port());
-        assertEquals(8443, webhook("REDIS_MAINTENANCE_WEBHOOK_PORT", "tcp://10.96.0.9:443").port());
+        assertEquals(
+                8443,
+                webhook("REDIS_MAINTENANCE_WEBHOOK_PORT", "tcp://10.96.0.9:443").port());
         OperatorConfig.Webhook changed = read(Map.of(
                         "REDIS_MAINTENANCE_WEBHOOK_ENABLED", "true",
                         "REDIS_MAINTENANCE_WEBHOOK_REQUEST_SECONDS", "30",
@@ -136,7 +145,8 @@ class OperatorConfigTest {
     @CsvSource({"SECRET, ''", "NAMESPACE, ''", "PORT, https", "PORT, 65536", "PORT, 0"})
     void a_missing_or_wrong_variable_of_the_webhook_is_refused_by_its_name(String name, String value) {
         String variable = "REDIS_MAINTENANCE_WEBHOOK_" + name;
-        String message = assertThrows(IllegalArgumentException.class, () -> webhook(variable, value)).getMessage();
+        String message = assertThrows(IllegalArgumentException.class, () -> webhook(variable, value))
+                .getMessage();
         assertTrue(message.contains(variable), message);
     }
 

@@ -27,11 +27,13 @@ class DrainValuesTest {
     void only_the_value_true_takes_a_pod_out_of_the_budget_of_the_chart_and_of_the_sample() throws IOException {
         String values = "{watchNamespaces: [cache], podDisruptionBudget: { create: false },"
                 + " drainBudgets: [{ name: cache, namespace: cache, matchLabels: { app: cache } }]}";
-        PodDisruptionBudget budget = Chart.only(PodDisruptionBudget.class, Chart.objects("home", values)).orElseThrow();
-        PodDisruptionBudget sample =
-                Serialization.unmarshal(Files.readString(Path.of("k8s/samples/servers/drain-budget.yaml")), PodDisruptionBudget.class);
+        PodDisruptionBudget budget = Chart.only(PodDisruptionBudget.class, Chart.objects("home", values))
+                .orElseThrow();
+        PodDisruptionBudget sample = Serialization.unmarshal(
+                Files.readString(Path.of("k8s/samples/servers/drain-budget.yaml")), PodDisruptionBudget.class);
 
-        assertEquals(List.of(new LabelSelectorRequirement("redis-maintenance.dev/drainable", "NotIn", List.of("true"))),
+        assertEquals(
+                List.of(new LabelSelectorRequirement("redis-maintenance.dev/drainable", "NotIn", List.of("true"))),
                 budget.getSpec().getSelector().getMatchExpressions());
         assertEquals(budget.getSpec(), sample.getSpec());
     }
@@ -41,24 +43,35 @@ class DrainValuesTest {
     void a_budget_in_a_namespace_that_is_not_served_is_refused(String key, String namespace) {
         String budgets = "drainBudgets: [{ name: orders, " + key + " matchLabels: { app: orders } }]\n";
 
-        Exception e = assertThrows(IllegalStateException.class, () -> Chart.objects("home", budgets + "watchNamespaces: [cache]"));
+        Exception e = assertThrows(
+                IllegalStateException.class, () -> Chart.objects("home", budgets + "watchNamespaces: [cache]"));
 
         assertTrue(e.getMessage().contains("does not serve its namespace " + namespace), e.getMessage());
-        assertEquals(2, Chart.of(PodDisruptionBudget.class, Chart.objects("home", budgets)).size());
+        assertEquals(
+                2,
+                Chart.of(PodDisruptionBudget.class, Chart.objects("home", budgets))
+                        .size());
     }
 
     @Test
     void the_empty_dir_of_the_operator_does_not_keep_its_node_from_being_removed() {
-        assertEquals(Map.of(LOCAL_VOLUMES, pod("").getSpec().getVolumes().get(0).getName()), annotations("podAnnotations: null"));
+        assertEquals(
+                Map.of(LOCAL_VOLUMES, pod("").getSpec().getVolumes().get(0).getName()),
+                annotations("podAnnotations: null"));
         assertEquals(Map.of(LOCAL_VOLUMES, "tmp", "team", "caches"), annotations("podAnnotations: { team: caches }"));
-        assertEquals(Map.of(LOCAL_VOLUMES, "tmp,mesh"), annotations("podAnnotations: { " + LOCAL_VOLUMES + ": 'tmp,mesh' }"));
+        assertEquals(
+                Map.of(LOCAL_VOLUMES, "tmp,mesh"),
+                annotations("podAnnotations: { " + LOCAL_VOLUMES + ": 'tmp,mesh' }"));
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "automatic: { removalTaints: [example.com/retiring, spot] } | AUTOMATIC_REMOVAL_TAINTS | example.com/retiring,spot",
-        "operator: { rescheduleTimeout: 0s } | RESCHEDULE_TIMEOUT | 0s",
-        "operator: { deleteAfterRefusedEviction: false } | DELETE_AFTER_REFUSED_EVICTION | false"})
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "automatic: { removalTaints: [example.com/retiring, spot] } | AUTOMATIC_REMOVAL_TAINTS | example.com/retiring,spot",
+                "operator: { rescheduleTimeout: 0s } | RESCHEDULE_TIMEOUT | 0s",
+                "operator: { deleteAfterRefusedEviction: false } | DELETE_AFTER_REFUSED_EVICTION | false"
+            })
     void a_setting_reaches_the_operator(String values, String name, String value) {
         List<EnvVar> variables = pod(values).getSpec().getContainers().get(0).getEnv();
 
@@ -66,10 +79,13 @@ class DrainValuesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "automatic: { removalTaints: ['spot=true:NoSchedule'] } | /automatic/removalTaints/0",
-        "automatic: { removalTaints: ['a,b'] } | /automatic/removalTaints/0",
-        "operator: { rescheduleTimeout: -1s } | /operator/rescheduleTimeout"})
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "automatic: { removalTaints: ['spot=true:NoSchedule'] } | /automatic/removalTaints/0",
+                "automatic: { removalTaints: ['a,b'] } | /automatic/removalTaints/0",
+                "operator: { rescheduleTimeout: -1s } | /operator/rescheduleTimeout"
+            })
     void a_value_that_the_operator_would_misread_is_refused(String values, String path) {
         Exception e = assertThrows(IllegalStateException.class, () -> pod(values));
 
@@ -81,6 +97,9 @@ class DrainValuesTest {
     }
 
     private static PodTemplateSpec pod(String values) {
-        return Chart.only(Deployment.class, Chart.objects("home", values)).orElseThrow().getSpec().getTemplate();
+        return Chart.only(Deployment.class, Chart.objects("home", values))
+                .orElseThrow()
+                .getSpec()
+                .getTemplate();
     }
 }

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The webhook's objects from installation to removal. kubectl writes to them with the operator's account, as the operator does. */
 class WebhookInstallIT {
     private static final String OVERLAY = "k8s/overlays/cluster-webhook";
-    private static final String AS_OPERATOR = "kubectl --as system:serviceaccount:" + HOME + ":" + Chart.NAME + " -n " + HOME + " ";
+    private static final String AS_OPERATOR =
+            "kubectl --as system:serviceaccount:" + HOME + ":" + Chart.NAME + " -n " + HOME + " ";
     private static final String CONFIGURATION = "validatingwebhookconfiguration/" + WEBHOOK;
     private static final List<String> FORBIDDEN_PATCHES = List.of(
             add("/webhooks/0/clientConfig/service/namespace", "\"shop\""),
@@ -38,7 +39,8 @@ class WebhookInstallIT {
             add("/metadata/labels/team", "\"caches\""),
             "{\"op\": \"remove\", \"path\": \"/webhooks/0/matchConditions\"}",
             "{\"op\": \"remove\", \"path\": \"/webhooks\"}",
-            "{\"op\": \"copy\", \"from\": \"/webhooks/0\", \"path\": \"/webhooks/-\"}, " + add("/webhooks/1/name", "\"b.example.com\""));
+            "{\"op\": \"copy\", \"from\": \"/webhooks/0\", \"path\": \"/webhooks/-\"}, "
+                    + add("/webhooks/1/name", "\"b.example.com\""));
 
     private ControlPlane api;
     private Path kubeconfig;
@@ -73,29 +75,34 @@ class WebhookInstallIT {
     }
 
     @Test
-    void argo_cd_calls_the_chart_synced_after_the_operator_has_written_and_notices_another_change(@TempDir Path files) throws Exception {
+    void argo_cd_calls_the_chart_synced_after_the_operator_has_written_and_notices_another_change(@TempDir Path files)
+            throws Exception {
         try (ArgoCd argoCd = new ArgoCd()) {
             String manifests = Chart.render(Chart.NAME, HOME, enabled(""));
             argoCd.start(api, Chart.NAME, manifests);
-            shell("kubectl create namespace " + HOME + " && kubectl apply -f " + Files.writeString(files.resolve("all.yaml"), manifests));
+            shell("kubectl create namespace " + HOME + " && kubectl apply -f "
+                    + Files.writeString(files.resolve("all.yaml"), manifests));
             writeAsOperator();
 
             assertEquals("Synced", argoCd.syncStatus(false));
             assertEquals("Synced", argoCd.syncStatus(true));
 
-            shell("kubectl patch " + CONFIGURATION + " --type json -p '[" + add("/webhooks/0/timeoutSeconds", "4") + "]'");
+            shell("kubectl patch " + CONFIGURATION + " --type json -p '[" + add("/webhooks/0/timeoutSeconds", "4")
+                    + "]'");
             assertEquals("OutOfSync", argoCd.syncStatus(false));
         }
     }
 
     @Test
-    void helm_adds_the_webhook_to_an_old_release_keeps_what_the_operator_writes_and_removes_it_again() throws Exception {
+    void helm_adds_the_webhook_to_an_old_release_keeps_what_the_operator_writes_and_removes_it_again()
+            throws Exception {
         Path released = Path.of("src/test/resources/released/498532b-chart.tgz");
         HelmProcess.install(api.kubeconfig(), released, Chart.NAME, HOME, "{}");
         HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, enabled(""));
         writeAsOperator();
 
-        HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, enabled("timeoutSeconds: 5") + "commonLabels: { a: b }");
+        HelmProcess.upgradeReusingValues(
+                api.kubeconfig(), Chart.NAME, HOME, enabled("timeoutSeconds: 5") + "commonLabels: { a: b }");
         assertEquals("5", shell("kubectl get " + CONFIGURATION + " -o jsonpath='{.webhooks[0].timeoutSeconds}'"));
         assertWritesKept();
 
@@ -106,42 +113,65 @@ class WebhookInstallIT {
     @Test
     void the_operator_may_change_only_the_certificate_and_the_path_of_its_own_webhook() throws Exception {
         shell("kubectl apply --server-side -k " + OVERLAY);
-        Awaitility.await("the policy is in force").atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertDenied(FORBIDDEN_PATCHES.get(0)));
+        Awaitility.await("the policy is in force")
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertDenied(FORBIDDEN_PATCHES.get(0)));
 
         FORBIDDEN_PATCHES.forEach(this::assertDenied);
         writeAsOperator();
-        for (String request : List.of("patch validatingwebhookconfiguration/other", "create validatingwebhookconfigurations",
-                "delete " + CONFIGURATION, "patch validatingadmissionpolicy/" + WEBHOOK, "update secret/other", "create secrets",
-                "list secrets", "update secret/" + WEBHOOK + " -n default")) {
-            assertEquals("no", shell(AS_OPERATOR + "auth can-i " + request + " || true").strip(), request);
+        for (String request : List.of(
+                "patch validatingwebhookconfiguration/other",
+                "create validatingwebhookconfigurations",
+                "delete " + CONFIGURATION,
+                "patch validatingadmissionpolicy/" + WEBHOOK,
+                "update secret/other",
+                "create secrets",
+                "list secrets",
+                "update secret/" + WEBHOOK + " -n default")) {
+            assertEquals(
+                    "no",
+                    shell(AS_OPERATOR + "auth can-i " + request + " || true").strip(),
+                    request);
         }
         shell("kubectl patch " + CONFIGURATION + " --type json -p '[" + add("/webhooks/0/timeoutSeconds", "4") + "]'");
     }
 
     private void assertDenied(String operations) {
-        Exception e = assertThrows(IllegalStateException.class, () -> shell(patch(operations) + " --dry-run=server"), operations);
+        Exception e = assertThrows(
+                IllegalStateException.class, () -> shell(patch(operations) + " --dry-run=server"), operations);
         assertTrue(e.getMessage().contains("may only change caBundle and service.path"), e.getMessage());
     }
 
     private void writeAsOperator() {
-        Awaitility.await("the permissions are in force").atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(() -> {
-            shell(patch(add("/webhooks/0/clientConfig/caBundle", "\"Y2E=\"") + ", " + add("/webhooks/0/clientConfig/service/path", "\"/token\"")));
-            // Without --raw, kubectl would add the data to the annotation of the last apply.
-            shell(AS_OPERATOR + "get secret " + WEBHOOK + " -o json | sed '1s/{/{\"data\": {\"key\": \"a2V5\"},/' | " + AS_OPERATOR
-                    + "replace -f - --raw /api/v1/namespaces/" + HOME + "/secrets/" + WEBHOOK);
-        });
+        Awaitility.await("the permissions are in force")
+                .atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .untilAsserted(() -> {
+                    shell(patch(add("/webhooks/0/clientConfig/caBundle", "\"Y2E=\"") + ", "
+                            + add("/webhooks/0/clientConfig/service/path", "\"/token\"")));
+                    // Without --raw, kubectl would add the data to the annotation of the last apply.
+                    shell(AS_OPERATOR + "get secret " + WEBHOOK
+                            + " -o json | sed '1s/{/{\"data\": {\"key\": \"a2V5\"},/' | " + AS_OPERATOR
+                            + "replace -f - --raw /api/v1/namespaces/" + HOME + "/secrets/" + WEBHOOK);
+                });
     }
 
     private void assertWritesKept() throws Exception {
-        assertEquals("Y2E= /token", shell("kubectl get " + CONFIGURATION
-                + " -o jsonpath='{.webhooks[0].clientConfig.caBundle} {.webhooks[0].clientConfig.service.path}'"));
+        assertEquals(
+                "Y2E= /token",
+                shell(
+                        "kubectl get " + CONFIGURATION
+                                + " -o jsonpath='{.webhooks[0].clientConfig.caBundle} {.webhooks[0].clientConfig.service.path}'"));
         assertEquals("a2V5", shell("kubectl get secret " + WEBHOOK + " -n " + HOME + " -o jsonpath='{.data.key}'"));
     }
 
     private void assertNothingLeft() throws Exception {
-        String names = shell("kubectl get --all-namespaces -o name validatingwebhookconfigurations,validatingadmissionpolicies,"
-                + "validatingadmissionpolicybindings,clusterroles,clusterrolebindings,roles,rolebindings,services,secrets");
-        assertEquals(List.of(), names.lines().filter(name -> name.contains(Chart.NAME)).toList());
+        String names = shell(
+                "kubectl get --all-namespaces -o name validatingwebhookconfigurations,validatingadmissionpolicies,"
+                        + "validatingadmissionpolicybindings,clusterroles,clusterrolebindings,roles,rolebindings,services,secrets");
+        assertEquals(
+                List.of(),
+                names.lines().filter(name -> name.contains(Chart.NAME)).toList());
     }
 
     private static String patch(String operations) {

@@ -40,18 +40,51 @@ class WebhookMatchIT {
         api = ControlPlane.start();
         client = api.client();
         for (String name : NAMESPACES) {
-            client.resource(new NamespaceBuilder().withNewMetadata().withName(name).addToLabels("team", name).endMetadata().build())
+            client.resource(new NamespaceBuilder()
+                            .withNewMetadata()
+                            .withName(name)
+                            .addToLabels("team", name)
+                            .endMetadata()
+                            .build())
                     .serverSideApply();
             for (String pod : List.of("cache-0", "web-0")) {
-                client.resource(new PodBuilder().withNewMetadata().withNamespace(name).withName(pod).endMetadata().withNewSpec()
-                        .addNewContainer().withName("main").withImage("none").endContainer().endSpec().build()).create();
+                client.resource(new PodBuilder()
+                                .withNewMetadata()
+                                .withNamespace(name)
+                                .withName(pod)
+                                .endMetadata()
+                                .withNewSpec()
+                                .addNewContainer()
+                                .withName("main")
+                                .withImage("none")
+                                .endContainer()
+                                .endSpec()
+                                .build())
+                        .create();
             }
         }
-        client.resource(new ClusterRoleBuilder().withNewMetadata().withName("stop-pods").endMetadata().addNewRule().withApiGroups("")
-                .withResources("pods", "pods/eviction").withVerbs("create", "delete").endRule().build()).create();
-        client.resource(new ClusterRoleBindingBuilder().withNewMetadata().withName("stop-pods").endMetadata()
-                .withNewRoleRef("rbac.authorization.k8s.io", "ClusterRole", "stop-pods")
-                .addNewSubject().withKind("Group").withName("system:authenticated").endSubject().build()).create();
+        client.resource(new ClusterRoleBuilder()
+                        .withNewMetadata()
+                        .withName("stop-pods")
+                        .endMetadata()
+                        .addNewRule()
+                        .withApiGroups("")
+                        .withResources("pods", "pods/eviction")
+                        .withVerbs("create", "delete")
+                        .endRule()
+                        .build())
+                .create();
+        client.resource(new ClusterRoleBindingBuilder()
+                        .withNewMetadata()
+                        .withName("stop-pods")
+                        .endMetadata()
+                        .withNewRoleRef("rbac.authorization.k8s.io", "ClusterRole", "stop-pods")
+                        .addNewSubject()
+                        .withKind("Group")
+                        .withName("system:authenticated")
+                        .endSubject()
+                        .build())
+                .create();
     }
 
     @AfterAll
@@ -66,12 +99,23 @@ class WebhookMatchIT {
     void it_gets_the_evictions_of_everyone_but_the_operator_and_the_deletions_of_the_statefulset_controller() {
         install("failurePolicy: Fail", "");
         String namesake = "system:serviceaccount:shop:" + Chart.NAME;
-        List<String> users = List.of("alice", CONTROLLER, OPERATOR, namesake, "system:serviceaccount:kube-system:generic-garbage-collector",
+        List<String> users = List.of(
+                "alice",
+                CONTROLLER,
+                OPERATOR,
+                namesake,
+                "system:serviceaccount:kube-system:generic-garbage-collector",
                 "system:node:worker-1");
 
         await(() -> {
-            assertEquals(List.of(OPERATOR), users.stream().filter(user -> !evictionFails(user, "cache", "cache-0")).toList());
-            assertEquals(List.of(CONTROLLER), users.stream().filter(WebhookMatchIT::deletionFails).toList());
+            assertEquals(
+                    List.of(OPERATOR),
+                    users.stream()
+                            .filter(user -> !evictionFails(user, "cache", "cache-0"))
+                            .toList());
+            assertEquals(
+                    List.of(CONTROLLER),
+                    users.stream().filter(WebhookMatchIT::deletionFails).toList());
             assertEquals(List.of("cache", "shop"), namespacesSeen());
         });
     }
@@ -111,7 +155,8 @@ class WebhookMatchIT {
     private static void install(String webhook, String more) {
         client.admissionRegistration().v1().validatingWebhookConfigurations().delete();
         for (HasMetadata object : Chart.objects(HOME, WebhookValuesTest.enabled(webhook) + more)) {
-            if (object instanceof ValidatingWebhookConfiguration || object.getApiVersion().startsWith("rbac.")) {
+            if (object instanceof ValidatingWebhookConfiguration
+                    || object.getApiVersion().startsWith("rbac.")) {
                 client.resource(object).forceConflicts().serverSideApply();
             }
         }
@@ -122,22 +167,45 @@ class WebhookMatchIT {
     }
 
     private static List<String> namespacesSeen() {
-        return NAMESPACES.stream().filter(namespace -> evictionFails("alice", namespace, "cache-0")).toList();
+        return NAMESPACES.stream()
+                .filter(namespace -> evictionFails("alice", namespace, "cache-0"))
+                .toList();
     }
 
     private static boolean evictionFails(String user, String namespace, String pod) {
-        return fails(user, theirs -> theirs.pods().inNamespace(namespace).withName(pod).evict(new EvictionBuilder()
-                .withNewMetadata().withNamespace(namespace).withName(pod).endMetadata()
-                .withDeleteOptions(new DeleteOptionsBuilder().withDryRun("All").build()).build()));
+        return fails(
+                user,
+                theirs -> theirs.pods()
+                        .inNamespace(namespace)
+                        .withName(pod)
+                        .evict(new EvictionBuilder()
+                                .withNewMetadata()
+                                .withNamespace(namespace)
+                                .withName(pod)
+                                .endMetadata()
+                                .withDeleteOptions(new DeleteOptionsBuilder()
+                                        .withDryRun("All")
+                                        .build())
+                                .build()));
     }
 
     private static boolean deletionFails(String user) {
-        return fails(user, theirs -> theirs.pods().inNamespace("cache").withName("cache-0").dryRun().delete());
+        return fails(
+                user,
+                theirs -> theirs.pods()
+                        .inNamespace("cache")
+                        .withName("cache-0")
+                        .dryRun()
+                        .delete());
     }
 
     private static boolean fails(String user, Consumer<KubernetesClient> request) {
-        var config = new ConfigBuilder(api.config()).withImpersonateUsername(user).withRequestRetryBackoffLimit(0).build();
-        try (KubernetesClient theirs = new KubernetesClientBuilder().withConfig(config).build()) {
+        var config = new ConfigBuilder(api.config())
+                .withImpersonateUsername(user)
+                .withRequestRetryBackoffLimit(0)
+                .build();
+        try (KubernetesClient theirs =
+                new KubernetesClientBuilder().withConfig(config).build()) {
             request.accept(theirs);
             return false;
         } catch (KubernetesClientException e) {

@@ -29,17 +29,30 @@ class WebhookRightsIT {
     @Test
     void its_rights_let_it_register_and_each_right_is_used() throws Exception {
         int port = FreePort.at("127.0.0.1");
-        List<HasMetadata> objects =
-                InstalledWebhook.onLoopback(Chart.objects(HOME, WebhookValuesTest.enabled("") + "watchNamespaces: [cache]"), port);
+        List<HasMetadata> objects = InstalledWebhook.onLoopback(
+                Chart.objects(HOME, WebhookValuesTest.enabled("") + "watchNamespaces: [cache]"), port);
         String name = WebhookValuesTest.WEBHOOK;
-        WebhookSettings settings =
-                new WebhookSettings(HOME, name + "-" + HOME, name, name, Optional.empty(), "127.0.0.1", port, WebhookSettings.Timing.DEFAULT);
+        WebhookSettings settings = new WebhookSettings(
+                HOME,
+                name + "-" + HOME,
+                name,
+                name,
+                Optional.empty(),
+                "127.0.0.1",
+                port,
+                WebhookSettings.Timing.DEFAULT);
         RightsUsed used = new RightsUsed();
         try (ControlPlane api = ControlPlane.start();
                 KubernetesClient admin = api.client();
                 KubernetesClient account = used.client(new ConfigBuilder(api.config())
-                        .withImpersonateUsername("system:serviceaccount:" + HOME + ":" + Chart.NAME).build())) {
-            admin.resource(new NamespaceBuilder().withNewMetadata().withName(HOME).endMetadata().build()).create();
+                        .withImpersonateUsername("system:serviceaccount:" + HOME + ":" + Chart.NAME)
+                        .build())) {
+            admin.resource(new NamespaceBuilder()
+                            .withNewMetadata()
+                            .withName(HOME)
+                            .endMetadata()
+                            .build())
+                    .create();
             objects.forEach(object -> admin.resource(object).create());
 
             try (Webhook webhook = Webhook.start(account, settings, disruption -> Optional.empty(), outcome -> {})) {
@@ -54,7 +67,8 @@ class WebhookRightsIT {
         return Stream.concat(
                         Chart.of(Role.class, objects).stream().flatMap(role -> role.getRules().stream()),
                         Chart.of(ClusterRole.class, objects).stream().flatMap(role -> role.getRules().stream()))
-                .flatMap(rule -> rule.getResources().stream().flatMap(kind -> rule.getVerbs().stream().map(verb -> verb + " " + kind)))
+                .flatMap(rule -> rule.getResources().stream()
+                        .flatMap(kind -> rule.getVerbs().stream().map(verb -> verb + " " + kind)))
                 .collect(Collectors.toSet());
     }
 }

@@ -41,8 +41,11 @@ class WebhookValuesTest {
 
     @Test
     void automatic_mode_alone_has_no_webhook() {
-        assertEquals(Set.of(), names(HOME, "automatic: { enabled: true }").stream()
-                .filter(name -> name.contains("webhook")).collect(Collectors.toSet()));
+        assertEquals(
+                Set.of(),
+                names(HOME, "automatic: { enabled: true }").stream()
+                        .filter(name -> name.contains("webhook"))
+                        .collect(Collectors.toSet()));
     }
 
     @Test
@@ -64,7 +67,12 @@ class WebhookValuesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "watchNamespaces: [cache]", "fullnameOverride: a23456789-b23456789-c23456789-d23456789-e23456789-f234-678"})
+    @ValueSource(
+            strings = {
+                "",
+                "watchNamespaces: [cache]",
+                "fullnameOverride: a23456789-b23456789-c23456789-d23456789-e23456789-f234-678"
+            })
     void the_operator_is_told_the_names_of_its_objects_and_the_service_leads_to_its_port(String more) {
         List<HasMetadata> objects = Chart.objects(HOME, enabled("requestSeconds: 30") + more);
         Service service = Chart.only(Service.class, objects).orElseThrow();
@@ -74,16 +82,26 @@ class WebhookValuesTest {
         assertEquals(name(Secret.class, objects), variable(container, "SECRET"));
         assertEquals(name(Service.class, objects), variable(container, "SERVICE"));
         assertEquals("30", variable(container, "REQUEST_SECONDS"));
-        assertEquals(name(Service.class, objects), webhook(objects).getClientConfig().getService().getName());
+        assertEquals(
+                name(Service.class, objects),
+                webhook(objects).getClientConfig().getService().getName());
         assertTrue(name(Service.class, objects).length() <= 63);
-        assertEquals(container.getPorts().get(1).getName(), service.getSpec().getPorts().get(0).getTargetPort().getStrVal());
+        assertEquals(
+                container.getPorts().get(1).getName(),
+                service.getSpec().getPorts().get(0).getTargetPort().getStrVal());
     }
 
     @Test
     void the_network_policy_admits_everyone_to_the_webhook_unless_told_otherwise() {
         assertEquals("webhook", ingress("").getPorts().get(0).getPort().getStrVal());
         assertEquals(List.of(), ingress("").getFrom());
-        assertEquals("192.0.2.0/28", ingress("ingressFrom: [{ ipBlock: { cidr: 192.0.2.0/28 } }]").getFrom().get(0).getIpBlock().getCidr());
+        assertEquals(
+                "192.0.2.0/28",
+                ingress("ingressFrom: [{ ipBlock: { cidr: 192.0.2.0/28 } }]")
+                        .getFrom()
+                        .get(0)
+                        .getIpBlock()
+                        .getCidr());
     }
 
     @Test
@@ -101,49 +119,70 @@ class WebhookValuesTest {
         String without = "policies: { create: false }";
 
         assertEquals(WEBHOOK, name(ValidatingAdmissionPolicy.class, Chart.objects(HOME, enabled("") + without)));
-        assertEquals(List.of(), Chart.of(ValidatingAdmissionPolicy.class, Chart.objects(HOME, enabled("createPolicy: false") + without)));
+        assertEquals(
+                List.of(),
+                Chart.of(
+                        ValidatingAdmissionPolicy.class,
+                        Chart.objects(HOME, enabled("createPolicy: false") + without)));
     }
 
     @Test
     void cert_manager_issues_the_mounted_certificate_from_a_ca_that_keeps_its_key() {
         List<HasMetadata> objects = Chart.objects(HOME, enabled("certManager: { enabled: true }"));
         JsonNode certificate = spec(objects, "Certificate", WEBHOOK);
-        JsonNode issuer = spec(objects, "Issuer", certificate.at("/issuerRef/name").asText());
+        JsonNode issuer =
+                spec(objects, "Issuer", certificate.at("/issuerRef/name").asText());
         JsonNode ca = spec(objects, "Certificate", WEBHOOK + "-ca");
         Container container = pod(objects).getContainers().get(0);
 
-        assertEquals(WEBHOOK + "." + HOME + ".svc", certificate.at("/dnsNames/0").asText());
+        assertEquals(
+                WEBHOOK + "." + HOME + ".svc", certificate.at("/dnsNames/0").asText());
         assertEquals(ca.get("secretName"), issuer.at("/ca/secretName"));
         assertEquals("Never", ca.at("/privateKey/rotationPolicy").asText());
         assertTrue(spec(objects, "Issuer", ca.at("/issuerRef/name").asText()).has("selfSigned"));
-        assertEquals(certificate.get("secretName").asText(), pod(objects).getVolumes().get(1).getSecret().getSecretName());
+        assertEquals(
+                certificate.get("secretName").asText(),
+                pod(objects).getVolumes().get(1).getSecret().getSecretName());
         assertEquals(container.getVolumeMounts().get(1).getMountPath(), variable(container, "CERTIFICATE"));
-        assertEquals(Map.of("cert-manager.io/inject-ca-from", HOME + "/" + WEBHOOK),
-                Chart.only(ValidatingWebhookConfiguration.class, objects).orElseThrow().getMetadata().getAnnotations());
+        assertEquals(
+                Map.of("cert-manager.io/inject-ca-from", HOME + "/" + WEBHOOK),
+                Chart.only(ValidatingWebhookConfiguration.class, objects)
+                        .orElseThrow()
+                        .getMetadata()
+                        .getAnnotations());
     }
 
     @Test
     void an_existing_issuer_replaces_the_ca_of_the_chart() {
-        List<HasMetadata> objects =
-                Chart.objects(HOME, enabled("certManager: { enabled: true, issuerRef: { kind: ClusterIssuer, name: internal } }"));
+        List<HasMetadata> objects = Chart.objects(
+                HOME, enabled("certManager: { enabled: true, issuerRef: { kind: ClusterIssuer, name: internal } }"));
 
-        assertEquals(List.of("Certificate"),
-                objects.stream().filter(o -> o.getApiVersion().startsWith("cert-manager.io/")).map(HasMetadata::getKind).toList());
-        assertEquals("{\"kind\":\"ClusterIssuer\",\"name\":\"internal\"}", spec(objects, "Certificate", WEBHOOK).get("issuerRef").toString());
+        assertEquals(
+                List.of("Certificate"),
+                objects.stream()
+                        .filter(o -> o.getApiVersion().startsWith("cert-manager.io/"))
+                        .map(HasMetadata::getKind)
+                        .toList());
+        assertEquals(
+                "{\"kind\":\"ClusterIssuer\",\"name\":\"internal\"}",
+                spec(objects, "Certificate", WEBHOOK).get("issuerRef").toString());
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "'' | automatic: { webhook: { enabled: true } } | Set automatic.enabled=true",
-        "'' | watchNamespaces: [redis-maintenance] | The webhook would protect nothing",
-        "'' | watchNamespaces: [kube-system, redis-maintenance] | The webhook would protect nothing",
-        "certManager: { issuerRef: { name: internal } } | '' | Set automatic.webhook.certManager.enabled=true",
-        "certManager: { enabled: true, issuerRef: { kind: Issuer } } | '' | /automatic/webhook/certManager/issuerRef",
-        "failurePolicy: fail | '' | /automatic/webhook/failurePolicy",
-        "timeoutSeconds: 31 | '' | /automatic/webhook/timeoutSeconds",
-        "requestSeconds: 0 | '' | /automatic/webhook/requestSeconds",
-        "namespaceSelector: { team: caches } | '' | team",
-        "matchConditions: [{ name: caches }] | '' | /automatic/webhook/matchConditions/0"})
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "'' | automatic: { webhook: { enabled: true } } | Set automatic.enabled=true",
+                "'' | watchNamespaces: [redis-maintenance] | The webhook would protect nothing",
+                "'' | watchNamespaces: [kube-system, redis-maintenance] | The webhook would protect nothing",
+                "certManager: { issuerRef: { name: internal } } | '' | Set automatic.webhook.certManager.enabled=true",
+                "certManager: { enabled: true, issuerRef: { kind: Issuer } } | '' | /automatic/webhook/certManager/issuerRef",
+                "failurePolicy: fail | '' | /automatic/webhook/failurePolicy",
+                "timeoutSeconds: 31 | '' | /automatic/webhook/timeoutSeconds",
+                "requestSeconds: 0 | '' | /automatic/webhook/requestSeconds",
+                "namespaceSelector: { team: caches } | '' | team",
+                "matchConditions: [{ name: caches }] | '' | /automatic/webhook/matchConditions/0"
+            })
     void senseless_values_are_refused_with_the_cause(String webhook, String more, String message) {
         String values = more.startsWith("automatic") ? more : enabled(webhook) + more;
 
@@ -154,18 +193,26 @@ class WebhookValuesTest {
 
     private static NetworkPolicyIngressRule ingress(String more) {
         String values = enabled(more) + "networkPolicy: { ingressFrom: [{ podSelector: {} }] }";
-        return Chart.only(NetworkPolicy.class, Chart.objects(HOME, values)).orElseThrow().getSpec().getIngress().get(1);
+        return Chart.only(NetworkPolicy.class, Chart.objects(HOME, values))
+                .orElseThrow()
+                .getSpec()
+                .getIngress()
+                .get(1);
     }
 
     private static JsonNode spec(List<HasMetadata> objects, String kind, String name) {
-        HasMetadata found = objects.stream().filter(o -> o.getKind().equals(kind) && o.getMetadata().getName().equals(name))
-                .findFirst().orElseThrow();
+        HasMetadata found = objects.stream()
+                .filter(o ->
+                        o.getKind().equals(kind) && o.getMetadata().getName().equals(name))
+                .findFirst()
+                .orElseThrow();
         return new JsonMapper().valueToTree(found).get("spec");
     }
 
     private static Set<String> names(String namespace, String values) {
         return Chart.objects(namespace, values).stream()
-                .map(o -> o.getKind() + " " + o.getMetadata().getNamespace() + "/" + o.getMetadata().getName())
+                .map(o -> o.getKind() + " " + o.getMetadata().getNamespace() + "/"
+                        + o.getMetadata().getName())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -174,15 +221,25 @@ class WebhookValuesTest {
     }
 
     private static String variable(Container container, String suffix) {
-        return container.getEnv().stream().filter(e -> e.getName().equals("REDIS_MAINTENANCE_WEBHOOK_" + suffix)).map(EnvVar::getValue)
-                .findFirst().orElseThrow();
+        return container.getEnv().stream()
+                .filter(e -> e.getName().equals("REDIS_MAINTENANCE_WEBHOOK_" + suffix))
+                .map(EnvVar::getValue)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static PodSpec pod(List<HasMetadata> objects) {
-        return Chart.only(Deployment.class, objects).orElseThrow().getSpec().getTemplate().getSpec();
+        return Chart.only(Deployment.class, objects)
+                .orElseThrow()
+                .getSpec()
+                .getTemplate()
+                .getSpec();
     }
 
     private static ValidatingWebhook webhook(List<HasMetadata> objects) {
-        return Chart.only(ValidatingWebhookConfiguration.class, objects).orElseThrow().getWebhooks().get(0);
+        return Chart.only(ValidatingWebhookConfiguration.class, objects)
+                .orElseThrow()
+                .getWebhooks()
+                .get(0);
     }
 }

@@ -64,7 +64,8 @@ public final class ArgoCd implements AutoCloseable {
               destination: { server: "%1$s", namespace: default }
             """;
 
-    private final String program = ToolCache.program("argocd", "argocd-cli/bin/argocd", "gitops").toString();
+    private final String program =
+            ToolCache.program("argocd", "argocd-cli/bin/argocd", "gitops").toString();
     private final Path cacheServer = Servers.installed("valkey:9.1");
     private final Sandbox sandbox = new Sandbox("argocd");
     private final Path kubeconfig = sandbox.directory().resolve("kubeconfig");
@@ -75,28 +76,55 @@ public final class ArgoCd implements AutoCloseable {
         Files.writeString(kubeconfig, api.kubeconfig());
         Path repository = sandbox.directory("repository");
         Files.writeString(repository.resolve("manifests.yaml"), manifests);
-        Program.run("", List.of("sh", "-c", "cd \"$0\" && git init -q -b main && git add . && git -c user.name=test"
-                + " -c user.email=test@example.com -c commit.gpgsign=false commit -q -m manifests", repository.toString()));
+        Program.run(
+                "",
+                List.of(
+                        "sh",
+                        "-c",
+                        "cd \"$0\" && git init -q -b main && git add . && git -c user.name=test"
+                                + " -c user.email=test@example.com -c commit.gpgsign=false commit -q -m manifests",
+                        repository.toString()));
 
         startServers();
         apply(DEFINITION.formatted("Application", "applications") + DEFINITION.formatted("AppProject", "appprojects"));
-        Kubectl.shell(kubeconfig, "kubectl wait --for=condition=Established crd/applications.argoproj.io crd/appprojects.argoproj.io");
+        Kubectl.shell(
+                kubeconfig,
+                "kubectl wait --for=condition=Established crd/applications.argoproj.io crd/appprojects.argoproj.io");
         Config config = api.config();
         String server = config.getMasterUrl().replaceFirst("/$", "");
         apply(SETTINGS.formatted(server, config.getAutoOAuthToken(), config.getCaCertData(), application, repository));
-        Waiting.untilNothing("the repository server", Duration.ofSeconds(60),
+        Waiting.untilNothing(
+                "the repository server",
+                Duration.ofSeconds(60),
                 () -> Optional.of("it does not listen").filter(text -> FreePort.isFree(LOOPBACK, port)));
     }
 
     private void startServers() {
         Path directory = sandbox.directory();
         String cachePort = String.valueOf(FreePort.at(LOOPBACK));
-        sandbox.start(List.of(cacheServer.toString(), "--bind", LOOPBACK, "--port", cachePort, "--save", ""), directory,
+        sandbox.start(
+                List.of(cacheServer.toString(), "--bind", LOOPBACK, "--port", cachePort, "--save", ""),
+                directory,
                 directory.resolve("cache.log"));
-        sandbox.start(List.of("env", "TMPDIR=" + sandbox.directory("tmp"), "ARGOCD_GPG_ENABLED=false",
-                "ARGOCD_BINARY_NAME=argocd-repo-server", program, "--address", LOOPBACK, "--port", String.valueOf(port),
-                "--metrics-address", LOOPBACK, "--metrics-port", String.valueOf(FreePort.at(LOOPBACK)),
-                "--redis", LOOPBACK + ":" + cachePort), directory, directory.resolve("repository-server.log"));
+        sandbox.start(
+                List.of(
+                        "env",
+                        "TMPDIR=" + sandbox.directory("tmp"),
+                        "ARGOCD_GPG_ENABLED=false",
+                        "ARGOCD_BINARY_NAME=argocd-repo-server",
+                        program,
+                        "--address",
+                        LOOPBACK,
+                        "--port",
+                        String.valueOf(port),
+                        "--metrics-address",
+                        LOOPBACK,
+                        "--metrics-port",
+                        String.valueOf(FreePort.at(LOOPBACK)),
+                        "--redis",
+                        LOOPBACK + ":" + cachePort),
+                directory,
+                directory.resolve("repository-server.log"));
     }
 
     private void apply(String manifests) throws IOException, InterruptedException {
@@ -106,8 +134,22 @@ public final class ArgoCd implements AutoCloseable {
     /** Returns {@code Synced} or {@code OutOfSync}. */
     public String syncStatus(boolean serverSideDiff) throws IOException, InterruptedException {
         Path result = sandbox.directory().resolve("result.json");
-        Program.run("", List.of("env", "KUBECONFIG=" + kubeconfig, program, "admin", "app", "get-reconcile-results", result.toString(),
-                "--o", "json", "--refresh", "--repo-server", LOOPBACK + ":" + port, "--server-side-diff=" + serverSideDiff));
+        Program.run(
+                "",
+                List.of(
+                        "env",
+                        "KUBECONFIG=" + kubeconfig,
+                        program,
+                        "admin",
+                        "app",
+                        "get-reconcile-results",
+                        result.toString(),
+                        "--o",
+                        "json",
+                        "--refresh",
+                        "--repo-server",
+                        LOOPBACK + ":" + port,
+                        "--server-side-diff=" + serverSideDiff));
         JsonNode application = new JsonMapper().readTree(result.toFile()).at("/applications/0");
         if (!application.path("conditions").isEmpty()) {
             throw new IllegalStateException("Argo CD could not compare: " + application.get("conditions"));

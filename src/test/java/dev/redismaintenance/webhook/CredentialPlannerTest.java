@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 /** Three pods with different clocks read and write in any order, in simulated time. */
 class CredentialPlannerTest {
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
-    private static final Timing TIMING =
-            new Timing(Timing.DEFAULT.poll(), Timing.DEFAULT.settle(), Timing.DEFAULT.tokenPeriod(), Duration.ofMinutes(30));
+    private static final Timing TIMING = new Timing(
+            Timing.DEFAULT.poll(), Timing.DEFAULT.settle(), Timing.DEFAULT.tokenPeriod(), Duration.ofMinutes(30));
     private static final WebhookSettings SETTINGS =
             new WebhookSettings("home", "configuration", "service", "secret", Optional.empty(), "127.0.0.1", 0, TIMING);
     private static final CredentialPlanner PLANNER = new CredentialPlanner(SETTINGS);
@@ -93,7 +93,8 @@ class CredentialPlannerTest {
             }
 
             boolean answers(Registration call) {
-                ServerCertificate certificate = served.current().flatMap(Credential::certificate).orElseThrow();
+                ServerCertificate certificate =
+                        served.current().flatMap(Credential::certificate).orElseThrow();
                 return call.bundle().contains(certificate.pem())
                         && certificate.defect(SETTINGS.dnsName(), now).isEmpty()
                         && served.accepts(call.path(), clock(), TIMING.tokenPeriod());
@@ -121,8 +122,8 @@ class CredentialPlannerTest {
     }
 
     private static Credential credential(String pem, String dnsName, Instant now) {
-        ServerCertificate certificate =
-                new ServerCertificate(pem, "key", Set.of(dnsName), now.minus(Duration.ofHours(1)), now.plus(TIMING.lifetime()));
+        ServerCertificate certificate = new ServerCertificate(
+                pem, "key", Set.of(dnsName), now.minus(Duration.ofHours(1)), now.plus(TIMING.lifetime()));
         return new Credential(TokenKey.random(), Optional.of(certificate));
     }
 
@@ -149,9 +150,12 @@ class CredentialPlannerTest {
             cluster.secret = Credentials.NONE;
             cluster.pass(Duration.ofMinutes(3), true);
 
-            Registration stolen = new Registration(cluster.configuration.bundle(), old.tokenKey().path(cluster.now, TIMING.tokenPeriod()));
+            Registration stolen = new Registration(
+                    cluster.configuration.bundle(), old.tokenKey().path(cluster.now, TIMING.tokenPeriod()));
             assertTrue(cluster.pods.stream().noneMatch(pod -> pod.answers(stolen)));
-            assertFalse(cluster.configuration.bundle().contains(old.certificate().orElseThrow().pem()));
+            assertFalse(cluster.configuration
+                    .bundle()
+                    .contains(old.certificate().orElseThrow().pem()));
         });
     }
 
@@ -185,10 +189,12 @@ class CredentialPlannerTest {
     @Test
     void a_certificate_for_another_service_is_replaced_as_the_current_and_as_the_next_one() {
         Credential foreign = credential("foreign", "other.home.svc", BEGIN);
-        Credentials waiting = Credentials.of(credential("own", SETTINGS.dnsName(), BEGIN)).withNext(foreign);
+        Credentials waiting =
+                Credentials.of(credential("own", SETTINGS.dnsName(), BEGIN)).withNext(foreign);
 
         assertEquals(
-                Optional.of(new Issue(Credentials.NONE)), PLANNER.next(Credentials.of(foreign), Credentials.NONE, List.of(BLANK), BEGIN));
+                Optional.of(new Issue(Credentials.NONE)),
+                PLANNER.next(Credentials.of(foreign), Credentials.NONE, List.of(BLANK), BEGIN));
         assertEquals(Optional.of(new Issue(waiting)), PLANNER.next(waiting, waiting, List.of(BLANK), BEGIN));
     }
 

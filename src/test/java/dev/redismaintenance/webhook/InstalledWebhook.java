@@ -61,7 +61,9 @@ public final class InstalledWebhook implements AutoCloseable {
         this.namespace = namespace;
         this.home = namespace + "-operator";
         this.admin = new KubernetesClientBuilder()
-                .withConfig(new ConfigBuilder(api.config()).withRequestRetryBackoffLimit(0).build())
+                .withConfig(new ConfigBuilder(api.config())
+                        .withRequestRetryBackoffLimit(0)
+                        .build())
                 .build();
         this.account = new KubernetesClientBuilder()
                 .withConfig(new ConfigBuilder(api.config())
@@ -75,7 +77,12 @@ public final class InstalledWebhook implements AutoCloseable {
                 automatic: { enabled: true, webhook: { enabled: true, failurePolicy: %s, timeoutSeconds: 10 } }
                 """.formatted(namespace, failurePolicy);
         this.objects = onLoopback(Chart.objects(home, values), proxy.port());
-        admin.resource(new NamespaceBuilder().withNewMetadata().withName(home).endMetadata().build()).create();
+        admin.resource(new NamespaceBuilder()
+                        .withNewMetadata()
+                        .withName(home)
+                        .endMetadata()
+                        .build())
+                .create();
         objects.forEach(object -> admin.resource(object).forceConflicts().serverSideApply());
     }
 
@@ -90,7 +97,9 @@ public final class InstalledWebhook implements AutoCloseable {
                         .withExternalName("localhost")
                         .build());
             } else if (object instanceof ValidatingWebhookConfiguration configuration) {
-                configuration.getWebhooks().forEach(entry -> entry.getClientConfig().getService().setPort(port));
+                configuration
+                        .getWebhooks()
+                        .forEach(entry -> entry.getClientConfig().getService().setPort(port));
             }
             if (own || object instanceof ServiceAccount) {
                 needed.add(object);
@@ -115,10 +124,17 @@ public final class InstalledWebhook implements AutoCloseable {
     Webhook launch(DisruptionPolicy policy, WebhookSettings.Timing timing, Optional<Path> certificate) {
         int port = freePort();
         WebhookSettings settings = new WebhookSettings(
-                home, name(ValidatingWebhookConfiguration.class), name(Service.class), name(Secret.class), certificate, ServiceProxy.HOST,
-                port, timing);
-        DisruptionPolicy probed = asked ->
-                List.of(PROBE, WarmUp.POD).contains(asked.pod()) ? Optional.of(PROBE + " is held") : policy.refusal(asked);
+                home,
+                name(ValidatingWebhookConfiguration.class),
+                name(Service.class),
+                name(Secret.class),
+                certificate,
+                ServiceProxy.HOST,
+                port,
+                timing);
+        DisruptionPolicy probed = asked -> List.of(PROBE, WarmUp.POD).contains(asked.pod())
+                ? Optional.of(PROBE + " is held")
+                : policy.refusal(asked);
         Webhook webhook = Webhook.start(account, settings, probed, answers::add);
         ports.put(webhook, port);
         return webhook;
@@ -150,10 +166,12 @@ public final class InstalledWebhook implements AutoCloseable {
                 .withName(pod)
                 .endMetadata();
         if (dryRun) {
-            eviction.withDeleteOptions(new DeleteOptionsBuilder().withDryRun("All").build());
+            eviction.withDeleteOptions(
+                    new DeleteOptionsBuilder().withDryRun("All").build());
         }
         try {
-            String answer = admin.raw("/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction", "POST", eviction.build());
+            String answer = admin.raw(
+                    "/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction", "POST", eviction.build());
             return new KubernetesClientException("no error: " + answer);
         } catch (KubernetesClientException e) {
             return e;
@@ -180,7 +198,8 @@ public final class InstalledWebhook implements AutoCloseable {
     }
 
     Resource<ValidatingWebhookConfiguration> configuration() {
-        return admin.resources(ValidatingWebhookConfiguration.class).withName(name(ValidatingWebhookConfiguration.class));
+        return admin.resources(ValidatingWebhookConfiguration.class)
+                .withName(name(ValidatingWebhookConfiguration.class));
     }
 
     WebhookClientConfig clientConfig() {
@@ -190,7 +209,8 @@ public final class InstalledWebhook implements AutoCloseable {
     /** Puts the chart's object in place of the stored one, as {@code helm upgrade --force} does. */
     void replace(Class<? extends HasMetadata> kind) {
         Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> {
-            Resource<? extends HasMetadata> resource = admin.resource(Chart.of(kind, objects).get(0));
+            Resource<? extends HasMetadata> resource =
+                    admin.resource(Chart.of(kind, objects).get(0));
             return (resource.get() == null ? resource.create() : resource.update()) != null;
         });
     }

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReviewerTest {
     private static final String CAUSE = "wait\", \"allowed\": true, \"x\": \"\n€";
     private static final String EVICTION = Reviews.eviction("cache", "cache-0", "null");
-    private static final String POD = "{\"metadata\":{\"uid\":\"pod-1\",\"labels\":{\"uid\":\"other\"}},\"spec\":{\"containers\":[{}]}}";
+    private static final String POD =
+            "{\"metadata\":{\"uid\":\"pod-1\",\"labels\":{\"uid\":\"other\"}},\"spec\":{\"containers\":[{}]}}";
 
     private final List<Disruption> asked = new ArrayList<>();
 
@@ -49,7 +50,9 @@ class ReviewerTest {
         answer(Reviews.eviction("cache", "cache-0", "{\"dryRun\":[\"All\"]}"));
         answer(Reviews.eviction("cache", "cache-0", "{\"dryRun\":[]}"));
 
-        assertEquals(List.of(true, true, false), asked.stream().map(Disruption::dryRun).toList());
+        assertEquals(
+                List.of(true, true, false),
+                asked.stream().map(Disruption::dryRun).toList());
     }
 
     @Test
@@ -78,7 +81,8 @@ class ReviewerTest {
     @ParameterizedTest
     @MethodSource("neverHeld")
     void an_exempt_request_is_allowed_without_the_policy(String review) {
-        assertTrue(new JsonObject(answer(review).json()).getJsonObject("response").getBoolean("allowed"));
+        assertTrue(
+                new JsonObject(answer(review).json()).getJsonObject("response").getBoolean("allowed"));
         assertEquals(List.of(), asked);
     }
 

@@ -10,7 +10,13 @@ public final class Reviews {
     public static String eviction(String namespace, String pod, String deleteOptions) {
         String eviction = """
                 {"kind":"Eviction","apiVersion":"policy/v1","metadata":{"name":"%s"},"deleteOptions":%s}""".formatted(pod, deleteOptions);
-        return review(namespace, pod, "kubernetes-admin", "\"operation\":\"CREATE\",\"subResource\":\"eviction\"", eviction, "null");
+        return review(
+                namespace,
+                pod,
+                "kubernetes-admin",
+                "\"operation\":\"CREATE\",\"subResource\":\"eviction\"",
+                eviction,
+                "null");
     }
 
     /** @param stored the pod as JSON */
@@ -18,11 +24,11 @@ public final class Reviews {
         return review(namespace, pod, user, "\"operation\":\"DELETE\"", "null", stored);
     }
 
-    private static String review(String namespace, String pod, String user, String operation, String object, String oldObject) {
+    private static String review(
+            String namespace, String pod, String user, String operation, String object, String oldObject) {
         return """
                 {"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1","request":{"uid":"request-1",
                 "resource":{"group":"","version":"v1","resource":"pods"},"namespace":"%s","name":"%s",%s,
-                "userInfo":{"username":"%s","groups":["system:authenticated"]},"object":%s,"oldObject":%s,"dryRun":false}}"""
-                .formatted(namespace, pod, operation, user, object, oldObject);
+                "userInfo":{"username":"%s","groups":["system:authenticated"]},"object":%s,"oldObject":%s,"dryRun":false}}""".formatted(namespace, pod, operation, user, object, oldObject);
     }
 }

@@ -12,10 +12,12 @@ import org.junit.jupiter.api.Test;
 class SecretDataTest {
     private static final Instant NOW = Instant.now();
     private static final String LONGEST_NAME = "s".repeat(63) + "." + "n".repeat(63) + ".svc";
-    private static final Credentials RENEWING = Credentials.of(issue()).withNext(issue()).registered(NOW);
+    private static final Credentials RENEWING =
+            Credentials.of(issue()).withNext(issue()).registered(NOW);
 
     private static Credential issue() {
-        return new Credential(TokenKey.random(), Optional.of(CertificateIssuer.issue(LONGEST_NAME, NOW, Duration.ofDays(365))));
+        return new Credential(
+                TokenKey.random(), Optional.of(CertificateIssuer.issue(LONGEST_NAME, NOW, Duration.ofDays(365))));
     }
 
     @Test
@@ -43,7 +45,8 @@ class SecretDataTest {
         Credential current = RENEWING.current().orElseThrow();
         String path = current.tokenKey().path(NOW, Duration.ofMinutes(10));
 
-        assertFalse(RENEWING.toString().contains("PRIVATE") || RENEWING.toString().contains(current.tokenKey().hex()));
+        assertFalse(RENEWING.toString().contains("PRIVATE")
+                || RENEWING.toString().contains(current.tokenKey().hex()));
         assertEquals("path /TOKEN is denied", new WebhookProblem("path " + path + " is denied").getMessage());
     }
 }

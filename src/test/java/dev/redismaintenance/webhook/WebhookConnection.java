@@ -55,7 +55,8 @@ public final class WebhookConnection implements AutoCloseable {
     }
 
     void send(String method, String path, int length, String body) throws IOException {
-        String head = method + " " + path + "?timeout=5s HTTP/1.1\r\nHost: webhook\r\nContent-Length: " + length + "\r\n\r\n";
+        String head =
+                method + " " + path + "?timeout=5s HTTP/1.1\r\nHost: webhook\r\nContent-Length: " + length + "\r\n\r\n";
         socket.getOutputStream().write((head + body).getBytes(StandardCharsets.UTF_8));
     }
 
@@ -71,7 +72,9 @@ public final class WebhookConnection implements AutoCloseable {
         Matcher length = LENGTH.matcher(head);
         byte[] body = input.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
         return new Response(
-                Integer.parseInt(head.toString().split(" ")[1]), head.toString(), new String(body, StandardCharsets.UTF_8));
+                Integer.parseInt(head.toString().split(" ")[1]),
+                head.toString(),
+                new String(body, StandardCharsets.UTF_8));
     }
 
     /** Waits for the next byte, and returns whether the end of the connection came instead. */

@@ -92,7 +92,9 @@ class WebhookIT {
     }
 
     private void awaitProblem(Webhook webhook, String text) {
-        Awaitility.await().atMost(PATIENCE).until(() -> webhook.health().problem().orElse(""), problem -> problem.contains(text));
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> webhook.health().problem().orElse(""), problem -> problem.contains(text));
     }
 
     private void editClientConfig(Consumer<WebhookClientConfig> change) {
@@ -121,7 +123,9 @@ class WebhookIT {
                         .build())
                 .build()) {
             var same = controller.pods().inNamespace(ground.namespace).withName(POD);
-            assertEquals(429, assertThrows(KubernetesClientException.class, same::delete).getCode());
+            assertEquals(
+                    429,
+                    assertThrows(KubernetesClientException.class, same::delete).getCode());
         }
         assertTrue(podExists());
         pod.withGracePeriod(0).delete();
@@ -131,7 +135,8 @@ class WebhookIT {
                 List.of(
                         new Disruption(ground.namespace, POD, Optional.empty(), Disruption.Kind.EVICTION, false),
                         new Disruption(ground.namespace, POD, Optional.empty(), Disruption.Kind.EVICTION, true),
-                        new Disruption(ground.namespace, POD, Optional.of(uid), Disruption.Kind.CONTROLLER_DELETION, false)),
+                        new Disruption(
+                                ground.namespace, POD, Optional.of(uid), Disruption.Kind.CONTROLLER_DELETION, false)),
                 asked);
     }
 
@@ -159,7 +164,9 @@ class WebhookIT {
 
         editClientConfig(config -> config.getService().setPath("/" + "0".repeat(64)));
 
-        Awaitility.await().atMost(PATIENCE).until(() -> installed.evict(POD, false).getMessage(), m -> m.contains("no valid token"));
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> installed.evict(POD, false).getMessage(), m -> m.contains("no valid token"));
         asked.clear();
         assertEquals(500, installed.evict(POD, false).getCode());
         assertEquals(List.of(), asked);
@@ -198,7 +205,9 @@ class WebhookIT {
 
         installed.replace(Secret.class);
         evictUntil(() -> !trusts(first.get("current.crt")));
-        assertNotEquals(first.get("current.token-key"), installed.secret().get().getData().get("current.token-key"));
+        assertNotEquals(
+                first.get("current.token-key"),
+                installed.secret().get().getData().get("current.token-key"));
 
         installed.replace(Secret.class);
         installed.replace(ValidatingWebhookConfiguration.class);
@@ -247,7 +256,8 @@ class WebhookIT {
     }
 
     @Test
-    void a_mounted_certificate_is_served_and_loaded_again_and_the_bundle_is_left_to_its_issuer(@TempDir Path folder) throws IOException {
+    void a_mounted_certificate_is_served_and_loaded_again_and_the_bundle_is_left_to_its_issuer(@TempDir Path folder)
+            throws IOException {
         install("Fail");
         Webhook webhook = installed.launch(this::hold, QUICK, Optional.of(folder));
         awaitProblem(webhook, "tls.crt");
@@ -265,11 +275,14 @@ class WebhookIT {
         Certificates second = new Certificates("second");
         String bundle = SecretData.encode(second.authority());
         editClientConfig(config -> config.setCaBundle(bundle));
-        Awaitility.await().atMost(PATIENCE).until(() -> installed.evict(POD, false).getCode() == 500);
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> installed.evict(POD, false).getCode() == 500);
         mount(folder, second, "EC");
         installed.awaitCalled();
         assertEquals(bundle, installed.clientConfig().getCaBundle());
-        assertEquals(Set.of("current.token-key"), installed.secret().get().getData().keySet());
+        assertEquals(
+                Set.of("current.token-key"), installed.secret().get().getData().keySet());
     }
 
     private void mount(Path folder, Certificates issuer, String algorithm) throws IOException {

@@ -32,21 +32,26 @@ class WebhookProcessIT {
             Awaitility.await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(200));
 
     @Test
-    void it_names_a_missing_secret_then_serves_and_still_answers_after_sigterm(@TempDir Path directory) throws Exception {
+    void it_names_a_missing_secret_then_serves_and_still_answers_after_sigterm(@TempDir Path directory)
+            throws Exception {
         try (Ground ground = new Ground(1);
                 InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace, "Fail")) {
             LonePod.pending(ground.client, ground.namespace, "web-0");
             installed.secret().delete();
             try (OperatorRun operator = start(ground, installed, directory)) {
-                patiently.ignoreExceptions().until(() -> operator.get("/q/health/ready").body(), body -> body.contains("does not exist"));
+                patiently
+                        .ignoreExceptions()
+                        .until(() -> operator.get("/q/health/ready").body(), body -> body.contains("does not exist"));
                 assertEquals(503, operator.get("/q/health/ready").statusCode());
 
                 installed.replace(Secret.class);
                 patiently.until(() -> operator.get("/q/health/ready").statusCode() == 200);
                 installed.addEndpoint(port);
-                patiently.until(() -> installed.evict("web-0", true).getMessage(), message -> message.startsWith("no error"));
+                patiently.until(
+                        () -> installed.evict("web-0", true).getMessage(), message -> message.startsWith("no error"));
                 String metrics = operator.get("/q/metrics").body();
-                assertTrue(metrics.contains("redis_maintenance_webhook_answers_total{outcome=\"Allowed\"} 1.0"), metrics);
+                assertTrue(
+                        metrics.contains("redis_maintenance_webhook_answers_total{outcome=\"Allowed\"} 1.0"), metrics);
 
                 ProcessHandle.of(operator.pid()).orElseThrow().destroy();
                 patiently.until(operator::log, log -> log.contains("until this pod has left its Service"));
@@ -55,14 +60,17 @@ class WebhookProcessIT {
                 operator.end();
 
                 assertTrue(operator.log().contains("does not exist"));
-                assertFalse(operator.log().contains(installed.clientConfig().getService().getPath().substring(1)));
+                assertFalse(operator.log()
+                        .contains(
+                                installed.clientConfig().getService().getPath().substring(1)));
                 assertFalse(operator.log().contains("ERROR"), operator.log());
             }
         }
     }
 
     private OperatorRun start(Ground ground, InstalledWebhook installed, Path directory) throws IOException {
-        Map<String, String> environment = new HashMap<>(PodAccess.admin(ground.api).elsewhere(directory));
+        Map<String, String> environment =
+                new HashMap<>(PodAccess.admin(ground.api).elsewhere(directory));
         environment.put("QUARKUS_OPERATOR_SDK_NAMESPACES", ground.namespace);
         environment.put("QUARKUS_LOG_LEVEL", "DEBUG");
         environment.put("REDIS_MAINTENANCE_AUTOMATIC", "true");
@@ -75,7 +83,12 @@ class WebhookProcessIT {
                 PREFIX + "HOST", ServiceProxy.HOST,
                 PREFIX + "PORT", String.valueOf(port)));
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", JAR.toAbsolutePath().toString());
+        List<String> command = List.of(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-jar",
+                JAR.toAbsolutePath().toString());
         return OperatorRun.start(command, directory, environment);
     }
 }

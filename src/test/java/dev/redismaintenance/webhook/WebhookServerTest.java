@@ -31,7 +31,8 @@ class WebhookServerTest {
     private static final TokenKey KEY = TokenKey.random();
     private static final String PATH = KEY.path(NOW, PERIOD);
     private static final String EVICTION = Reviews.eviction("cache", "cache-0", "null");
-    private static final ServerCertificate CERTIFICATE = CertificateIssuer.issue("service.home.svc", NOW, Duration.ofDays(1));
+    private static final ServerCertificate CERTIFICATE =
+            CertificateIssuer.issue("service.home.svc", NOW, Duration.ofDays(1));
 
     private final List<Disruption> asked = new CopyOnWriteArrayList<>();
     private final List<Outcome> answers = new CopyOnWriteArrayList<>();
@@ -47,7 +48,14 @@ class WebhookServerTest {
                 },
                 "home");
         WebhookSettings settings = new WebhookSettings(
-                "home", "configuration", "service", "secret", Optional.empty(), ServiceProxy.HOST, port, Timing.DEFAULT);
+                "home",
+                "configuration",
+                "service",
+                "secret",
+                Optional.empty(),
+                ServiceProxy.HOST,
+                port,
+                Timing.DEFAULT);
         return new WebhookServer(settings, reviewer, answers::add, Clock.fixed(NOW, ZoneOffset.UTC));
     }
 
@@ -75,7 +83,13 @@ class WebhookServerTest {
     @Test
     void a_request_without_a_valid_token_gets_403_and_one_line_in_the_log_without_its_path() throws IOException {
         String expired = KEY.path(NOW.minus(PERIOD.multipliedBy(2)), PERIOD);
-        List<String> paths = List.of(expired, "/", PATH + "/", PATH.substring(0, 64), TokenKey.random().path(NOW, PERIOD), "/%zz");
+        List<String> paths = List.of(
+                expired,
+                "/",
+                PATH + "/",
+                PATH.substring(0, 64),
+                TokenKey.random().path(NOW, PERIOD),
+                "/%zz");
         try (LogTape log = new LogTape()) {
             for (String path : paths) {
                 WebhookConnection connection = connect();
@@ -104,12 +118,20 @@ class WebhookServerTest {
         get.send("GET", PATH, 0, "");
         assertEquals(405, get.response().status());
         for (int i = 0; i < 3; i++) {
-            assertEquals(413, connect().post(PATH, EVICTION + " ".repeat(WebhookServer.MAX_BODY_BYTES)).status());
+            assertEquals(
+                    413,
+                    connect()
+                            .post(PATH, EVICTION + " ".repeat(WebhookServer.MAX_BODY_BYTES))
+                            .status());
         }
         assertEquals(List.of(), asked);
 
         String pod = "{\"metadata\":{\"annotations\":{\"a\":\"" + "x".repeat(3 * 1024 * 1024) + "\"}}}";
-        assertEquals(200, connect().post(PATH, Reviews.deletion("cache", "cache-0", Reviews.CONTROLLER, pod)).status());
+        assertEquals(
+                200,
+                connect()
+                        .post(PATH, Reviews.deletion("cache", "cache-0", Reviews.CONTROLLER, pod))
+                        .status());
     }
 
     @Test
@@ -151,7 +173,8 @@ class WebhookServerTest {
     void the_warm_up_reaches_the_policy_only_with_dry_runs_and_is_not_counted() throws WebhookProblem {
         server.warmUp();
 
-        assertEquals(List.of(true), asked.stream().map(Disruption::dryRun).distinct().toList());
+        assertEquals(
+                List.of(true), asked.stream().map(Disruption::dryRun).distinct().toList());
         assertEquals(List.of(), answers);
     }
 
@@ -179,7 +202,8 @@ class WebhookServerTest {
     @Test
     void a_port_that_is_taken_is_named() {
         try (WebhookServer second = server(server.port())) {
-            String problem = assertThrows(WebhookProblem.class, () -> second.present(CERTIFICATE)).getMessage();
+            String problem = assertThrows(WebhookProblem.class, () -> second.present(CERTIFICATE))
+                    .getMessage();
             assertTrue(problem.contains(":" + server.port()), problem);
         }
     }

@@ -1,16 +1,16 @@
 package dev.redismaintenance.kubernetes.client;
 
-import dev.redismaintenance.kubernetes.Machine;
-import dev.redismaintenance.kubernetes.Machines;
-import dev.redismaintenance.kubernetes.node.NodeReader;
-import dev.redismaintenance.kubernetes.node.RemovalTaints;
-import dev.redismaintenance.kubernetes.watch.Informers;
-import io.fabric8.kubernetes.api.model.Node;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
+import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.Machines;
 import dev.redismaintenance.kubernetes.ProtectedPods;
+import dev.redismaintenance.kubernetes.node.NodeReader;
+import dev.redismaintenance.kubernetes.node.RemovalTaints;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
+import dev.redismaintenance.kubernetes.watch.Informers;
+import io.fabric8.kubernetes.api.model.Node;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,16 +41,25 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
     /** Returns the update plans of the StatefulSets of these pods, by name. */
     public Map<String, UpdatePlan> updates(String namespace, Set<String> pods) {
         Map<String, UpdatePlan> plans = new HashMap<>();
-        pods.stream().flatMap(name -> informers.pods().get(namespace, name).flatMap(DrainSource::setOf).stream())
-                .forEach(set -> informers.statefulSet(namespace, set).flatMap(StatefulSetFacts::update).ifPresent(p -> plans.put(set, p)));
+        pods.stream()
+                .flatMap(name -> informers.pods().get(namespace, name).flatMap(DrainSource::setOf).stream())
+                .forEach(set -> informers
+                        .statefulSet(namespace, set)
+                        .flatMap(StatefulSetFacts::update)
+                        .ifPresent(p -> plans.put(set, p)));
         return plans;
     }
 
     @Override
     public Optional<PodFacts> find(String namespace, String name) {
-        return informers.pods().get(namespace, name).filter(pod -> pod.reach().automatic()
-                || statefulSet(namespace, pod).filter(StatefulSetFacts::automatic).isPresent()
-                || informers.askedByNamespace(namespace, name));
+        return informers
+                .pods()
+                .get(namespace, name)
+                .filter(pod -> pod.reach().automatic()
+                        || statefulSet(namespace, pod)
+                                .filter(StatefulSetFacts::automatic)
+                                .isPresent()
+                        || informers.askedByNamespace(namespace, name));
     }
 
     @Override
@@ -60,7 +69,11 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
 
     @Override
     public boolean isLeaving(String kubernetesNode) {
-        return informers.node(kubernetesNode).map(this::machine).filter(m -> m.cordoned() || m.removal().isPresent()).isPresent();
+        return informers
+                .node(kubernetesNode)
+                .map(this::machine)
+                .filter(m -> m.cordoned() || m.removal().isPresent())
+                .isPresent();
     }
 
     private Optional<StatefulSetFacts> statefulSet(String namespace, PodFacts pod) {
@@ -80,9 +93,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
 
     /** Returns all Kubernetes Nodes, or empty while they are not known. */
     public Optional<List<Machine>> machines() {
-        return informers
-                .nodes()
-                .map(nodes -> nodes.stream().map(this::machine).toList());
+        return informers.nodes().map(nodes -> nodes.stream().map(this::machine).toList());
     }
 
     private Machine machine(Node node) {

@@ -17,7 +17,9 @@ public record StatefulSetFacts(boolean automatic, int first, int replicas, Optio
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         return new StatefulSetFacts(
                 AutomaticOptIn.of(set.getMetadata().getAnnotations()),
-                spec.map(StatefulSetSpec::getOrdinals).map(StatefulSetOrdinals::getStart).orElse(0),
+                spec.map(StatefulSetSpec::getOrdinals)
+                        .map(StatefulSetOrdinals::getStart)
+                        .orElse(0),
                 spec.map(StatefulSetSpec::getReplicas).orElse(1),
                 UpdatePlanReader.read(set));
     }
@@ -25,6 +27,8 @@ public record StatefulSetFacts(boolean automatic, int first, int replicas, Optio
     /** Returns whether the StatefulSet wants a pod of this name. A scale-down removes the others. */
     public boolean keeps(String pod) {
         String ordinal = pod.substring(pod.lastIndexOf('-') + 1);
-        return ordinal.matches("\\d{1,9}") && Integer.parseInt(ordinal) >= first && Integer.parseInt(ordinal) - first < replicas;
+        return ordinal.matches("\\d{1,9}")
+                && Integer.parseInt(ordinal) >= first
+                && Integer.parseInt(ordinal) - first < replicas;
     }
 }

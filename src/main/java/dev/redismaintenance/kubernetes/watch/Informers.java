@@ -60,7 +60,8 @@ public final class Informers {
             new ReducedCache<>(StatefulSet::new, set -> Optional.of(StatefulSetFacts.of(set)), change -> {});
     private final ReducedCache<Namespace, Boolean> askingNamespaces = new ReducedCache<>(
             Namespace::new,
-            namespace -> Optional.of(AutomaticOptIn.of(namespace.getMetadata().getAnnotations())).filter(asks -> asks),
+            namespace -> Optional.of(AutomaticOptIn.of(namespace.getMetadata().getAnnotations()))
+                    .filter(asks -> asks),
             change -> {});
     private volatile Supplier<List<InformerState>> maintenances = List::of;
     private volatile BiConsumer<String, String> gatedPods = (namespace, pod) -> {};
@@ -250,12 +251,15 @@ public final class Informers {
 
     /** Returns the names of the pods that ask for automatic maintenance by their own annotation or by that of their namespace. */
     public Map<String, Set<String>> askingPods() {
-        Map<String, Set<String>> asking = new HashMap<>(pods.names(pod -> pod.reach().automatic()));
+        Map<String, Set<String>> asking =
+                new HashMap<>(pods.names(pod -> pod.reach().automatic()));
         for (String namespace : askingNamespaces.in("").keySet()) {
-            asking.put(namespace, pods.in(namespace).stream()
-                    .filter(pod -> pod.reach().automatic() || askedByNamespace(namespace, pod.name()))
-                    .map(PodFacts::name)
-                    .collect(Collectors.toSet()));
+            asking.put(
+                    namespace,
+                    pods.in(namespace).stream()
+                            .filter(pod -> pod.reach().automatic() || askedByNamespace(namespace, pod.name()))
+                            .map(PodFacts::name)
+                            .collect(Collectors.toSet()));
         }
         return asking;
     }
@@ -263,6 +267,9 @@ public final class Informers {
     /** The annotation of a namespace counts only for pods that look like servers. Its applications must not be held. */
     public boolean askedByNamespace(String namespace, String pod) {
         return askingNamespaces.get("", namespace).isPresent()
-                && pods.cache().get(namespace, pod).filter(PodCache.Entry::looksLikeServer).isPresent();
+                && pods.cache()
+                        .get(namespace, pod)
+                        .filter(PodCache.Entry::looksLikeServer)
+                        .isPresent();
     }
 }

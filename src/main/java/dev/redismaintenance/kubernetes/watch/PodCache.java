@@ -27,7 +27,13 @@ public final class PodCache {
     private final ExpiringMap<Owner, AtomicBoolean> followedControllers = new ExpiringMap<>();
 
     /** @param server the pod is recognised or followed; otherwise it is kept only because it avoids others */
-    record Entry(PodFacts facts, boolean recognised, boolean avoidsOthers, boolean server, boolean atRisk, boolean looksLikeServer) {}
+    record Entry(
+            PodFacts facts,
+            boolean recognised,
+            boolean avoidsOthers,
+            boolean server,
+            boolean atRisk,
+            boolean looksLikeServer) {}
 
     private record PodName(String namespace, String name) {
         static PodName of(Pod pod) {
@@ -128,7 +134,12 @@ public final class PodCache {
         boolean avoidsOthers = ServerPods.avoidsOthers(pod);
         return server || avoidsOthers
                 ? Optional.of(new Entry(
-                        PodReader.read(pod), ServerPods.recognised(pod), avoidsOthers, server, AtRiskLabel.isOn(pod), ServerPods.looksLikeServer(pod)))
+                        PodReader.read(pod),
+                        ServerPods.recognised(pod),
+                        avoidsOthers,
+                        server,
+                        AtRiskLabel.isOn(pod),
+                        ServerPods.looksLikeServer(pod)))
                 : Optional.empty();
     }
 

@@ -84,7 +84,8 @@ public final class FoundPasswords {
                 return question.ask(server);
             }
             Attempts attempts = new Attempts(pod, server, question, used);
-            Optional<NodeReport> report = attempts.with(accepted.of(pod).stream().toList());
+            Optional<NodeReport> report =
+                    attempts.with(accepted.of(pod).stream().toList());
             if (report.isPresent()) {
                 return report.get();
             }
@@ -106,8 +107,10 @@ public final class FoundPasswords {
 
         /** A pod with hostNetwork shares its address with all programs of its machine, so only its own port counts. */
         private boolean belongsTo(PodFacts pod, Endpoint server) {
-            Optional<Integer> own =
-                    pod.reach().listening().port().or(() -> Optional.of(choice.port()).filter(port -> !choice.guessed()));
+            Optional<Integer> own = pod.reach()
+                    .listening()
+                    .port()
+                    .or(() -> Optional.of(choice.port()).filter(port -> !choice.guessed()));
             return pod.at(server.host()) && (!pod.reach().ofMachine() || own.equals(Optional.of(server.port())));
         }
     }
@@ -132,9 +135,8 @@ public final class FoundPasswords {
         Optional<NodeReport> with(List<PasswordSource> sources) throws ServerException {
             for (PasswordSource source : sources) {
                 Optional<String> password = sent.size() < MOST_PASSWORDS ? read(source) : Optional.empty();
-                Optional<NodeReport> report = password.filter(sent::add).isPresent()
-                        ? logIn(source, password.get())
-                        : Optional.empty();
+                Optional<NodeReport> report =
+                        password.filter(sent::add).isPresent() ? logIn(source, password.get()) : Optional.empty();
                 if (report.isPresent()) {
                     return report;
                 }
@@ -146,7 +148,10 @@ public final class FoundPasswords {
             try {
                 return secrets.value(source);
             } catch (InvalidConnection e) {
-                unusable.putIfAbsent(source.secret(), "Its pod " + (source.certain() ? "reads " : "may read ") + describe(source, source.certain()) + ", but " + e.getMessage());
+                unusable.putIfAbsent(
+                        source.secret(),
+                        "Its pod " + (source.certain() ? "reads " : "may read ") + describe(source, source.certain())
+                                + ", but " + e.getMessage());
                 return Optional.empty();
             }
         }
@@ -185,15 +190,18 @@ public final class FoundPasswords {
             if (refused.isEmpty()) {
                 sentences.add(server + " requires a password");
             } else {
-                List<String> tried = refused.stream().map(s -> describe(s, true)).toList();
+                List<String> tried =
+                        refused.stream().map(s -> describe(s, true)).toList();
                 sentences.add(server + " refuses the password of its pod, which reads " + String.join(", and ", tried));
-                sentences.add("A server keeps the password with which it was started. If the Secret has changed since, set the new "
-                        + "password on the server, or put the old one back");
+                sentences.add(
+                        "A server keeps the password with which it was started. If the Secret has changed since, set the new "
+                                + "password on the server, or put the old one back");
             }
             sentences.addAll(unusable.values());
             sentences.add("To use another Secret or a user, set auth in the annotation " + PodReader.CONNECTION
                     + " of the pods or their StatefulSet");
-            return new ServerException(Kind.AuthenticationFailed, String.join(". ", sentences), new OwnPasswordFailed());
+            return new ServerException(
+                    Kind.AuthenticationFailed, String.join(". ", sentences), new OwnPasswordFailed());
         }
 
         private static String describe(PasswordSource source, boolean withKey) {

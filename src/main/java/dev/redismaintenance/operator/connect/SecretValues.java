@@ -22,11 +22,12 @@ final class SecretValues {
     /** Returns empty for a key that the pod does not name and the Secret does not have. */
     synchronized Optional<String> value(PasswordSource source) throws InvalidConnection {
         Optional<Map<String, String>> secret = secret(source.secret());
-        if (!source.certain() && secret.filter(keys -> keys.containsKey(source.key())).isEmpty()) {
+        if (!source.certain()
+                && secret.filter(keys -> keys.containsKey(source.key())).isEmpty()) {
             return Optional.empty();
         }
-        Map<String, String> keys = secret.orElseThrow(() -> new InvalidConnection(
-                "there is no such Secret in namespace " + namespace + ": create it again"));
+        Map<String, String> keys = secret.orElseThrow(
+                () -> new InvalidConnection("there is no such Secret in namespace " + namespace + ": create it again"));
         return Optional.of(Connections.value(keys, source.secret(), source.key(), "add the key again"));
     }
 

@@ -43,7 +43,9 @@ public record AutomaticDrains(
         for (String namespace : namespaces) {
             Set<String> asked = requested.getOrDefault(namespace, Set.of());
             DrainLoop.Asking asking = new DrainLoop.Asking(
-                    pods.getOrDefault(namespace, Set.of()), sets.getOrDefault(namespace, Set.of()), !asked.isEmpty(),
+                    pods.getOrDefault(namespace, Set.of()),
+                    sets.getOrDefault(namespace, Set.of()),
+                    !asked.isEmpty(),
                     source.updates(namespace, asked));
             try {
                 loop.reconcile(namespace, asking, machines.get());

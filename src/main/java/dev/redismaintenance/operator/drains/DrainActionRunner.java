@@ -53,9 +53,11 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, PodQuery query
         if (name.isEmpty()) {
             m.getSpec().setNodeName(begin.machine());
             metadata.withName(freeName(begin.machine()))
-                    .withLabels(Automatic.labels(Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)));
+                    .withLabels(Automatic.labels(
+                            Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)));
         } else {
-            Optional<PodFacts> pod = pod(name.get()).filter(found -> found.leave().request().isPresent());
+            Optional<PodFacts> pod =
+                    pod(name.get()).filter(found -> found.leave().request().isPresent());
             if (pod.isEmpty()) {
                 return;
             }
@@ -96,7 +98,9 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, PodQuery query
     }
 
     private Optional<PodFacts> pod(String name) throws KubernetesException {
-        return kubernetes.pods(namespace, query).stream().filter(pod -> pod.name().equals(name)).findFirst();
+        return kubernetes.pods(namespace, query).stream()
+                .filter(pod -> pod.name().equals(name))
+                .findFirst();
     }
 
     /**

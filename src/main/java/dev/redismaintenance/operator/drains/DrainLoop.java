@@ -2,9 +2,9 @@ package dev.redismaintenance.operator.drains;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Mark;
-import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
@@ -61,7 +61,8 @@ public final class DrainLoop {
      * @param requested whether a pod of the namespace has a recorded request to leave
      * @param updates   the plans of the StatefulSets of such pods
      */
-    public record Asking(Set<String> pods, Set<String> statefulSets, boolean requested, Map<String, UpdatePlan> updates) {
+    public record Asking(
+            Set<String> pods, Set<String> statefulSets, boolean requested, Map<String, UpdatePlan> updates) {
         public Asking(Set<String> pods, Set<String> statefulSets) {
             this(pods, statefulSets, false, Map.of());
         }
@@ -103,15 +104,25 @@ public final class DrainLoop {
                     .removeIf(m -> !leaving.contains(m)
                             && !declined(machines, namespace.name()).contains(m)
                             && !recentPod(m, namespace.drains()));
-            namespace.drains().emptySince().keySet().retainAll(namespace.drains().lastTurn().keySet());
-            namespace.drains().fruitlessTurns().keySet().retainAll(namespace.drains().lastTurn().keySet());
+            namespace
+                    .drains()
+                    .emptySince()
+                    .keySet()
+                    .retainAll(namespace.drains().lastTurn().keySet());
+            namespace
+                    .drains()
+                    .fruitlessTurns()
+                    .keySet()
+                    .retainAll(namespace.drains().lastTurn().keySet());
         }
     }
 
     /** The turn of a single pod matters while a request from before it can still count. */
     private boolean recentPod(String turn, DrainMemory known) {
         return DrainPlanner.podOf(turn).isPresent()
-                && settings.webhook().filter(on -> since(known.lastTurn().get(turn)).compareTo(on.requestFor()) < 0).isPresent();
+                && settings.webhook()
+                        .filter(on -> since(known.lastTurn().get(turn)).compareTo(on.requestFor()) < 0)
+                        .isPresent();
     }
 
     /** Returns how long each drain of this check has waited for a pod that may not be evicted yet. */
@@ -174,16 +185,20 @@ public final class DrainLoop {
     private Optional<DrainAction> next(NamespaceMemory known, Asking asking, List<Machine> machines)
             throws KubernetesException {
         Optional<DrainSettings.Webhook> webhook = settings.webhookIn(known.name());
-        return webhook.isPresent() ? byRequests(known, asking, machines, webhook.get()) : byCordons(known, asking, machines);
+        return webhook.isPresent()
+                ? byRequests(known, asking, machines, webhook.get())
+                : byCordons(known, asking, machines);
     }
 
-    private Optional<DrainAction> byRequests(NamespaceMemory known, Asking asking, List<Machine> machines, DrainSettings.Webhook webhook)
+    private Optional<DrainAction> byRequests(
+            NamespaceMemory known, Asking asking, List<Machine> machines, DrainSettings.Webhook webhook)
             throws KubernetesException {
         String namespace = known.name();
         Map<String, String> removals = new HashMap<>();
         machines.forEach(m -> signals.removal(m).ifPresent(why -> removals.put(m.name(), why)));
         List<NodeMaintenance> all = kubernetes.maintenances(namespace);
-        List<NodeMaintenance> automatic = all.stream().filter(RunningDrains::takesTurns).toList();
+        List<NodeMaintenance> automatic =
+                all.stream().filter(RunningDrains::takesTurns).toList();
         Set<String> declined = declined(machines, namespace);
         if (automatic.isEmpty() && removals.isEmpty() && declined.isEmpty() && !asking.requested()) {
             known.drains().explain(Map.of());
@@ -193,8 +208,13 @@ public final class DrainLoop {
         List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
         Instant now = clock.instant();
         LeaveRequests requests = new LeaveRequests(
-                pods.stream().filter(asking::asks).toList(), RequestedDrains.leaving(machines), asking.updates(), webhook.requestFor(), now);
-        RunningDrains running = new RunningDrains(pods, automatic.isEmpty() ? Set.of() : downAtStart(namespace), known.drains(), now);
+                pods.stream().filter(asking::asks).toList(),
+                RequestedDrains.leaving(machines),
+                asking.updates(),
+                webhook.requestFor(),
+                now);
+        RunningDrains running =
+                new RunningDrains(pods, automatic.isEmpty() ? Set.of() : downAtStart(namespace), known.drains(), now);
         RequestedDrains drains = new RequestedDrains(requests, all, running, removals);
         known.drains().explain(drains.causes(declined));
         noteWaiting(known, drains.held());
@@ -202,14 +222,17 @@ public final class DrainLoop {
     }
 
     private void noteWaiting(NamespaceMemory known, List<LeaveRequests.Asked> held) {
-        Set<String> workers = held.stream().flatMap(one -> one.pod().kubernetesNode().stream()).collect(Collectors.toSet());
+        Set<String> workers = held.stream()
+                .flatMap(one -> one.pod().kubernetesNode().stream())
+                .collect(Collectors.toSet());
         Map<String, Instant> heldSince = known.drains().heldSince();
         heldSince.keySet().retainAll(workers);
-        workers.forEach(worker ->
-                waiting.put(new Place(known.name(), worker), since(heldSince.computeIfAbsent(worker, w -> clock.instant()))));
+        workers.forEach(worker -> waiting.put(
+                new Place(known.name(), worker), since(heldSince.computeIfAbsent(worker, w -> clock.instant()))));
     }
 
-    private Optional<DrainAction> byCordons(NamespaceMemory known, Asking asking, List<Machine> machines) throws KubernetesException {
+    private Optional<DrainAction> byCordons(NamespaceMemory known, Asking asking, List<Machine> machines)
+            throws KubernetesException {
         String namespace = known.name();
         Map<Machine, String> reasons = new HashMap<>();
         for (Machine m : machines) {
@@ -217,7 +240,8 @@ public final class DrainLoop {
         }
         List<NodeMaintenance> all = kubernetes.maintenances(namespace);
         // one of a single pod is left from a time with the webhook, and ends at once
-        List<NodeMaintenance> automatic = all.stream().filter(RunningDrains::takesTurns).toList();
+        List<NodeMaintenance> automatic =
+                all.stream().filter(RunningDrains::takesTurns).toList();
         Set<String> declined = declined(machines, namespace);
         if (automatic.isEmpty() && reasons.isEmpty() && declined.isEmpty()) {
             return Optional.empty();
@@ -249,7 +273,9 @@ public final class DrainLoop {
         Set<String> down = automatic.isEmpty() ? Set.of() : downAtStart(namespace);
         RunningDrains observed = new RunningDrains(pods, down, known.drains(), clock.instant());
         List<DrainPlanner.Running> running = automatic.stream()
-                .map(m -> observed.of(m, Intent.hasNodeName(m) ? DrainPlanner.schedulable(RunningDrains.turn(m)) : "the webhook is off"))
+                .map(m -> observed.of(
+                        m,
+                        Intent.hasNodeName(m) ? DrainPlanner.schedulable(RunningDrains.turn(m)) : "the webhook is off"))
                 .toList();
         return DrainPlanner.next(leaving, running, declined, settings.cordonFor());
     }
@@ -279,7 +305,12 @@ public final class DrainLoop {
 
     private void act(NamespaceMemory known, Asking asking, DrainAction action) throws KubernetesException {
         LOG.info("{}: {}", known.name(), action);
-        new DrainActionRunner(kubernetes, known.name(), asking.query(), settings.webhookIn(known.name()).isPresent(), known.drains())
+        new DrainActionRunner(
+                        kubernetes,
+                        known.name(),
+                        asking.query(),
+                        settings.webhookIn(known.name()).isPresent(),
+                        known.drains())
                 .run(action);
     }
 }

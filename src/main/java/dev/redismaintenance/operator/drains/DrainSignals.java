@@ -44,7 +44,9 @@ final class DrainSignals {
 
     /** Returns the sign that the Node will be removed, if that is a trigger. */
     Optional<String> removal(Machine m) {
-        return m.removal().filter(r -> triggers.contains(DrainSettings.Trigger.Removal)).map(r -> "Kubernetes Node " + m.name() + " " + r);
+        return m.removal()
+                .filter(r -> triggers.contains(DrainSettings.Trigger.Removal))
+                .map(r -> "Kubernetes Node " + m.name() + " " + r);
     }
 
     /** Returns why the namespace has to leave the Node, or empty. */

@@ -34,7 +34,8 @@ public final class PodProtection implements DisruptionPolicy {
     /** The UIDs of the pods with a write that is queued. They bound the queue by the number of protected pods. */
     private final Set<String> queued = ConcurrentHashMap.newKeySet();
 
-    public PodProtection(ProtectedPods pods, Kubernetes kubernetes, OperatorMemory memory, Executor writer, Clock clock) {
+    public PodProtection(
+            ProtectedPods pods, Kubernetes kubernetes, OperatorMemory memory, Executor writer, Clock clock) {
         this.pods = pods;
         this.kubernetes = kubernetes;
         this.memory = memory;
@@ -44,14 +45,16 @@ public final class PodProtection implements DisruptionPolicy {
 
     @Override
     public Optional<String> refusal(Disruption disruption) {
-        Optional<PodFacts> held = pods.find(disruption.namespace(), disruption.pod()).filter(pod -> concerns(disruption, pod));
+        Optional<PodFacts> held =
+                pods.find(disruption.namespace(), disruption.pod()).filter(pod -> concerns(disruption, pod));
         if (held.isEmpty()) {
             return Optional.empty();
         }
         PodFacts pod = held.get();
         boolean released = pod.leave().drainable();
         // the cluster's own budget may still refuse a released pod, and its request must not expire meanwhile
-        boolean evictedAgain = disruption.kind() == Disruption.Kind.EVICTION && pod.leave().request().isPresent();
+        boolean evictedAgain = disruption.kind() == Disruption.Kind.EVICTION
+                && pod.leave().request().isPresent();
         if (!disruption.dryRun() && (!released || evictedAgain)) {
             record(disruption.namespace(), pod, kind(disruption, pod));
         }
@@ -72,12 +75,15 @@ public final class PodProtection implements DisruptionPolicy {
         if (disruption.kind() == Disruption.Kind.CONTROLLER_DELETION) {
             return LeaveRequest.Kind.Update;
         }
-        return pod.kubernetesNode().filter(pods::isLeaving).isPresent() ? LeaveRequest.Kind.Drain : LeaveRequest.Kind.Eviction;
+        return pod.kubernetesNode().filter(pods::isLeaving).isPresent()
+                ? LeaveRequest.Kind.Drain
+                : LeaveRequest.Kind.Eviction;
     }
 
     private void record(String namespace, PodFacts pod, LeaveRequest.Kind kind) {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
-        boolean recorded = pod.leave().request()
+        boolean recorded = pod.leave()
+                .request()
                 .filter(last -> Duration.between(last.at(), now).abs().compareTo(REFRESH) < 0)
                 .isPresent();
         if (!recorded && queued.add(pod.uid())) {
@@ -89,7 +95,11 @@ public final class PodProtection implements DisruptionPolicy {
         try {
             kubernetes.recordLeaveRequest(namespace, pod, Optional.of(request));
         } catch (KubernetesException e) {
-            LOG.warn("the request that pod {}/{} should leave is not recorded until it is repeated: {}", namespace, pod.name(), e.getMessage());
+            LOG.warn(
+                    "the request that pod {}/{} should leave is not recorded until it is repeated: {}",
+                    namespace,
+                    pod.name(),
+                    e.getMessage());
         } finally {
             queued.remove(pod.uid());
         }
@@ -101,7 +111,7 @@ public final class PodProtection implements DisruptionPolicy {
             return "pod " + pod + " has to hand over its data first. A dry run starts no maintenance";
         }
         String cause = memory.of(disruption.namespace()).drains().causes().getOrDefault(pod, "its maintenance starts");
-        return "pod " + pod + " has to hand over its data first; " + cause + ". To let it go without a handover: kubectl delete pod "
-                + pod + " -n " + disruption.namespace();
+        return "pod " + pod + " has to hand over its data first; " + cause
+                + ". To let it go without a handover: kubectl delete pod " + pod + " -n " + disruption.namespace();
     }
 }

@@ -42,7 +42,8 @@ final class RequestedDrains {
     private final Map<String, String> removals;
 
     /** @param removals why each Kubernetes Node with a removal taint starts without a request */
-    RequestedDrains(LeaveRequests requests, List<NodeMaintenance> all, RunningDrains running, Map<String, String> removals) {
+    RequestedDrains(
+            LeaveRequests requests, List<NodeMaintenance> all, RunningDrains running, Map<String, String> removals) {
         this.requests = requests;
         this.asked = requests.counting();
         this.all = all;
@@ -54,7 +55,10 @@ final class RequestedDrains {
 
     /** Returns the names of the Nodes from which an eviction counts as a drain. */
     static Set<String> leaving(List<Machine> machines) {
-        return machines.stream().filter(m -> m.cordoned() || m.removal().isPresent()).map(Machine::name).collect(Collectors.toSet());
+        return machines.stream()
+                .filter(m -> m.cordoned() || m.removal().isPresent())
+                .map(Machine::name)
+                .collect(Collectors.toSet());
     }
 
     Optional<DrainAction> next(Set<String> declined) {
@@ -64,13 +68,16 @@ final class RequestedDrains {
         automatic.stream().filter(this::continues).forEach(m -> turns.add(RunningDrains.turn(m)));
         // a declined Node has to stay in the list until its cordon ends
         declined.stream().filter(requests.leaving()::contains).forEach(turns::add);
-        List<DrainPlanner.Running> blocking =
-                automatic.stream().filter(this::blocks).map(m -> running.of(m, lapsed(m))).toList();
+        List<DrainPlanner.Running> blocking = automatic.stream()
+                .filter(this::blocks)
+                .map(m -> running.of(m, lapsed(m)))
+                .toList();
         return asked.stream()
                 .filter(this::servesNoCluster)
                 .findFirst()
                 .<DrainAction>map(one -> new DrainAction.Release(one.pod().name()))
-                .or(() -> DrainPlanner.next(turns.stream().map(this::leaving).toList(), blocking, declined, Duration.ZERO))
+                .or(() -> DrainPlanner.next(
+                        turns.stream().map(this::leaving).toList(), blocking, declined, Duration.ZERO))
                 .or(() -> requests.lapsed().map(pod -> new DrainAction.Withdraw(pod.name())));
     }
 
@@ -78,9 +85,12 @@ final class RequestedDrains {
         Set<String> uids = automatic.stream().map(m -> m.getMetadata().getUid()).collect(Collectors.toSet());
         known.lastRequest().keySet().retainAll(uids);
         known.releasedSince().keySet().retainAll(uids);
-        automatic.stream().filter(this::blocks).forEach(m -> known.lastTurn().put(RunningDrains.turn(m), requests.now()));
+        automatic.stream()
+                .filter(this::blocks)
+                .forEach(m -> known.lastTurn().put(RunningDrains.turn(m), requests.now()));
         for (NodeMaintenance m : automatic) {
-            Optional<Instant> latest = askedOf(RunningDrains.turn(m)).map(Asked::at).max(Comparator.naturalOrder());
+            Optional<Instant> latest =
+                    askedOf(RunningDrains.turn(m)).map(Asked::at).max(Comparator.naturalOrder());
             latest.ifPresent(at -> known.lastRequest().put(m.getMetadata().getUid(), at));
             known.lastRequest().putIfAbsent(m.getMetadata().getUid(), requests.now());
         }
@@ -94,10 +104,15 @@ final class RequestedDrains {
     private boolean continues(NodeMaintenance m) {
         boolean left = running.where(m) != DrainPlanner.Pods.HERE;
         if (!Intent.hasNodeName(m)) {
-            return left || requests.pods().stream().anyMatch(p -> p.terminating() && p.name().equals(m.getSpec().getPodName()));
+            return left
+                    || requests.pods().stream()
+                            .anyMatch(p -> p.terminating()
+                                    && p.name().equals(m.getSpec().getPodName()));
         }
-        Duration silence = Duration.between(known.lastRequest().get(m.getMetadata().getUid()), requests.now());
-        return requests.leaving().contains(m.getSpec().getNodeName()) && (left || silence.compareTo(requests.requestFor()) < 0);
+        Duration silence =
+                Duration.between(known.lastRequest().get(m.getMetadata().getUid()), requests.now());
+        return requests.leaving().contains(m.getSpec().getNodeName())
+                && (left || silence.compareTo(requests.requestFor()) < 0);
     }
 
     /**
@@ -105,9 +120,13 @@ final class RequestedDrains {
      * rollback: the new maintenance of that pod takes its snapshot over. A pod that cannot be restored holds up only updates.
      */
     private boolean blocks(NodeMaintenance m) {
-        boolean askedAgain = Automatic.ofSinglePod(m) && !Intent.wants(m) && running.where(m) != DrainPlanner.Pods.HERE
+        boolean askedAgain = Automatic.ofSinglePod(m)
+                && !Intent.wants(m)
+                && running.where(m) != DrainPlanner.Pods.HERE
                 && askedOf(RunningDrains.turn(m)).findAny().isPresent();
-        boolean stuck = Automatic.ofSinglePod(m) && !Intent.wants(m) && Reported.is(m, ConditionType.Stalled)
+        boolean stuck = Automatic.ofSinglePod(m)
+                && !Intent.wants(m)
+                && Reported.is(m, ConditionType.Stalled)
                 && held().stream().noneMatch(one -> one.kind() == LeaveRequest.Kind.Update);
         return !Reported.awaitsUpdate(m) && !askedAgain && !stuck;
     }
@@ -123,20 +142,26 @@ final class RequestedDrains {
 
     private DrainPlanner.Leaving leaving(String turn) {
         Optional<Instant> lastTurn = Optional.ofNullable(known.lastTurn().get(turn));
-        // a request has to be repeated to get another turn, or a cancelled drain would fail shards over until it expires
+        // a request has to be repeated to get another turn, or a cancelled drain would fail shards over until it
+        // expires
         Optional<Asked> waiting = askedOf(turn)
                 .filter(one -> !one.pod().leave().drainable())
-                .filter(one -> one.kind() == LeaveRequest.Kind.Update || lastTurn.filter(one.at()::isBefore).isEmpty())
+                .filter(one -> one.kind() == LeaveRequest.Kind.Update
+                        || lastTurn.filter(one.at()::isBefore).isEmpty())
                 .findFirst();
         boolean removed = removals.containsKey(turn);
-        boolean occupied = requests.pods().stream().anyMatch(pod -> pod.kubernetesNode().equals(Optional.of(turn)));
+        boolean occupied =
+                requests.pods().stream().anyMatch(pod -> pod.kubernetesNode().equals(Optional.of(turn)));
         return new DrainPlanner.Leaving(
                 turn,
                 removed ? removals.get(turn) : waiting.map(RequestedDrains::why).orElse(""),
                 removed || DrainPlanner.podOf(turn).isPresent(),
                 Duration.ZERO,
                 waiting.isPresent() || (removed && occupied),
-                all.stream().anyMatch(m -> !Automatic.is(m) && Reported.holds(m) && turn.equals(m.getSpec().getNodeName())),
+                all.stream()
+                        .anyMatch(m -> !Automatic.is(m)
+                                && Reported.holds(m)
+                                && turn.equals(m.getSpec().getNodeName())),
                 lastTurn.map(then -> Duration.between(then, requests.now())).orElse(NEVER));
     }
 
@@ -144,7 +169,9 @@ final class RequestedDrains {
         return switch (one.kind()) {
             case Drain -> "Kubernetes Node " + one.turn() + " is being drained";
             case Eviction -> "pod " + one.pod().name() + " is to be evicted";
-            case Update -> "the StatefulSet " + LeaveRequests.statefulSet(one.pod()).orElse("") + " updates pod " + one.pod().name();
+            case Update ->
+                "the StatefulSet " + LeaveRequests.statefulSet(one.pod()).orElse("") + " updates pod "
+                        + one.pod().name();
         };
     }
 
@@ -158,16 +185,21 @@ final class RequestedDrains {
         NodeMaintenance m = own.get();
         if (Intent.hasNodeName(m)) {
             // a pod that the status does not mention may have opted in since the last check
-            return Reported.settled(m) && pod.mark().isEmpty() && ConditionList.find(m, ConditionType.Ready)
-                    .filter(ready -> IgnoredPods.in(ready.getMessage()).contains(pod.name())).isPresent();
+            return Reported.settled(m)
+                    && pod.mark().isEmpty()
+                    && ConditionList.find(m, ConditionType.Ready)
+                            .filter(ready -> IgnoredPods.in(ready.getMessage()).contains(pod.name()))
+                            .isPresent();
         }
-        boolean broken = one.kind() == LeaveRequest.Kind.Update && !pod.ready() && Reported.is(m, ConditionType.Stalled);
+        boolean broken =
+                one.kind() == LeaveRequest.Kind.Update && !pod.ready() && Reported.is(m, ConditionType.Stalled);
         return pod.mark().isEmpty() && (broken || Reported.stalledBy(m, Reason.NotAClusterMember));
     }
 
     private Optional<NodeMaintenance> maintenanceOf(Asked one) {
         return all.stream()
-                .filter(m -> (Intent.hasNodeName(m) || Automatic.ofSinglePod(m)) && RunningDrains.turn(m).equals(one.turn()))
+                .filter(m -> (Intent.hasNodeName(m) || Automatic.ofSinglePod(m))
+                        && RunningDrains.turn(m).equals(one.turn()))
                 .filter(Reported::holds)
                 .findFirst();
     }
@@ -178,7 +210,8 @@ final class RequestedDrains {
         for (Asked one : held()) {
             Optional<String> cause = maintenanceOf(one)
                     .map(m -> text(m))
-                    .or(() -> automatic.stream().filter(this::blocks).findFirst().map(m -> "it waits for " + text(m)));
+                    .or(() ->
+                            automatic.stream().filter(this::blocks).findFirst().map(m -> "it waits for " + text(m)));
             if (declined.contains(one.turn()) && maintenanceOf(one).isEmpty()) {
                 cause = Optional.of("someone has deleted the automatic maintenance of Kubernetes Node " + one.turn()
                         + ". Uncordon the Node, or create a NodeMaintenance for it");

@@ -33,7 +33,9 @@ record RunningDrains(List<PodFacts> pods, Set<String> down, DrainMemory known, I
 
     /** Returns the name under which {@link DrainPlanner} knows the worker or the pod. */
     static String turn(NodeMaintenance m) {
-        return Intent.hasNodeName(m) ? m.getSpec().getNodeName() : DrainPlanner.ofPod(m.getSpec().getPodName());
+        return Intent.hasNodeName(m)
+                ? m.getSpec().getNodeName()
+                : DrainPlanner.ofPod(m.getSpec().getPodName());
     }
 
     DrainPlanner.Running of(NodeMaintenance m, String lapsed) {
@@ -48,7 +50,8 @@ record RunningDrains(List<PodFacts> pods, Set<String> down, DrainMemory known, I
         }
         boolean ending = m.getMetadata().getDeletionTimestamp() != null;
         int fruitless = known.fruitlessTurns().getOrDefault(turn, 0);
-        return new DrainPlanner.Running(m.getMetadata().getName(), turn, quiet(m), where, away, ending, fruitless, lapsed);
+        return new DrainPlanner.Running(
+                m.getMetadata().getName(), turn, quiet(m), where, away, ending, fruitless, lapsed);
     }
 
     DrainPlanner.Pods where(NodeMaintenance m) {
@@ -57,7 +60,8 @@ record RunningDrains(List<PodFacts> pods, Set<String> down, DrainMemory known, I
 
     /** A successor that does not become ready holds up nobody for long: the safety checks of the next maintenance count it as down. */
     private DrainPlanner.Pods whereOne(NodeMaintenance m) {
-        Optional<PodFacts> pod = Children.podOf(m.getMetadata().getName(), m.getSpec().getPodName(), pods);
+        Optional<PodFacts> pod =
+                Children.podOf(m.getMetadata().getName(), m.getSpec().getPodName(), pods);
         if (pod.isPresent() && pod.map(PodFacts::uid).equals(Automatic.podUid(m))) {
             return DrainPlanner.Pods.HERE;
         }
@@ -65,7 +69,8 @@ record RunningDrains(List<PodFacts> pods, Set<String> down, DrainMemory known, I
     }
 
     private DrainPlanner.Pods whereAll(NodeMaintenance m) {
-        List<NodeStatus> nodes = m.getStatus() == null ? List.of() : m.getStatus().getNodes();
+        List<NodeStatus> nodes =
+                m.getStatus() == null ? List.of() : m.getStatus().getNodes();
         List<PodFacts> found = nodes.stream()
                 .flatMap(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods).stream())
                 .toList();
@@ -73,14 +78,16 @@ record RunningDrains(List<PodFacts> pods, Set<String> down, DrainMemory known, I
         if (nodes.isEmpty() || found.stream().anyMatch(p -> p.kubernetesNode().equals(machine))) {
             return DrainPlanner.Pods.HERE;
         }
-        if (found.size() < nodes.size() || found.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
+        if (found.size() < nodes.size()
+                || found.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
             return DrainPlanner.Pods.UNPLACED;
         }
         return found.stream().allMatch(this::arrived) ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
     }
 
     private boolean arrived(PodFacts pod) {
-        return pod.ready() || pod.mark().map(Mark::snapshot).filter(down::contains).isPresent();
+        return pod.ready()
+                || pod.mark().map(Mark::snapshot).filter(down::contains).isPresent();
     }
 
     /** Returns for how long the maintenance has released its pods, or has been Stalled. */

@@ -1,10 +1,10 @@
 package dev.redismaintenance.operator.loop;
 
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
@@ -43,17 +43,26 @@ final class DrainableLabeler {
     }
 
     private static boolean redirectsClients(Reconciliation r, Situation seen) {
-        return Automatic.ofSinglePod(r.resource()) && r.memory().phases().waited(r.now()).compareTo(REDIRECT_TIME) < 0
-                && seen.recorded().filter(recorded -> !recorded.placement().own().slots().isEmpty()).isPresent();
+        return Automatic.ofSinglePod(r.resource())
+                && r.memory().phases().waited(r.now()).compareTo(REDIRECT_TIME) < 0
+                && seen.recorded()
+                        .filter(recorded -> !recorded.placement().own().slots().isEmpty())
+                        .isPresent();
     }
 
     /** A drained pod that is ready on another worker is a replica like any other. Its next eviction has to be asked for again. */
     private static boolean protectedAgain(Reconciliation r, Situation seen) {
         NodeMaintenance self = r.resource();
-        boolean elsewhere = seen.pod().filter(PodFacts::ready).flatMap(PodFacts::kubernetesNode)
-                .filter(worker -> !seen.began().orElse(worker).equals(worker)).isPresent();
-        return elsewhere && seen.alsoHeldBy().isEmpty() && Automatic.requestedBy(self).isPresent()
-                && Children.owner(self, r.all()).filter(Intent::wants).isPresent() && Children.scope(self) == Scope.PART;
+        boolean elsewhere = seen.pod()
+                .filter(PodFacts::ready)
+                .flatMap(PodFacts::kubernetesNode)
+                .filter(worker -> !seen.began().orElse(worker).equals(worker))
+                .isPresent();
+        return elsewhere
+                && seen.alsoHeldBy().isEmpty()
+                && Automatic.requestedBy(self).isPresent()
+                && Children.owner(self, r.all()).filter(Intent::wants).isPresent()
+                && Children.scope(self) == Scope.PART;
     }
 
     /** Returns empty while that is unknown, for example while the nodes disagree. The label then stays as it is. */

@@ -62,7 +62,14 @@ public final class ClusterOverview {
             Survey survey;
             do {
                 selected = search.pods().stream().filter(nodes).toList();
-                survey = new Survey(servers, executor, search.pods(), chosen.port(), settings, new SilentAddresses(), found.with(chosen));
+                survey = new Survey(
+                        servers,
+                        executor,
+                        search.pods(),
+                        chosen.port(),
+                        settings,
+                        new SilentAddresses(),
+                        found.with(chosen));
                 survey.ask(selected);
                 survey.follow();
                 found.requireSecretsRead();

@@ -48,7 +48,10 @@ public record Observation(
 
     /** Returns the Secret and key of the password with which the pod's server was asked, in words. */
     public Optional<String> passwordSource() {
-        return situation.node().map(endpoints::get).flatMap(server -> server.settings().source());
+        return situation
+                .node()
+                .map(endpoints::get)
+                .flatMap(server -> server.settings().source());
     }
 
     /** Returns the refusal for {@code blocked}, unless the request can do without the snapshot or the servers. */

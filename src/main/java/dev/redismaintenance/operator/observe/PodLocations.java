@@ -111,7 +111,8 @@ public final class PodLocations {
     }
 
     /** Reads the Kubernetes Nodes only for a moved pod that has used up its usual time, because there may be thousands. */
-    private boolean awaitsAutoscaler(NodeMaintenance resource, List<NodeMaintenance> children, List<EvictionRecord> asked)
+    private boolean awaitsAutoscaler(
+            NodeMaintenance resource, List<NodeMaintenance> children, List<EvictionRecord> asked)
             throws KubernetesException {
         Set<String> late = asked.stream()
                 .filter(e -> e.purpose() == Purpose.MOVE && e.age().compareTo(EvictionPolicy.START_TIMEOUT) >= 0)
@@ -121,12 +122,15 @@ public final class PodLocations {
                 .filter(child -> Children.scope(child) == Scope.MOVE
                         && late.contains(child.getSpec().getPodName()))
                 .toList();
-        if (moving.isEmpty() || !Intent.wants(resource) || asked.stream().anyMatch(e -> e.purpose() == Purpose.GIVEN_UP)) {
+        if (moving.isEmpty()
+                || !Intent.wants(resource)
+                || asked.stream().anyMatch(e -> e.purpose() == Purpose.GIVEN_UP)) {
             return false;
         }
         String namespace = resource.getMetadata().getNamespace();
         Optional<PodFacts> pod = podOf(moving.get(0), podsOf(namespace, moving)).filter(p -> !p.ready());
-        return pod.isPresent() && kubernetes.elsewhere(namespace, pod.get().name()).autoscaled();
+        return pod.isPresent()
+                && kubernetes.elsewhere(namespace, pod.get().name()).autoscaled();
     }
 
     private Set<String> unowned(String namespace, PodQuery query) throws KubernetesException {

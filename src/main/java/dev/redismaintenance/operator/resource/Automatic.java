@@ -25,13 +25,17 @@ public final class Automatic {
     /** Returns the kind of the request that has started this maintenance, or its owner. */
     public static Optional<LeaveRequest.Kind> requestedBy(NodeMaintenance m) {
         return Stream.of(LeaveRequest.Kind.values())
-                .filter(kind -> is(m) && kind.name().equals(m.getMetadata().getLabels().get(REQUESTED_BY)))
+                .filter(kind ->
+                        is(m) && kind.name().equals(m.getMetadata().getLabels().get(REQUESTED_BY)))
                 .findFirst();
     }
 
     /** Returns whether the maintenance is for one pod that leaves alone, while its worker stays in service. */
     public static boolean ofSinglePod(NodeMaintenance m) {
-        return !Intent.hasNodeName(m) && requestedBy(m).filter(kind -> kind != LeaveRequest.Kind.Drain).isPresent();
+        return !Intent.hasNodeName(m)
+                && requestedBy(m)
+                        .filter(kind -> kind != LeaveRequest.Kind.Drain)
+                        .isPresent();
     }
 
     public static Optional<String> podUid(NodeMaintenance m) {
@@ -57,6 +61,7 @@ public final class Automatic {
 
     /** Returns the labels of a new automatic maintenance. */
     public static Map<String, String> labels(Optional<LeaveRequest.Kind> request) {
-        return request.map(kind -> Map.of(LABEL, "true", REQUESTED_BY, kind.name())).orElse(Map.of(LABEL, "true"));
+        return request.map(kind -> Map.of(LABEL, "true", REQUESTED_BY, kind.name()))
+                .orElse(Map.of(LABEL, "true"));
     }
 }

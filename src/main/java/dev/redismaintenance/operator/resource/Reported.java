@@ -77,8 +77,10 @@ public final class Reported {
 
     /** Returns whether the node serves again, and only its primary role waits for the update of the other pods. */
     public static boolean awaitsUpdate(NodeMaintenance m) {
-        return answered(m) && ConditionList.find(m, ConditionType.Ready)
-                .filter(c -> c.getReason().equals(Reason.WaitingForUpdate.name())).isPresent();
+        return answered(m)
+                && ConditionList.find(m, ConditionType.Ready)
+                        .filter(c -> c.getReason().equals(Reason.WaitingForUpdate.name()))
+                        .isPresent();
     }
 
     private static boolean hasReadyReason(NodeMaintenance m, Reason reason) {

@@ -89,13 +89,21 @@ public final class DrainPlanner {
      * @param lapsed why it ends when its worker is not leaving any more
      */
     public record Running(
-            String maintenance, String machine, Duration quiet, Pods pods, Duration away, boolean ending, int fruitless, String lapsed) {
+            String maintenance,
+            String machine,
+            Duration quiet,
+            Pods pods,
+            Duration away,
+            boolean ending,
+            int fruitless,
+            String lapsed) {
         public Running(String maintenance, String machine, Duration quiet, Pods pods, Duration away, boolean ending) {
             this(maintenance, machine, quiet, pods, away, ending, 0, schedulable(machine));
         }
 
         boolean turnIsOver() {
-            return pods == Pods.HERE && quiet.compareTo(TURN.multipliedBy(1L << Math.min(fruitless, MOST_DOUBLINGS))) >= 0;
+            return pods == Pods.HERE
+                    && quiet.compareTo(TURN.multipliedBy(1L << Math.min(fruitless, MOST_DOUBLINGS))) >= 0;
         }
 
         /** Returns whether the next maintenance must wait for this one. */
@@ -173,7 +181,10 @@ public final class DrainPlanner {
         }
         boolean permanent = machine.get().certain() || r.away().compareTo(AWAY) >= 0;
         return r.pods() == Pods.ELSEWHERE && permanent
-                ? Optional.of(podOf(r.machine()).isPresent() ? "the pod was replaced" : "all its pods run on other Kubernetes Nodes")
+                ? Optional.of(
+                        podOf(r.machine()).isPresent()
+                                ? "the pod was replaced"
+                                : "all its pods run on other Kubernetes Nodes")
                 : Optional.empty();
     }
 

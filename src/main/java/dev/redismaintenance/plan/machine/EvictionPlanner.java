@@ -80,10 +80,12 @@ final class EvictionPlanner {
                 + cause.map(w -> ": " + w).orElse("");
         boolean scheduled = p.seat().flatMap(PodLocation::machine).isPresent();
         Duration newNodeTime = s.evicting().newNodeTime();
-        // a pod on a new Node may fail its first image pull, so giving up waits for the whole time, and only a report does not
+        // a pod on a new Node may fail its first image pull, so giving up waits for the whole time, and only a report
+        // does not
         Duration limit = s.automatic() && scheduled ? START_TIMEOUT : longer(START_TIMEOUT, newNodeTime);
         Duration timeout = s.automatic() ? limit.plus(DRAIN_TIME) : limit;
-        if (cause.isEmpty() || asked.filter(e -> e.age().compareTo(timeout) >= 0).isEmpty()) {
+        if (cause.isEmpty()
+                || asked.filter(e -> e.age().compareTo(timeout) >= 0).isEmpty()) {
             boolean needsNode = cause.isPresent() && !scheduled && !newNodeTime.isZero();
             return Decisions.wait(
                     Reason.EvictingPods, message + (needsNode ? "; a new Kubernetes Node may still come" : ""));

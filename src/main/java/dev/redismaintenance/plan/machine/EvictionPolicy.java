@@ -48,7 +48,8 @@ public record EvictionPolicy(
     public static Decision waitForDrain(String pod) {
         return Decisions.wait(
                 Reason.EvictingPods,
-                "pod " + pod + " serves nothing and must move to another Kubernetes Node first. If no drain evicts it within "
+                "pod " + pod
+                        + " serves nothing and must move to another Kubernetes Node first. If no drain evicts it within "
                         + DRAIN_TIME.toSeconds() + " s, the operator does");
     }
 

@@ -15,7 +15,9 @@ public final class IgnoredPods {
 
     static String text(List<String> pods) {
         String more = pods.size() > NAMED ? " and " + (pods.size() - NAMED) + " more" : "";
-        return pods.isEmpty() ? "" : LEAD + pods.stream().sorted().limit(NAMED).collect(Collectors.joining(", ")) + more;
+        return pods.isEmpty()
+                ? ""
+                : LEAD + pods.stream().sorted().limit(NAMED).collect(Collectors.joining(", ")) + more;
     }
 
     /** Returns the pods that the message names. Further ones follow when these have left. */

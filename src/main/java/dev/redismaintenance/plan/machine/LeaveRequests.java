@@ -25,7 +25,8 @@ import java.util.Set;
  * @param leaving the Kubernetes Nodes that are cordoned or marked for removal
  * @param updates the plans of the StatefulSets, by name
  */
-public record LeaveRequests(List<PodFacts> pods, Set<String> leaving, Map<String, UpdatePlan> updates, Duration requestFor, Instant now) {
+public record LeaveRequests(
+        List<PodFacts> pods, Set<String> leaving, Map<String, UpdatePlan> updates, Duration requestFor, Instant now) {
     /** The controller tries to delete a pod before it writes the new revision to the status of the StatefulSet. */
     private static final Duration STATUS_LAG = Duration.ofSeconds(5);
 
@@ -33,7 +34,9 @@ public record LeaveRequests(List<PodFacts> pods, Set<String> leaving, Map<String
     public record Asked(PodFacts pod, LeaveRequest.Kind kind, Instant at) {
         /** Returns the name under which {@link DrainPlanner} gives it a turn. */
         public String turn() {
-            return kind == LeaveRequest.Kind.Drain ? pod.kubernetesNode().orElseThrow() : DrainPlanner.ofPod(pod.name());
+            return kind == LeaveRequest.Kind.Drain
+                    ? pod.kubernetesNode().orElseThrow()
+                    : DrainPlanner.ofPod(pod.name());
         }
     }
 
@@ -45,7 +48,8 @@ public record LeaveRequests(List<PodFacts> pods, Set<String> leaving, Map<String
     public Optional<PodFacts> lapsed() {
         return recorded().stream()
                 .filter(asked -> !counts(asked))
-                .filter(asked -> asked.kind() != LeaveRequest.Kind.Update || age(asked).compareTo(STATUS_LAG) >= 0)
+                .filter(asked ->
+                        asked.kind() != LeaveRequest.Kind.Update || age(asked).compareTo(STATUS_LAG) >= 0)
                 .map(Asked::pod)
                 .findFirst();
     }
@@ -61,21 +65,26 @@ public record LeaveRequests(List<PodFacts> pods, Set<String> leaving, Map<String
         // a time far in the future was written by hand, and would never expire
         boolean recent = age(asked).abs().compareTo(requestFor) < 0;
         return switch (asked.kind()) {
-            case Drain -> recent && asked.pod().kubernetesNode().filter(leaving::contains).isPresent();
+            case Drain ->
+                recent && asked.pod().kubernetesNode().filter(leaving::contains).isPresent();
             case Eviction -> recent;
             case Update -> outdated(asked.pod()) && isLatest(asked);
         };
     }
 
     private boolean outdated(PodFacts pod) {
-        return statefulSet(pod).map(updates::get).filter(plan -> plan.outdated(pod)).isPresent();
+        return statefulSet(pod)
+                .map(updates::get)
+                .filter(plan -> plan.outdated(pod))
+                .isPresent();
     }
 
     private boolean isLatest(Asked asked) {
         return recorded().stream()
                 .filter(other -> other.kind() == LeaveRequest.Kind.Update && outdated(other.pod()))
                 .filter(other -> statefulSet(other.pod()).equals(statefulSet(asked.pod())))
-                .max(Comparator.comparing(Asked::at).thenComparing(other -> other.pod().name()))
+                .max(Comparator.comparing(Asked::at)
+                        .thenComparing(other -> other.pod().name()))
                 .equals(Optional.of(asked));
     }
 

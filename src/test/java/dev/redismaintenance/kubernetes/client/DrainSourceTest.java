@@ -49,37 +49,69 @@ class DrainSourceTest {
     private void pod(String name, String image, int port) {
         String set = name.substring(0, name.lastIndexOf('-'));
         client.resource(new PodBuilder()
-                        .withNewMetadata().withNamespace("cache").withName(name)
-                        .addNewOwnerReference().withApiVersion("apps/v1").withKind("StatefulSet").withName(set).withUid(set)
-                        .withController(true).endOwnerReference().endMetadata()
-                        .withNewSpec().addNewContainer().withName("main").withImage(image)
-                        .addNewPort().withContainerPort(port).endPort().endContainer().endSpec().build())
+                        .withNewMetadata()
+                        .withNamespace("cache")
+                        .withName(name)
+                        .addNewOwnerReference()
+                        .withApiVersion("apps/v1")
+                        .withKind("StatefulSet")
+                        .withName(set)
+                        .withUid(set)
+                        .withController(true)
+                        .endOwnerReference()
+                        .endMetadata()
+                        .withNewSpec()
+                        .addNewContainer()
+                        .withName("main")
+                        .withImage(image)
+                        .addNewPort()
+                        .withContainerPort(port)
+                        .endPort()
+                        .endContainer()
+                        .endSpec()
+                        .build())
                 .create();
     }
 
     private void statefulSet(String name, Map<String, String> annotations, int first, int replicas) {
         client.resource(new StatefulSetBuilder()
-                        .withNewMetadata().withNamespace("cache").withName(name).withAnnotations(annotations).endMetadata()
-                        .withNewSpec().withReplicas(replicas).withNewOrdinals(first).endSpec().build())
+                        .withNewMetadata()
+                        .withNamespace("cache")
+                        .withName(name)
+                        .withAnnotations(annotations)
+                        .endMetadata()
+                        .withNewSpec()
+                        .withReplicas(replicas)
+                        .withNewOrdinals(first)
+                        .endSpec()
+                        .build())
                 .create();
     }
 
     @Test
-    void only_the_pods_of_an_annotated_statefulset_are_protected_and_those_outside_its_ordinals_are_not_kept() throws Exception {
+    void only_the_pods_of_an_annotated_statefulset_are_protected_and_those_outside_its_ordinals_are_not_kept()
+            throws Exception {
         statefulSet("cache", OPT_IN, 1, 2);
         statefulSet("queue", Map.of(), 0, 1);
         List.of("cache-0", "cache-1", "cache-2", "cache-3", "queue-0").forEach(name -> pod(name, "valkey", 6379));
         start();
         assertEquals(Optional.empty(), source.find("cache", "queue-0"));
         List<String> kept = List.of("cache-0", "cache-1", "cache-2", "cache-3").stream()
-                .filter(name -> source.isKept("cache", source.find("cache", name).orElseThrow()))
+                .filter(name ->
+                        source.isKept("cache", source.find("cache", name).orElseThrow()))
                 .toList();
         assertEquals(List.of("cache-1", "cache-2"), kept);
     }
 
     @Test
     void the_annotation_of_a_namespace_protects_its_servers_but_no_exporter_or_application() throws Exception {
-        client.resource(new NamespaceBuilder().withNewMetadata().withName("cache").withAnnotations(OPT_IN).endMetadata().build()).create();
+        client.resource(new NamespaceBuilder()
+                        .withNewMetadata()
+                        .withName("cache")
+                        .withAnnotations(OPT_IN)
+                        .endMetadata()
+                        .build())
+                .create();
         pod("cache-0", "valkey", 6379);
         pod("exporter-0", "redis_exporter", 9121);
         pod("web-0", "nginx", 80);
@@ -91,15 +123,18 @@ class DrainSourceTest {
     }
 
     @Test
-    void a_recorded_request_reaches_the_cache_and_a_pod_that_is_gone_is_no_error() throws InterruptedException, KubernetesException {
+    void a_recorded_request_reaches_the_cache_and_a_pod_that_is_gone_is_no_error()
+            throws InterruptedException, KubernetesException {
         statefulSet("cache", OPT_IN, 0, 1);
         pod("cache-0", "valkey", 6379);
         start();
         Fabric8Kubernetes kubernetes = new Fabric8Kubernetes(client);
         PodFacts pod = source.find("cache", "cache-0").orElseThrow();
-        Optional<LeaveRequest> request = Optional.of(new LeaveRequest(LeaveRequest.Kind.Drain, Instant.parse("2026-01-01T00:00:00Z")));
+        Optional<LeaveRequest> request =
+                Optional.of(new LeaveRequest(LeaveRequest.Kind.Drain, Instant.parse("2026-01-01T00:00:00Z")));
         kubernetes.recordLeaveRequest("cache", pod, request);
-        await().until(() -> source.find("cache", "cache-0").orElseThrow().leave().request().equals(request));
+        await().until(() ->
+                source.find("cache", "cache-0").orElseThrow().leave().request().equals(request));
         client.pods().inNamespace("cache").withName("cache-0").delete();
         kubernetes.recordLeaveRequest("cache", pod, request);
         await().until(() -> source.requestedPods().isEmpty());

@@ -148,7 +148,8 @@ class RefusedWritesIT {
 
     @Test
     void a_webhook_that_answers_like_a_budget_is_not_taken_for_one(@TempDir Path directory) throws Exception {
-        Map<String, Object> details = Map.of("causes", List.of(Map.of("reason", "DisruptionBudget", "message", "zone a")));
+        Map<String, Object> details =
+                Map.of("causes", List.of(Map.of("reason", "DisruptionBudget", "message", "zone a")));
         try (DenyingWebhook webhook = new DenyingWebhook(directory)) {
             admission.webhook(webhook);
             for (Map<String, Object> status : List.<Map<String, Object>>of(

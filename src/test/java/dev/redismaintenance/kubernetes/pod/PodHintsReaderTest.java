@@ -110,7 +110,8 @@ class PodHintsReaderTest {
             })
     void the_secret_from_which_a_container_takes_the_password_is_named(
             String container, String variable, String secret, String key) {
-        String volume = ", volumes: [{name: s, secret: {secretName: mounted, items: [{key: as-key, path: as-file}, {key: pw, path: pw}]}}]";
+        String volume =
+                ", volumes: [{name: s, secret: {secretName: mounted, items: [{key: as-key, path: as-file}, {key: pw, path: pw}]}}]";
         assertEquals(
                 Optional.of(new Login(variable, secret, Optional.ofNullable(key))),
                 read(

@@ -92,7 +92,8 @@ class ReschedulingCheckTest {
             value = {
                 "nodeSelector: {zone: zone-1} | true",
                 "nodeSelector: {kubernetes.io/hostname: worker-1} | false",
-                "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{" + ON_HOSTS + "}]}} | true",
+                "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{" + ON_HOSTS
+                        + "}]}} | true",
                 "topologySpreadConstraints: [{whenUnsatisfiable: DoNotSchedule, maxSkew: 1, " + ON_HOSTS + "}] | true"
             })
     void a_new_machine_like_its_own_takes_a_pod_unless_the_pod_names_its_machine(String spec, boolean fits) {
@@ -116,7 +117,8 @@ class ReschedulingCheckTest {
     @Test
     void an_autoscaler_shows_by_its_taints_or_labels() {
         assertFalse(withNewNodes("", Map.of()).autoscaled());
-        nodes.set(1, node("worker-2", "taints: [{key: DeletionCandidateOfClusterAutoscaler, effect: PreferNoSchedule}]"));
+        nodes.set(
+                1, node("worker-2", "taints: [{key: DeletionCandidateOfClusterAutoscaler, effect: PreferNoSchedule}]"));
         assertTrue(withNewNodes("", Map.of()).autoscaled());
         nodes.remove(1);
         nodes.get(0).getMetadata().getLabels().put("karpenter.sh/nodepool", "default");

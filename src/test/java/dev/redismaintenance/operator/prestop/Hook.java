@@ -45,15 +45,24 @@ final class Hook {
         }
         // A link would not do: the installed client finds its libraries relative to its own path.
         Path cli = bin.resolve(image.substring(0, image.indexOf(':')) + "-cli");
-        Files.writeString(cli, "#!/bin/sh\necho \"$*\" >>'%s'\nexec '%s' \"$@\"\n".formatted(calls(), Servers.tool(image)));
+        Files.writeString(
+                cli, "#!/bin/sh\necho \"$*\" >>'%s'\nexec '%s' \"$@\"\n".formatted(calls(), Servers.tool(image)));
         assertTrue(cli.toFile().setExecutable(true));
         Files.createFile(calls());
     }
 
     /** With the machine's shell and utilities. */
     static Hook in(Path parent, String image) throws IOException {
-        return new Hook(parent, image,
-                Map.of("sh", ToolCache.installed("sh"), "timeout", ToolCache.installed("timeout"), "sleep", ToolCache.installed("sleep")));
+        return new Hook(
+                parent,
+                image,
+                Map.of(
+                        "sh",
+                        ToolCache.installed("sh"),
+                        "timeout",
+                        ToolCache.installed("timeout"),
+                        "sleep",
+                        ToolCache.installed("sleep")));
     }
 
     /** As in an Alpine image. The test is skipped unless busybox is on the PATH, or the end-to-end tests have got it. */
@@ -84,10 +93,15 @@ final class Hook {
             Path output = Files.createTempFile(directory, pod, ".out");
             ProcessBuilder builder = new ProcessBuilder(bin.resolve("sh").toString(), SCRIPT.toString());
             builder.environment().clear();
-            builder.environment().putAll(Map.of("PATH", bin.toString(), "PRESTOP_HOST", cluster.ip(pod), "PRESTOP_LOG", log.toString()));
+            builder.environment()
+                    .putAll(Map.of(
+                            "PATH", bin.toString(), "PRESTOP_HOST", cluster.ip(pod), "PRESTOP_LOG", log.toString()));
             builder.environment().putAll(variables);
-            Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
-            return process.onExit().orTimeout(GRACE_SECONDS, TimeUnit.SECONDS)
+            Process process = builder.redirectErrorStream(true)
+                    .redirectOutput(output.toFile())
+                    .start();
+            return process.onExit()
+                    .orTimeout(GRACE_SECONDS, TimeUnit.SECONDS)
                     .whenComplete((ended, failure) -> process.destroyForcibly())
                     .thenApply(ended -> result(ended.exitValue(), log, output));
         } catch (IOException e) {

@@ -34,6 +34,7 @@ class PrestopIT {
 
     @TempDir
     Path directory;
+
     private final Ground ground = new Ground();
     private RedisCluster cluster;
 
@@ -48,8 +49,11 @@ class PrestopIT {
 
     private void create(String image, UnaryOperator<ClusterSpec> more) {
         // The long node timeout rules out that an automatic failover does the work of the hook.
-        cluster = more.apply(RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).image(image)
-                .args("--cluster-node-timeout", "15000", "--repl-diskless-sync-delay", "0", "--save", "")).create();
+        cluster = more.apply(RedisCluster.on(ground.client, ground.kubelet)
+                        .namespace(ground.namespace)
+                        .image(image)
+                        .args("--cluster-node-timeout", "15000", "--repl-diskless-sync-delay", "0", "--save", ""))
+                .create();
     }
 
     private <T> T on(String pod, Function<Jedis, T> command) {
@@ -86,7 +90,9 @@ class PrestopIT {
     }
 
     private static List<String> failovers(Hook hook) throws IOException {
-        return hook.commandLines().stream().filter(line -> line.contains("FAILOVER")).map(line -> line.replaceFirst(".* CLUSTER ", ""))
+        return hook.commandLines().stream()
+                .filter(line -> line.contains("FAILOVER"))
+                .map(line -> line.replaceFirst(".* CLUSTER ", ""))
                 .toList();
     }
 
@@ -105,12 +111,16 @@ class PrestopIT {
     @ValueSource(strings = {REDIS, VALKEY})
     void bitnamis_variables_give_the_password_file_and_the_client_certificate(String image) throws IOException {
         create(image, spec -> spec.password(PASSWORD).tls());
-        for (Map.Entry<String, String> file : cluster.certificates().orElseThrow().secretData().entrySet()) {
+        for (Map.Entry<String, String> file :
+                cluster.certificates().orElseThrow().secretData().entrySet()) {
             Files.write(directory.resolve(file.getKey()), Base64.getDecoder().decode(file.getValue()));
         }
         String prefix = image.equals(REDIS) ? "REDIS_" : "VALKEY_";
-        Hook hook = Hook.in(directory, image).with(prefix + "TLS_ENABLED", "yes").with(prefix + "TLS_PORT_NUMBER", 6379)
-                .with(prefix + "TLS_CA_FILE", directory.resolve("ca.crt")).with(prefix + "TLS_CERT_FILE", directory.resolve("tls.crt"))
+        Hook hook = Hook.in(directory, image)
+                .with(prefix + "TLS_ENABLED", "yes")
+                .with(prefix + "TLS_PORT_NUMBER", 6379)
+                .with(prefix + "TLS_CA_FILE", directory.resolve("ca.crt"))
+                .with(prefix + "TLS_CERT_FILE", directory.resolve("tls.crt"))
                 .with(prefix + "TLS_KEY_FILE", directory.resolve("tls.key"));
         hook.run(cluster, "cache-0").assertIs(1, "NOAUTH");
         hook.with(prefix + "PASSWORD_FILE", Files.writeString(directory.resolve("password"), PASSWORD));
@@ -120,10 +130,26 @@ class PrestopIT {
 
     @Test
     void busybox_a_user_with_the_documented_commands_and_another_port_suffice() throws IOException {
-        Hook hook = Hook.withBusybox(directory, VALKEY).with("PRESTOP_PORT", 7000).with("PRESTOP_USER", "hook");
-        create(VALKEY, spec -> spec.ports(7000, 17000).password(PASSWORD).acl("hook", "secret", "&redis-maintenance:stopping", "+info",
-                "+ping", "+subscribe", "+pubsub|numsub", "+config|get", "+cluster|nodes", "+cluster|info", "+cluster|replicas",
-                "+cluster|getslotmigrations", "+cluster|failover"));
+        Hook hook =
+                Hook.withBusybox(directory, VALKEY).with("PRESTOP_PORT", 7000).with("PRESTOP_USER", "hook");
+        create(
+                VALKEY,
+                spec -> spec.ports(7000, 17000)
+                        .password(PASSWORD)
+                        .acl(
+                                "hook",
+                                "secret",
+                                "&redis-maintenance:stopping",
+                                "+info",
+                                "+ping",
+                                "+subscribe",
+                                "+pubsub|numsub",
+                                "+config|get",
+                                "+cluster|nodes",
+                                "+cluster|info",
+                                "+cluster|replicas",
+                                "+cluster|getslotmigrations",
+                                "+cluster|failover"));
         Hook.Result refused = hook.with("REDIS_PASSWORD", PASSWORD).run(cluster, "cache-0");
         refused.assertIs(1, "WRONGPASS");
         assertFalse(refused.log().contains(PASSWORD));
@@ -145,7 +171,8 @@ class PrestopIT {
 
     @ParameterizedTest
     @ValueSource(strings = {REDIS, VALKEY})
-    void a_frozen_replica_is_passed_over_and_a_frozen_own_server_does_not_hold_the_hook(String image) throws IOException {
+    void a_frozen_replica_is_passed_over_and_a_frozen_own_server_does_not_hold_the_hook(String image)
+            throws IOException {
         create(image, spec -> spec.replicasPerPrimary(2));
         Hook hook = Hook.in(directory, image);
         ground.kubelet.freeze(key("cache-3"));
@@ -177,7 +204,8 @@ class PrestopIT {
         on("cache-0", jedis -> jedis.configSet("repl-diskless-sync-delay", "600"));
         on("cache-3", jedis -> jedis.clusterReplicate(cluster.nodeId("cache-2")));
         on("cache-5", jedis -> jedis.clusterReplicate(cluster.nodeId("cache-0")));
-        await().atMost(Duration.ofSeconds(30)).until(() -> on("cache-0", jedis -> jedis.info("replication")).contains("state=wait_bgsave"));
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> on("cache-0", jedis -> jedis.info("replication")).contains("state=wait_bgsave"));
         hook.run(cluster, "cache-0").assertIs(1, "No replica can take over");
         on("cache-4", jedis -> jedis.configSet("cluster-replica-no-failover", "yes"));
         hook.run(cluster, "cache-1").assertIs(1, "cluster-replica-no-failover is yes");
@@ -212,7 +240,8 @@ class PrestopIT {
         create(VALKEY, spec -> spec);
         Hook hook = Hook.in(directory, VALKEY).with("PRESTOP_STAY_SECONDS", 8).with("PRESTOP_TIMEOUT_SECONDS", 21);
         CompletableFuture<Hook.Result> first = hook.start(cluster, "cache-0");
-        await().atMost(Duration.ofSeconds(30)).until(() -> on("cache-3", jedis -> jedis.info("replication")).contains("state=online"));
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> on("cache-3", jedis -> jedis.info("replication")).contains("state=online"));
         hook.run(cluster, "cache-3").assertIs(1, "it is stopping too");
         first.join().assertHandedOver();
     }
@@ -222,7 +251,9 @@ class PrestopIT {
     void all_primaries_hand_over_when_they_stop_in_the_same_instant(String image) throws IOException {
         create(image, spec -> spec);
         Hook hook = Hook.in(directory, image);
-        losesNothing(() -> cluster.pods().subList(0, 3).stream().map(pod -> hook.start(cluster, pod)).toList()
+        losesNothing(() -> cluster.pods().subList(0, 3).stream()
+                .map(pod -> hook.start(cluster, pod))
+                .toList()
                 .forEach(run -> run.join().assertHandedOver()));
     }
 
@@ -231,7 +262,8 @@ class PrestopIT {
         create(REDIS, spec -> spec);
         Hook hook = Hook.in(directory, REDIS);
         List<CompletableFuture<Hook.Result>> runs = cluster.pods().stream()
-                .map(pod -> hook.start(cluster, pod).whenComplete((result, failure) -> ground.kubelet.kill(key(pod)))).toList();
+                .map(pod -> hook.start(cluster, pod).whenComplete((result, failure) -> ground.kubelet.kill(key(pod))))
+                .toList();
         for (CompletableFuture<Hook.Result> run : runs) {
             String log = run.join().log();
             assertFalse(log.contains("timed out") || log.contains("no time is left"), log);
@@ -241,12 +273,26 @@ class PrestopIT {
     @Test
     void a_wrong_setting_is_named() throws IOException {
         create(VALKEY, spec -> spec.replicasPerPrimary(0));
-        Map<String, String> wrong = Map.of("PRESTOP_PORT", "tcp://cache", "PRESTOP_TIMEOUT_SECONDS", "2", "PRESTOP_STAY_SECONDS", "1.5",
-                "PRESTOP_TLS", "maybe", "PRESTOP_CLI", "missing-cli");
+        Map<String, String> wrong = Map.of(
+                "PRESTOP_PORT",
+                "tcp://cache",
+                "PRESTOP_TIMEOUT_SECONDS",
+                "2",
+                "PRESTOP_STAY_SECONDS",
+                "1.5",
+                "PRESTOP_TLS",
+                "maybe",
+                "PRESTOP_CLI",
+                "missing-cli");
         for (Map.Entry<String, String> setting : wrong.entrySet()) {
-            Hook.in(directory, VALKEY).with(setting.getKey(), setting.getValue()).run(cluster, "cache-0").assertIs(1, setting.getKey());
+            Hook.in(directory, VALKEY)
+                    .with(setting.getKey(), setting.getValue())
+                    .run(cluster, "cache-0")
+                    .assertIs(1, setting.getKey());
         }
-        Hook.in(directory, VALKEY).with("PRESTOP_PASSWORD_FILE", directory.resolve("missing")).run(cluster, "cache-0")
+        Hook.in(directory, VALKEY)
+                .with("PRESTOP_PASSWORD_FILE", directory.resolve("missing"))
+                .run(cluster, "cache-0")
                 .assertIs(1, "cannot be read");
     }
 }

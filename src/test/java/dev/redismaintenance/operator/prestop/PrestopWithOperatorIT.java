@@ -39,12 +39,25 @@ class PrestopWithOperatorIT {
 
     /** In the order of a kubelet: the pod is terminating, the hook runs, and then the server gets SIGTERM. */
     private static void restart(Scene scene, Hook hook, String pod) {
-        PodResource resource = scene.ground.client.pods().inNamespace(scene.ground.namespace).withName(pod);
-        Ground.edit(resource, p -> new PodBuilder(p).editMetadata().addToAnnotations(TestKubelet.IN_PRESTOP, "").endMetadata().build());
+        PodResource resource =
+                scene.ground.client.pods().inNamespace(scene.ground.namespace).withName(pod);
+        Ground.edit(
+                resource,
+                p -> new PodBuilder(p)
+                        .editMetadata()
+                        .addToAnnotations(TestKubelet.IN_PRESTOP, "")
+                        .endMetadata()
+                        .build());
         resource.delete();
         Hook.Result result = hook.run(scene.cluster, pod);
         boolean stopsAsPrimary = scene.servesSlots(pod);
-        Ground.edit(resource, p -> new PodBuilder(p).editMetadata().removeFromAnnotations(TestKubelet.IN_PRESTOP).endMetadata().build());
+        Ground.edit(
+                resource,
+                p -> new PodBuilder(p)
+                        .editMetadata()
+                        .removeFromAnnotations(TestKubelet.IN_PRESTOP)
+                        .endMetadata()
+                        .build());
         result.assertHandedOver();
         assertFalse(stopsAsPrimary, result.log());
         scene.cluster.recreatePod(pod);
@@ -66,7 +79,8 @@ class PrestopWithOperatorIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
-    void the_primary_that_has_taken_over_falls_back_on_the_pod_in_maintenance_which_hands_over_again(String image) throws IOException {
+    void the_primary_that_has_taken_over_falls_back_on_the_pod_in_maintenance_which_hands_over_again(String image)
+            throws IOException {
         Hook hook = Hook.in(directory, image);
         try (Scene scene = new Scene(image).withLedger()) {
             enter(scene);
@@ -83,8 +97,8 @@ class PrestopWithOperatorIT {
         try (Scene scene = new Scene("valkey:9.1", spec -> spec.replicasPerPrimary(2)).withLedger()) {
             enter(scene);
             restart(scene, hook, scene.servesSlots("cache-3") ? "cache-3" : "cache-6");
-            assertFalse(hook.commandLines().stream().anyMatch(line -> line.contains(scene.cluster.ip("cache-0") + " ")
-                    && line.endsWith("FAILOVER")));
+            assertFalse(hook.commandLines().stream()
+                    .anyMatch(line -> line.contains(scene.cluster.ip("cache-0") + " ") && line.endsWith("FAILOVER")));
             scene.maintenances.awaitReady(NAME, Reason.InMaintenance);
             leave(scene);
         }

@@ -122,7 +122,8 @@ class DisturbedEvictionsTest {
         world.pods.uncordon(NODE);
         w.untilRestored();
         // a pod that was evicted alone stays on its new worker, so roles change to leave one primary on each
-        assertEquals(3, w.primaries().stream().map(world.pods::machineOf).distinct().count());
+        assertEquals(
+                3, w.primaries().stream().map(world.pods::machineOf).distinct().count());
     }
 
     @Test

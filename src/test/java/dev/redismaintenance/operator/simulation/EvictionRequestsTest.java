@@ -57,7 +57,9 @@ class EvictionRequestsTest {
         world.pods.scheduler().add("new-2");
         MACHINES.forEach(world.pods::cordon);
         k.drain("worker-" + order.charAt(0));
-        assertEquals(List.of("worker-" + order.charAt(0)), world.kubernetes.names().stream().filter(MACHINES::contains).toList());
+        assertEquals(
+                List.of("worker-" + order.charAt(0)),
+                world.kubernetes.names().stream().filter(MACHINES::contains).toList());
         k.drain("worker-" + order.charAt(1));
         k.drain("worker-" + order.charAt(2));
         k.seconds(10);
@@ -120,7 +122,9 @@ class EvictionRequestsTest {
     @Test
     void a_dry_run_is_refused_and_starts_nothing() {
         int writes = world.kubernetes.writes();
-        assertTrue(k.ask("cache-0", Disruption.Kind.EVICTION, true).orElseThrow().contains("A dry run starts no maintenance"));
+        assertTrue(k.ask("cache-0", Disruption.Kind.EVICTION, true)
+                .orElseThrow()
+                .contains("A dry run starts no maintenance"));
         k.seconds(10);
         assertEquals(writes, world.kubernetes.writes());
     }
@@ -186,7 +190,9 @@ class EvictionRequestsTest {
     void a_pod_with_the_readiness_gate_stays_ready_so_that_the_own_budget_lets_it_go() {
         world.gated("cache-0").keptInService();
         k.evict("cache-0");
-        k.until("released", () -> world.pods.find("cache-0").orElseThrow().leave().drainable());
+        k.until(
+                "released",
+                () -> world.pods.find("cache-0").orElseThrow().leave().drainable());
         assertEquals(InServiceGate.IN_SERVICE, world.pods.gates().get("cache-0"));
     }
 }

@@ -154,7 +154,11 @@ class OwnEvictionsTest {
     }
 
     private boolean drainable(String pod) {
-        return world.pods.find(pod).flatMap(PodFacts::mark).filter(Mark::drainable).isPresent();
+        return world.pods
+                .find(pod)
+                .flatMap(PodFacts::mark)
+                .filter(Mark::drainable)
+                .isPresent();
     }
 
     private void assertSays(String text) {

@@ -46,13 +46,19 @@ class RollingUpdateTest {
         makePrimary(k, "cache-5");
         String before = world.state();
         world.pods.template("v2");
-        k.until("cache-3 is replaced", () -> !k.updateStep() && world.pods.scheduler().evictions().contains("cache-3"));
+        k.until(
+                "cache-3 is replaced",
+                () -> !k.updateStep() && world.pods.scheduler().evictions().contains("cache-3"));
         assertEquals("False WaitingForUpdate", world.ready("cache-5"));
         assertTrue(k.primaries().contains("cache-2"));
         k.until("updated", k::updateStep);
         k.untilRestored();
         assertEquals(before, world.state());
-        assertEquals(List.of("cache-2", "cache-5"), k.promotions.stream().filter(Set.of("cache-2", "cache-5")::contains).toList());
+        assertEquals(
+                List.of("cache-2", "cache-5"),
+                k.promotions.stream()
+                        .filter(Set.of("cache-2", "cache-5")::contains)
+                        .toList());
     }
 
     @Test
@@ -61,7 +67,8 @@ class RollingUpdateTest {
         k.until("updated", () -> {
             int replaced = world.pods.scheduler().evictions().size();
             List<String> behind = world.pods.known().stream()
-                    .filter(pod -> !world.cluster.up(pod) || (!k.primaries().contains(pod) && !world.cluster.inSync(pod)))
+                    .filter(pod ->
+                            !world.cluster.up(pod) || (!k.primaries().contains(pod) && !world.cluster.inSync(pod)))
                     .toList();
             boolean done = k.updateStep();
             List<String> now = world.pods.scheduler().evictions();
@@ -76,7 +83,9 @@ class RollingUpdateTest {
         makePrimary(k, "cache-5");
         String before = world.state();
         world.pods.template("v2");
-        k.until("partly updated", () -> !k.updateStep() && world.pods.scheduler().evictions().size() == replaced);
+        k.until(
+                "partly updated",
+                () -> !k.updateStep() && world.pods.scheduler().evictions().size() == replaced);
         world.pods.template("v1");
         k.until("rolled back", k::updateStep);
         k.untilRestored();
@@ -106,7 +115,9 @@ class RollingUpdateTest {
     void a_second_update_takes_the_turn_from_the_pod_that_the_first_one_has_asked_for() {
         String before = world.state();
         world.pods.template("v2");
-        k.until("cache-2 is asked", () -> !k.updateStep() && world.kubernetes.names().contains("cache-2"));
+        k.until(
+                "cache-2 is asked",
+                () -> !k.updateStep() && world.kubernetes.names().contains("cache-2"));
         world.pods.template("v3");
         k.until("updated", k::updateStep);
         k.untilRestored();
@@ -132,7 +143,9 @@ class RollingUpdateTest {
     @Test
     void a_drain_during_an_update_takes_its_turn_and_both_end() {
         world.pods.template("v2");
-        k.until("one pod is replaced", () -> !k.updateStep() && !world.pods.scheduler().evictions().isEmpty());
+        k.until(
+                "one pod is replaced",
+                () -> !k.updateStep() && !world.pods.scheduler().evictions().isEmpty());
         world.pods.cordon("worker-0");
         k.until("drained", () -> {
             k.on("worker-0").forEach(k::evict);

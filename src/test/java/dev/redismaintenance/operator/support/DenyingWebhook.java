@@ -106,13 +106,8 @@ public final class DenyingWebhook implements AutoCloseable {
         JsonNode review = Serialization.unmarshal(
                 new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8), JsonNode.class);
         if (behaviour == Behaviour.DENIES) {
-            Map<String, Object> response = Map.of(
-                    "uid",
-                    review.path("request").path("uid").asText(),
-                    "allowed",
-                    false,
-                    "status",
-                    status);
+            Map<String, Object> response =
+                    Map.of("uid", review.path("request").path("uid").asText(), "allowed", false, "status", status);
             byte[] body = Serialization.asJson(Map.of(
                             "apiVersion", "admission.k8s.io/v1", "kind", "AdmissionReview", "response", response))
                     .getBytes(StandardCharsets.UTF_8);

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 class IgnoredPodsTest {
     @Test
     void the_names_are_read_back_from_the_middle_of_a_message() {
-        String message = "cache-0 is in maintenance" + IgnoredPods.text(List.of("web-1", "cache-6")) + "; cache-7 was not checked";
+        String message = "cache-0 is in maintenance" + IgnoredPods.text(List.of("web-1", "cache-6"))
+                + "; cache-7 was not checked";
         assertEquals(List.of("cache-6", "web-1"), IgnoredPods.in(message));
     }
 

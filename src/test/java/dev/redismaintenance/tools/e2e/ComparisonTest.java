@@ -21,7 +21,8 @@ class ComparisonTest {
 
     @Test
     void a_hook_that_loses_keys_or_stops_writes_for_seconds_leaves_a_limit_of_400_ms() {
-        for (DisruptionResult hook : List.of(result(Protection.HOOK, 70, 4000, 1), result(Protection.HOOK, 4500, 0, 1))) {
+        for (DisruptionResult hook :
+                List.of(result(Protection.HOOK, 70, 4000, 1), result(Protection.HOOK, 4500, 0, 1))) {
             assertTrue(held(hook, result(Protection.WEBHOOK, 399, 0, 2)));
             assertFalse(held(hook, result(Protection.WEBHOOK, 400, 0, 2)));
         }
@@ -45,17 +46,23 @@ class ComparisonTest {
         String benchmark = Files.readString(Path.of("docs", "benchmarks", "drain.md"));
         for (DisruptionCase disruption : DisruptionCase.values()) {
             assertTrue(manual.contains("`" + disruption.text() + "`"), disruption.text());
-            assertEquals(disruption.compared(), benchmark.contains("<!-- e2e comparison " + disruption.text() + ":"), disruption.text());
+            assertEquals(
+                    disruption.compared(),
+                    benchmark.contains("<!-- e2e comparison " + disruption.text() + ":"),
+                    disruption.text());
         }
     }
 
     private static boolean held(DisruptionResult... results) {
-        return new Comparison(DisruptionCase.DRAINS, List.of(results)).bars().stream().allMatch(Comparison.Bar::held);
+        return new Comparison(DisruptionCase.DRAINS, List.of(results))
+                .bars().stream().allMatch(Comparison.Bar::held);
     }
 
     private static DisruptionResult result(Protection protection, long gapMillis, long lostKeys, int attempts) {
-        Told client = new Told(1000, 1000, 0, 0, 0, Duration.ofMillis(gapMillis), Duration.ZERO, Duration.ZERO, List.of());
-        List<DisruptionResult.Timed> drains = List.of(new DisruptionResult.Timed(Duration.ofSeconds(6), Optional.of(attempts)));
+        Told client =
+                new Told(1000, 1000, 0, 0, 0, Duration.ofMillis(gapMillis), Duration.ZERO, Duration.ZERO, List.of());
+        List<DisruptionResult.Timed> drains =
+                List.of(new DisruptionResult.Timed(Duration.ofSeconds(6), Optional.of(attempts)));
         return new DisruptionResult(DisruptionCase.DRAINS, protection, drains, client, lostKeys, 2, 1, true, true);
     }
 }

@@ -27,8 +27,13 @@ final class ClusterWatch implements AutoCloseable {
 
     ClusterWatch(KubernetesClient client, ServerPods servers) {
         this.servers = servers;
-        pods = client.pods().inNamespace(Kube.NAMESPACE).withLabel("app", servers.name()).inform(podChanges);
-        maintenances = client.resources(NodeMaintenance.class).inNamespace(Kube.NAMESPACE).inform(maintenanceChanges);
+        pods = client.pods()
+                .inNamespace(Kube.NAMESPACE)
+                .withLabel("app", servers.name())
+                .inform(podChanges);
+        maintenances = client.resources(NodeMaintenance.class)
+                .inNamespace(Kube.NAMESPACE)
+                .inform(maintenanceChanges);
     }
 
     /** Counts the pods that were created since the watch began. */
@@ -41,16 +46,20 @@ final class ClusterWatch implements AutoCloseable {
     }
 
     void awaitNoMaintenance() {
-        Waiting.untilNothing("the end of all maintenances", Drain.LONG, () -> maintenances.getStore().list().stream()
-                .map(maintenance -> maintenance.getMetadata().getName() + ": " + maintenanceState(maintenance))
-                .findFirst());
+        Waiting.untilNothing(
+                "the end of all maintenances",
+                Drain.LONG,
+                () -> maintenances.getStore().list().stream()
+                        .map(maintenance -> maintenance.getMetadata().getName() + ": " + maintenanceState(maintenance))
+                        .findFirst());
     }
 
     /** Returns the pods that have a request or a release. */
     List<String> markedPods() {
         return pods.getStore().list().stream()
                 .map(Pod::getMetadata)
-                .filter(pod -> pod.getLabels().containsKey(DRAINABLE) || pod.getAnnotations().containsKey(ASKED_TO_LEAVE))
+                .filter(pod -> pod.getLabels().containsKey(DRAINABLE)
+                        || pod.getAnnotations().containsKey(ASKED_TO_LEAVE))
                 .map(pod -> pod.getName())
                 .toList();
     }
@@ -65,7 +74,8 @@ final class ClusterWatch implements AutoCloseable {
         if (pod.getMetadata().getDeletionTimestamp() != null) {
             return "terminating";
         }
-        boolean ready = pod.getStatus().getContainerStatuses().stream().anyMatch(status -> Boolean.TRUE.equals(status.getReady()));
+        boolean ready = pod.getStatus().getContainerStatuses().stream()
+                .anyMatch(status -> Boolean.TRUE.equals(status.getReady()));
         return (ready ? "ready on " + pod.getSpec().getNodeName() : "not ready")
                 + (pod.getMetadata().getAnnotations().containsKey(ASKED_TO_LEAVE) ? ", asked to leave" : "")
                 + (pod.getMetadata().getLabels().containsKey(DRAINABLE) ? ", drainable" : "");

@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
 
 /** The results of one {@link DisruptionCase} with several protections in the same run, and the bars that the operator has to meet. */
 record Comparison(DisruptionCase disruption, List<DisruptionResult> results) {
-    static final List<Protection> PROTECTIONS = List.of(Protection.PLAIN, Protection.SIGTERM, Protection.HOOK, Protection.WEBHOOK);
+    static final List<Protection> PROTECTIONS =
+            List.of(Protection.PLAIN, Protection.SIGTERM, Protection.HOOK, Protection.WEBHOOK);
     private static final Duration ABOVE_HOOK = Duration.ofMillis(50);
     private static final Duration LIMIT = Duration.ofMillis(400);
 
@@ -27,7 +28,9 @@ record Comparison(DisruptionCase disruption, List<DisruptionResult> results) {
             with(Protection.HOOK).ifPresent(hook -> bars.add(gap(ours.client().gap(), hook)));
             if (disruption == DisruptionCase.DRAINS) {
                 bars.add(new Bar(
-                        ours.timed().stream().flatMap(drain -> drain.attempts().stream()).allMatch(attempts -> attempts <= 2),
+                        ours.timed().stream()
+                                .flatMap(drain -> drain.attempts().stream())
+                                .allMatch(attempts -> attempts <= 2),
                         "each drain succeeds at its second attempt"));
             }
         });
@@ -36,19 +39,27 @@ record Comparison(DisruptionCase disruption, List<DisruptionResult> results) {
 
     String text() {
         return DisruptionResult.table(results) + "\n"
-                + bars().stream().map(bar -> (bar.held() ? "- Held: " : "- **Missed:** ") + bar.text() + ".\n").collect(Collectors.joining());
+                + bars().stream()
+                        .map(bar -> (bar.held() ? "- Held: " : "- **Missed:** ") + bar.text() + ".\n")
+                        .collect(Collectors.joining());
     }
 
     /** The hook counts as working if it loses nothing and stays below the limit that applies to the operator otherwise. */
     private static Bar gap(Duration ours, DisruptionResult hook) {
         Duration theirs = hook.client().gap();
         return hook.nothingLost() && theirs.compareTo(LIMIT) < 0
-                ? new Bar(ours.compareTo(theirs.plus(ABOVE_HOOK)) <= 0, "the hook works, so the operator may pause writes for %s longer"
-                        .formatted(Table.text(ABOVE_HOOK)))
-                : new Bar(ours.compareTo(LIMIT) < 0, "the hook fails, so the operator must pause writes for less than " + Table.text(LIMIT));
+                ? new Bar(
+                        ours.compareTo(theirs.plus(ABOVE_HOOK)) <= 0,
+                        "the hook works, so the operator may pause writes for %s longer"
+                                .formatted(Table.text(ABOVE_HOOK)))
+                : new Bar(
+                        ours.compareTo(LIMIT) < 0,
+                        "the hook fails, so the operator must pause writes for less than " + Table.text(LIMIT));
     }
 
     private Optional<DisruptionResult> with(Protection protection) {
-        return results.stream().filter(result -> result.protection() == protection).findFirst();
+        return results.stream()
+                .filter(result -> result.protection() == protection)
+                .findFirst();
     }
 }

@@ -61,11 +61,14 @@ enum DisruptionCase {
 
     /** Whether the benchmark has this case. */
     boolean compared() {
-        return Set.of(DRAINS, SHARED_WORKER, NO_REPLICAS, COPYING_REPLICA, RESTART, SLOW_RESTART).contains(this);
+        return Set.of(DRAINS, SHARED_WORKER, NO_REPLICAS, COPYING_REPLICA, RESTART, SLOW_RESTART)
+                .contains(this);
     }
 
     Protection protection() {
-        return Set.of(HOOK_DRAIN, HOOK_DELETION, HOOK_OPERATOR_STOPPED).contains(this) ? Protection.HOOK_AND_WEBHOOK : Protection.WEBHOOK;
+        return Set.of(HOOK_DRAIN, HOOK_DELETION, HOOK_OPERATOR_STOPPED).contains(this)
+                ? Protection.HOOK_AND_WEBHOOK
+                : Protection.WEBHOOK;
     }
 
     /** Returns the values of the chart. Cases that wait for a request to expire shorten its life. */
@@ -76,10 +79,21 @@ enum DisruptionCase {
 
     List<Requirement> requirements() {
         return switch (this) {
-            case DRAINS, SHARED_WORKER, NO_REPLICAS, COPYING_REPLICA, RESTART, SLOW_RESTART, UPGRADE, BAD_UPDATE, EVICTION, ALL_CORDONED,
-                    OPERATOR_DRAINED, HOOK_DRAIN -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE);
+            case DRAINS,
+                    SHARED_WORKER,
+                    NO_REPLICAS,
+                    COPYING_REPLICA,
+                    RESTART,
+                    SLOW_RESTART,
+                    UPGRADE,
+                    BAD_UPDATE,
+                    EVICTION,
+                    ALL_CORDONED,
+                    OPERATOR_DRAINED,
+                    HOOK_DRAIN -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE);
             case EXPIRY, NO_ROOM -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE, NO_RESTART);
-            case DRY_RUN, CORDONS -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE, NO_RESTART, NO_MAINTENANCE, NO_FAILOVER);
+            case DRY_RUN, CORDONS ->
+                List.of(NOTHING_LOST, NO_FAILED_REQUEST, ROLES_AS_BEFORE, NO_RESTART, NO_MAINTENANCE, NO_FAILOVER);
             case HOOK_DELETION, HOOK_OPERATOR_STOPPED -> List.of(NOTHING_LOST, NO_FAILED_REQUEST, NO_MAINTENANCE);
             case OPERATOR_STOPPED, SCALE_DOWN, DELETION, UNINSTALL -> List.of(NO_MAINTENANCE);
         };

@@ -14,8 +14,16 @@ import java.util.stream.Collectors;
  * @param restored whether roles and slots are as before
  * @param newEpoch whether the epoch of the cluster has risen, as it does with every failover
  */
-record DisruptionResult(DisruptionCase disruption, Protection protection, List<Timed> timed, Told client, long lostKeys, int restarts,
-        int maintenances, boolean restored, boolean newEpoch) {
+record DisruptionResult(
+        DisruptionCase disruption,
+        Protection protection,
+        List<Timed> timed,
+        Told client,
+        long lostKeys,
+        int restarts,
+        int maintenances,
+        boolean restored,
+        boolean newEpoch) {
     private static final String HEAD = """
             | case | protection | longest time without a write | lost keys | lost writes | failed requests | \
             time of each drain or update | attempts | pod restarts | roles as before |
@@ -42,7 +50,9 @@ record DisruptionResult(DisruptionCase disruption, Protection protection, List<T
     }
 
     static String table(List<DisruptionResult> results) {
-        return results.isEmpty() ? "" : results.stream().map(DisruptionResult::line).collect(Collectors.joining("\n", "\n" + HEAD, "\n"));
+        return results.isEmpty()
+                ? ""
+                : results.stream().map(DisruptionResult::line).collect(Collectors.joining("\n", "\n" + HEAD, "\n"));
     }
 
     String line() {
@@ -54,7 +64,10 @@ record DisruptionResult(DisruptionCase disruption, Protection protection, List<T
                 client.lost(),
                 client.failed(),
                 timed.stream().map(one -> Table.text(one.took())).collect(Collectors.joining("; ")),
-                timed.stream().flatMap(one -> one.attempts().stream()).map(String::valueOf).collect(Collectors.joining("; ")),
+                timed.stream()
+                        .flatMap(one -> one.attempts().stream())
+                        .map(String::valueOf)
+                        .collect(Collectors.joining("; ")),
                 restarts,
                 Table.yes(restored));
     }

@@ -22,7 +22,12 @@ final class DisruptionScenario {
     private final SampleCluster cluster;
     private final Instant began = Instant.now().truncatedTo(ChronoUnit.SECONDS);
 
-    DisruptionScenario(KubernetesClient client, Options options, Installation installation, DisruptionCase disruption, Protection protection) {
+    DisruptionScenario(
+            KubernetesClient client,
+            Options options,
+            Installation installation,
+            DisruptionCase disruption,
+            Protection protection) {
         this.client = client;
         this.options = options;
         this.installation = installation;
@@ -69,15 +74,27 @@ final class DisruptionScenario {
             watch.awaitNoMaintenance();
             servers.awaitContainers();
             Placement after = servers.settled();
-            Waiting.untilNothing("pods without a request or a release", Duration.ofMinutes(1),
-                    () -> Optional.of(watch.markedPods()).filter(pods -> !pods.isEmpty()).map(String::valueOf));
+            Waiting.untilNothing(
+                    "pods without a request or a release",
+                    Duration.ofMinutes(1),
+                    () -> Optional.of(watch.markedPods())
+                            .filter(pods -> !pods.isEmpty())
+                            .map(String::valueOf));
             if (protection.annotated() && !after.equals(before)) {
                 Cli.say("# roles before:%s# roles after:%s", before, after);
             }
             traffic.awaitWrites(500);
             Told told = traffic.stop();
-            return new DisruptionResult(disruption, protection, steps.timed(), told, LiveTraffic.keys(megabytes) - cluster.loadedKeys(),
-                    watch.restarts(), watch.maintenancesSeen(), before.equals(after), cluster.epoch() != epoch);
+            return new DisruptionResult(
+                    disruption,
+                    protection,
+                    steps.timed(),
+                    told,
+                    LiveTraffic.keys(megabytes) - cluster.loadedKeys(),
+                    watch.restarts(),
+                    watch.maintenancesSeen(),
+                    before.equals(after),
+                    cluster.epoch() != epoch);
         }
     }
 
@@ -86,11 +103,23 @@ final class DisruptionScenario {
         print("get", "nodes");
         print("--namespace", Kube.NAMESPACE, "get", "pods,poddisruptionbudgets", "-o", "wide");
         print("--namespace", Kube.NAMESPACE, "describe", Installation.DEFINITION);
-        print("--namespace", Kube.NAMESPACE, "get", "events", "--sort-by=.metadata.creationTimestamp",
+        print(
+                "--namespace",
+                Kube.NAMESPACE,
+                "get",
+                "events",
+                "--sort-by=.metadata.creationTimestamp",
                 "--field-selector=reason!=Pulled,reason!=Created,reason!=Started,involvedObject.kind!=PersistentVolumeClaim");
         print("--namespace", Installation.NAMESPACE, "get", "pods", "-o", "wide");
-        print("--namespace", Installation.NAMESPACE, "logs", "--selector", "app.kubernetes.io/name=" + Chart.NAME, "--prefix",
-                "--since-time=" + began, "--tail=200");
+        print(
+                "--namespace",
+                Installation.NAMESPACE,
+                "logs",
+                "--selector",
+                "app.kubernetes.io/name=" + Chart.NAME,
+                "--prefix",
+                "--since-time=" + began,
+                "--tail=200");
         print(line -> line.startsWith("apiserver_admission_webhook_fail_open_count"), "get", "--raw", "/metrics");
     }
 

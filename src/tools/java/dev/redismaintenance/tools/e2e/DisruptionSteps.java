@@ -70,13 +70,19 @@ final class DisruptionSteps {
     }
 
     void rollBackBadUpdate() {
-        kubectl("patch", SampleCluster.STATEFUL_SET, "--type=json", "-p",
+        kubectl(
+                "patch",
+                SampleCluster.STATEFUL_SET,
+                "--type=json",
+                "-p",
                 "[{\"op\":\"add\",\"path\":\"/spec/template/spec/containers/0/args/-\",\"value\":\"--no-such-setting\"}]");
         await("the first pod of the update", () -> watch.restarts() > 0);
         pause(QUIET);
         require(watch.restarts() == 1, "the bad update has replaced " + watch.restarts() + " pods");
         rollOut("rollout", "undo", SampleCluster.STATEFUL_SET);
-        require(watch.restarts() == 2, "the update and its rollback have replaced " + watch.restarts() + " pods instead of one twice");
+        require(
+                watch.restarts() == 2,
+                "the update and its rollback have replaced " + watch.restarts() + " pods instead of one twice");
     }
 
     void evictRepeatedly() {
@@ -111,7 +117,8 @@ final class DisruptionSteps {
         cluster.limitMemory();
         String pod = cluster.primaryOn(first);
         long began = System.nanoTime();
-        while (!Eviction.REAL.refusal(pod)
+        while (!Eviction.REAL
+                .refusal(pod)
                 .orElseThrow(() -> new IllegalStateException("the only copy of a shard was evicted"))
                 .toLowerCase(Locale.ROOT)
                 .contains("memory")) {
@@ -155,7 +162,8 @@ final class DisruptionSteps {
     void scaleDownAndUp() {
         kubectl("scale", SampleCluster.STATEFUL_SET, "--replicas=5");
         kubectl("wait", "--for=delete", "pod/" + SampleCluster.LAST_POD, "--timeout=60s");
-        String refusals = Kube.in("get", "events", "--field-selector=reason=FailedDelete", "-o", "jsonpath={.items[*].message}");
+        String refusals =
+                Kube.in("get", "events", "--field-selector=reason=FailedDelete", "-o", "jsonpath={.items[*].message}");
         require(refusals.isBlank(), "the scale-down was held: " + refusals);
         kubectl("scale", SampleCluster.STATEFUL_SET, "--replicas=6");
     }

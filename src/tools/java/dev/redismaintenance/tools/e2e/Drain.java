@@ -21,7 +21,11 @@ record Drain(boolean finished, int attempts) {
     static Drain of(String machine, Duration atMost) {
         try {
             String printed = Kube.typedWithErrors(
-                    "drain", machine, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout=" + atMost.toSeconds() + "s");
+                    "drain",
+                    machine,
+                    "--ignore-daemonsets",
+                    "--delete-emptydir-data",
+                    "--timeout=" + atMost.toSeconds() + "s");
             printed.lines().filter(REFUSED.asPredicate()).distinct().forEach(line -> Cli.say("#   %s", line));
             return parse(true, printed);
         } catch (IllegalStateException e) {

@@ -19,8 +19,9 @@ enum Eviction {
 
     /** Returns the message of a refusal with status 429. Any other error is thrown, because drain tools do not retry it. */
     Optional<String> refusal(String pod) {
-        String body = "{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"%s\"},\"deleteOptions\":%s}"
-                .formatted(pod, deleteOptions);
+        String body =
+                "{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"%s\"},\"deleteOptions\":%s}"
+                        .formatted(pod, deleteOptions);
         try {
             Kube.post("/api/v1/namespaces/" + Kube.NAMESPACE + "/pods/" + pod + "/eviction" + query, body);
             Cli.say("# eviction of %s (%s): allowed", pod, this);

@@ -70,7 +70,12 @@ record Maintenance(KubernetesClient client, String name, String node) {
 
     /** Deletes the maintenances that a failed scenario left behind. Nothing is restored, because the servers are deleted next. */
     static void endAll(KubernetesClient client) {
-        if (client.apiextensions().v1().customResourceDefinitions().withName(Installation.DEFINITION).get() == null) {
+        if (client.apiextensions()
+                        .v1()
+                        .customResourceDefinitions()
+                        .withName(Installation.DEFINITION)
+                        .get()
+                == null) {
             return;
         }
         List<NodeMaintenance> left = client.resources(NodeMaintenance.class)

@@ -11,7 +11,15 @@ record OperatorPods(KubernetesClient client, List<String> workers) {
 
     static void stop() {
         scale(0);
-        Kube.ctl("--namespace", Installation.NAMESPACE, "wait", "--for=delete", "pod", "--selector", SELECTOR, "--timeout=60s");
+        Kube.ctl(
+                "--namespace",
+                Installation.NAMESPACE,
+                "wait",
+                "--for=delete",
+                "pod",
+                "--selector",
+                SELECTOR,
+                "--timeout=60s");
     }
 
     static void scale(int pods) {
@@ -31,14 +39,21 @@ record OperatorPods(KubernetesClient client, List<String> workers) {
 
     void gatherOn(String worker) {
         recreate(
-                pods().stream().filter(pod -> !worker.equals(pod.getSpec().getNodeName())).toList(),
+                pods().stream()
+                        .filter(pod -> !worker.equals(pod.getSpec().getNodeName()))
+                        .toList(),
                 workers.stream().filter(other -> !other.equals(worker)).toList());
     }
 
     private void recreate(List<Pod> pods, List<String> avoided) {
         avoided.forEach(worker -> Kube.ctl("cordon", worker));
         try {
-            pods.forEach(pod -> Kube.typed("--namespace", Installation.NAMESPACE, "delete", "pod", pod.getMetadata().getName()));
+            pods.forEach(pod -> Kube.typed(
+                    "--namespace",
+                    Installation.NAMESPACE,
+                    "delete",
+                    "pod",
+                    pod.getMetadata().getName()));
             Installation.awaitReady();
         } finally {
             avoided.forEach(worker -> Kube.ctl("uncordon", worker));

@@ -4,7 +4,9 @@ import java.util.function.Predicate;
 
 /** What must hold at the end of a {@link DisruptionCase}. */
 enum Requirement {
-    NOTHING_LOST("nothing is lost, and no read is stale", result -> result.nothingLost() && result.client().stale() == 0),
+    NOTHING_LOST(
+            "nothing is lost, and no read is stale",
+            result -> result.nothingLost() && result.client().stale() == 0),
     NO_FAILED_REQUEST("no request fails", result -> result.client().failed() == 0),
     ROLES_AS_BEFORE("roles and slots are as before", DisruptionResult::restored),
     NO_MAINTENANCE("no maintenance starts", result -> result.maintenances() == 0),

@@ -35,7 +35,8 @@ final class SampleCluster {
         this.client = client;
         this.variations = variations;
         this.workers = workers;
-        this.servers = new ServerPods(client, "cache", variations.contains(Variation.NO_REPLICAS) ? 3 : 6, "valkey", "");
+        this.servers =
+                new ServerPods(client, "cache", variations.contains(Variation.NO_REPLICAS) ? 3 : 6, "valkey", "");
     }
 
     ServerPods servers() {
@@ -43,7 +44,8 @@ final class SampleCluster {
     }
 
     void create(Protection protection) {
-        boolean formedByJob = !variations.contains(Variation.NO_REPLICAS) && !variations.contains(Variation.SHARD_ON_ONE_WORKER);
+        boolean formedByJob =
+                !variations.contains(Variation.NO_REPLICAS) && !variations.contains(Variation.SHARD_ON_ONE_WORKER);
         if (protection.hook()) {
             Kube.in("create", "configmap", HOOK, "--from-file=k8s/prestop/prestop.sh");
         }
@@ -64,7 +66,9 @@ final class SampleCluster {
         }
         if (variations.contains(Variation.LAST_POD_PRIMARY)) {
             cli(LAST_POD, "cluster failover");
-            Waiting.untilNothing("the promotion of " + LAST_POD, Duration.ofSeconds(30),
+            Waiting.untilNothing(
+                    "the promotion of " + LAST_POD,
+                    Duration.ofSeconds(30),
                     () -> isPrimary(LAST_POD) ? Optional.empty() : Optional.of("still a replica"));
         }
         if (protection.annotated()) {
@@ -84,14 +88,18 @@ final class SampleCluster {
     }
 
     String primaryOn(String worker) {
-        return names(servers.on(worker)).stream().filter(SampleCluster::isPrimary).findFirst().orElseThrow();
+        return names(servers.on(worker)).stream()
+                .filter(SampleCluster::isPrimary)
+                .findFirst()
+                .orElseThrow();
     }
 
     String replicaOf(String primary) {
         String id = cli(primary, "cluster myid");
         var placement = servers.settled();
         return names(servers.pods()).stream()
-                .filter(pod -> placement.of(cli(pod, "cluster myid")).primaryId().equals(id))
+                .filter(pod ->
+                        placement.of(cli(pod, "cluster myid")).primaryId().equals(id))
                 .findFirst()
                 .orElseThrow();
     }
@@ -105,13 +113,18 @@ final class SampleCluster {
     long loadedKeys() {
         return names(servers.pods()).stream()
                 .filter(SampleCluster::isPrimary)
-                .mapToLong(pod -> cli(pod, "keys data:*").lines().filter(key -> key.startsWith("data:")).count())
+                .mapToLong(pod -> cli(pod, "keys data:*")
+                        .lines()
+                        .filter(key -> key.startsWith("data:"))
+                        .count())
                 .sum();
     }
 
     /** Leaves each server 4 MB for the client's writes, which is too little for the slots of another. */
     void limitMemory() {
-        names(servers.pods()).forEach(pod -> cli(pod, "config set maxmemory " + (number(cli(pod, "info memory"), "used_memory") + 4_000_000)));
+        names(servers.pods())
+                .forEach(pod -> cli(
+                        pod, "config set maxmemory " + (number(cli(pod, "info memory"), "used_memory") + 4_000_000)));
     }
 
     static boolean inSync(String replica) {
@@ -148,10 +161,24 @@ final class SampleCluster {
             server.getArgs().addAll(List.of("--shutdown-on-sigterm", "failover"));
         }
         if (protection.hook()) {
-            pod.getVolumes().add(new VolumeBuilder().withName(HOOK).withNewConfigMap().withName(HOOK).endConfigMap().build());
-            server.getVolumeMounts().add(new VolumeMountBuilder().withName(HOOK).withMountPath("/prestop").build());
+            pod.getVolumes()
+                    .add(new VolumeBuilder()
+                            .withName(HOOK)
+                            .withNewConfigMap()
+                            .withName(HOOK)
+                            .endConfigMap()
+                            .build());
+            server.getVolumeMounts()
+                    .add(new VolumeMountBuilder()
+                            .withName(HOOK)
+                            .withMountPath("/prestop")
+                            .build());
             server.setLifecycle(new LifecycleBuilder()
-                    .withNewPreStop().withNewExec().withCommand("sh", "/prestop/prestop.sh").endExec().endPreStop()
+                    .withNewPreStop()
+                    .withNewExec()
+                    .withCommand("sh", "/prestop/prestop.sh")
+                    .endExec()
+                    .endPreStop()
                     .build());
         }
     }
@@ -171,12 +198,14 @@ final class SampleCluster {
     private static long number(String info, String field) {
         return info.lines()
                 .filter(line -> line.startsWith(field + ":"))
-                .mapToLong(line -> Long.parseLong(line.substring(field.length() + 1).strip()))
+                .mapToLong(line ->
+                        Long.parseLong(line.substring(field.length() + 1).strip()))
                 .findFirst()
                 .orElseThrow();
     }
 
     private static String cli(String pod, String command) {
-        return Kube.in(("exec " + pod + " -c server -- valkey-cli " + command).split(" ")).strip();
+        return Kube.in(("exec " + pod + " -c server -- valkey-cli " + command).split(" "))
+                .strip();
     }
 }

@@ -223,7 +223,8 @@ class FoundPasswordIT {
         try (Jedis server = cluster.jedis(pod)) {
             Awaitility.await("the announced ports at " + pod)
                     .atMost(Duration.ofSeconds(30))
-                    .until(() -> server.clusterNodes().lines().allMatch(row -> row.contains(":" + ANNOUNCED_PORT + "@")));
+                    .until(() ->
+                            server.clusterNodes().lines().allMatch(row -> row.contains(":" + ANNOUNCED_PORT + "@")));
         }
     }
 

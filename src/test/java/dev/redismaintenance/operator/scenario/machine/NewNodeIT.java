@@ -57,10 +57,17 @@ class NewNodeIT {
             assertEquals(uid, first(ground).getMetadata().getUid());
             assertNull(first(ground).getMetadata().getDeletionTimestamp());
 
-            ground.client.policy().v1().podDisruptionBudget().inNamespace(ground.namespace).delete();
+            ground.client
+                    .policy()
+                    .v1()
+                    .podDisruptionBudget()
+                    .inNamespace(ground.namespace)
+                    .delete();
             Awaitility.await("a pending pod")
                     .atMost(Duration.ofSeconds(90))
-                    .until(() -> first(ground), pod -> pod != null && pod.getSpec().getNodeName() == null);
+                    .until(
+                            () -> first(ground),
+                            pod -> pod != null && pod.getSpec().getNodeName() == null);
 
             cordon(ground, "worker-2", false);
             maintenances.awaitGone(NODE + "-cache-3");
@@ -90,7 +97,11 @@ class NewNodeIT {
     }
 
     private static Pod first(Ground ground) {
-        return ground.client.pods().inNamespace(ground.namespace).withName("cache-3").get();
+        return ground.client
+                .pods()
+                .inNamespace(ground.namespace)
+                .withName("cache-3")
+                .get();
     }
 
     private static void cordon(Ground ground, String node, boolean unschedulable) {

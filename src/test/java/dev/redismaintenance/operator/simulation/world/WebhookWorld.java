@@ -51,13 +51,17 @@ public final class WebhookWorld implements ProtectedPods {
     public void restartOperator() {
         operator = world.operator();
         DrainSettings.Webhook webhook = new DrainSettings.Webhook(REQUEST_FOR, Set.of("kube-system"));
-        DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5), Optional.of(webhook));
+        DrainSettings settings =
+                new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5), Optional.of(webhook));
         drains = new DrainLoop(world.kubernetes, operator.memory(), settings, world.clock());
         policy = new PodProtection(this, world.kubernetes, operator.memory(), Runnable::run, world.clock());
     }
 
     public Set<String> primaries() {
-        return new TreeSet<>(world.pods.known().stream().filter(pod -> world.cluster.up(pod) && !world.cluster.slots(pod).isEmpty()).toList());
+        return new TreeSet<>(world.pods.known().stream()
+                .filter(pod ->
+                        world.cluster.up(pod) && !world.cluster.slots(pod).isEmpty())
+                .toList());
     }
 
     @Override
@@ -89,7 +93,10 @@ public final class WebhookWorld implements ProtectedPods {
     }
 
     public List<String> on(String machine) {
-        return world.pods.all().stream().filter(p -> p.kubernetesNode().equals(Optional.of(machine))).map(PodFacts::name).toList();
+        return world.pods.all().stream()
+                .filter(p -> p.kubernetesNode().equals(Optional.of(machine)))
+                .map(PodFacts::name)
+                .toList();
     }
 
     public void drain(String machine) {
@@ -102,7 +109,9 @@ public final class WebhookWorld implements ProtectedPods {
 
     /** Acts once as the StatefulSet controller does, from the highest ordinal down. Returns whether the update is complete. */
     public boolean updateStep() {
-        List<String> pods = world.pods.known().stream().sorted(java.util.Comparator.reverseOrder()).toList();
+        List<String> pods = world.pods.known().stream()
+                .sorted(java.util.Comparator.reverseOrder())
+                .toList();
         for (String name : pods) {
             PodFacts pod = world.pods.find(name).orElseThrow();
             if (world.pods.update().orElseThrow().outdated(pod)) {
@@ -120,9 +129,15 @@ public final class WebhookWorld implements ProtectedPods {
     }
 
     public void second() {
-        List<Machine> machines = new TreeSet<>(world.topology.machines().values()).stream().map(this::machine).toList();
-        boolean requested = world.pods.all().stream().anyMatch(pod -> pod.leave().request().isPresent());
-        DrainLoop.Asking asking = new DrainLoop.Asking(Set.of(), Set.of("cache"), requested, Map.of("cache", world.pods.update().orElseThrow()));
+        List<Machine> machines = new TreeSet<>(world.topology.machines().values())
+                .stream().map(this::machine).toList();
+        boolean requested =
+                world.pods.all().stream().anyMatch(pod -> pod.leave().request().isPresent());
+        DrainLoop.Asking asking = new DrainLoop.Asking(
+                Set.of(),
+                Set.of("cache"),
+                requested,
+                Map.of("cache", world.pods.update().orElseThrow()));
         drains.see(machines);
         try {
             drains.reconcile(NAMESPACE, asking, machines);
@@ -155,12 +170,18 @@ public final class WebhookWorld implements ProtectedPods {
             second();
         }
         throw new AssertionError("not reached: " + what + "; "
-                + world.kubernetes.names().stream().map(n -> n + ": " + world.ready(n) + " " + world.message(n)).toList());
+                + world.kubernetes.names().stream()
+                        .map(n -> n + ": " + world.ready(n) + " " + world.message(n))
+                        .toList());
     }
 
     /** Waits until no maintenance and no request is left. */
     public void untilRestored() {
-        until("restored", () -> world.kubernetes.names().isEmpty()
-                && world.pods.all().stream().allMatch(pod -> pod.leave().request().isEmpty() && !pod.leave().drainable()));
+        until(
+                "restored",
+                () -> world.kubernetes.names().isEmpty()
+                        && world.pods.all().stream()
+                                .allMatch(pod -> pod.leave().request().isEmpty()
+                                        && !pod.leave().drainable()));
     }
 }

@@ -20,7 +20,9 @@ class BenchPartTest {
     @Test
     void the_part_of_the_webhook_comes_last_and_outlasts_the_others() {
         String webhook = BenchPart.WEBHOOK_HEADING + "answers";
-        assertEquals("first" + OLD + webhook, BenchPart.WEBHOOK.replaced("first" + OLD + BenchPart.WEBHOOK_HEADING, webhook));
+        assertEquals(
+                "first" + OLD + webhook,
+                BenchPart.WEBHOOK.replaced("first" + OLD + BenchPart.WEBHOOK_HEADING, webhook));
         assertEquals("first" + NEW + webhook, BenchPart.UNRELATED.replaced("first" + OLD + webhook, NEW));
         assertEquals("second" + webhook, BenchPart.RESOURCES.replaced("first" + webhook, "second"));
     }

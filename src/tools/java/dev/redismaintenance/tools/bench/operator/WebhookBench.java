@@ -40,8 +40,8 @@ final class WebhookBench {
 
     WebhookBench(int pods, int seconds) {
         if (pods < FEWEST_PODS || pods > ScaleFindings.LARGEST || seconds < 1) {
-            throw new IllegalArgumentException(
-                    "BENCH_PODS must be " + FEWEST_PODS + " to " + ScaleFindings.LARGEST + ", and BENCH_WINDOW at least 1");
+            throw new IllegalArgumentException("BENCH_PODS must be " + FEWEST_PODS + " to " + ScaleFindings.LARGEST
+                    + ", and BENCH_WINDOW at least 1");
         }
         this.pods = pods;
         this.seconds = seconds;
@@ -66,8 +66,13 @@ final class WebhookBench {
                 }
                 operator.requireLive();
                 return new WebhookFindings(
-                        cluster.operator().description(), cluster.api().description(), pods, seconds, millis,
-                        operator.peakResident(), Machine.load());
+                        cluster.operator().description(),
+                        cluster.api().description(),
+                        pods,
+                        seconds,
+                        millis,
+                        operator.peakResident(),
+                        Machine.load());
             }
         }
     }
@@ -79,7 +84,8 @@ final class WebhookBench {
             Pod pod = unrelated.stored(i * unrelated.count() / SAMPLED_PODS);
             String namespace = pod.getMetadata().getNamespace();
             reviews.add(Reviews.eviction(namespace, pod.getMetadata().getName(), "{}"));
-            reviews.add(Reviews.deletion(namespace, pod.getMetadata().getName(), Reviews.CONTROLLER, Serialization.asJson(pod)));
+            reviews.add(Reviews.deletion(
+                    namespace, pod.getMetadata().getName(), Reviews.CONTROLLER, Serialization.asJson(pod)));
         }
         return reviews;
     }
@@ -94,7 +100,8 @@ final class WebhookBench {
                 .getWebhooks()
                 .get(0)
                 .getClientConfig();
-        SSLContext tls = WebhookConnection.trusting(new String(Base64.getDecoder().decode(config.getCaBundle()), StandardCharsets.UTF_8));
+        SSLContext tls = WebhookConnection.trusting(
+                new String(Base64.getDecoder().decode(config.getCaBundle()), StandardCharsets.UTF_8));
         List<Double> millis = new ArrayList<>();
         try (WebhookConnection connection = new WebhookConnection(tls, port)) {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

@@ -13,7 +13,8 @@ import java.util.OptionalDouble;
  *
  * @param millis the time of each answer, in the order of the requests
  */
-record WebhookFindings(String operator, String api, int pods, int seconds, List<Double> millis, long peakResident, double load) {
+record WebhookFindings(
+        String operator, String api, int pods, int seconds, List<Double> millis, long peakResident, double load) {
     private static final double MOST_MILLIS = 10;
     private static final String PAGE = """
 
@@ -44,9 +45,25 @@ record WebhookFindings(String operator, String api, int pods, int seconds, List<
     String text() {
         return BenchPart.WEBHOOK_HEADING
                 + Text.of(
-                        PAGE, LocalDate.now(ZoneOffset.UTC), Machine.commit(), pods, seconds, operator, Machine.description(), api, load,
-                        pods, pods / 6, WebhookBench.PAUSE_MILLIS, bars().get(0), millis.size(), millis.get(0), percentile(50),
-                        percentile(99), percentile(100), peakResident);
+                        PAGE,
+                        LocalDate.now(ZoneOffset.UTC),
+                        Machine.commit(),
+                        pods,
+                        seconds,
+                        operator,
+                        Machine.description(),
+                        api,
+                        load,
+                        pods,
+                        pods / 6,
+                        WebhookBench.PAUSE_MILLIS,
+                        bars().get(0),
+                        millis.size(),
+                        millis.get(0),
+                        percentile(50),
+                        percentile(99),
+                        percentile(100),
+                        peakResident);
     }
 
     /** Uses the nearest rank. */
