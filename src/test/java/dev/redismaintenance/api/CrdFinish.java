@@ -47,7 +47,8 @@ final class CrdFinish implements CRDPostProcessor {
 
     /** The API server drops a priority of 0, and Argo CD would report that as a difference for good. */
     private static void withoutDefaultPriority(CustomResourceDefinitionVersion version) {
-        version.getAdditionalPrinterColumns().stream().filter(column -> column.getPriority() == 0).forEach(column -> column.setPriority(null));
+        version.getAdditionalPrinterColumns().stream().filter(column -> column.getPriority() == 0)
+                .forEach(column -> column.setPriority(null));
     }
 
     /** Several writers may own single items, and order does not count. */

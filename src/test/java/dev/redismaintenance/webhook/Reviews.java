@@ -29,6 +29,7 @@ public final class Reviews {
         return """
                 {"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1","request":{"uid":"request-1",
                 "resource":{"group":"","version":"v1","resource":"pods"},"namespace":"%s","name":"%s",%s,
-                "userInfo":{"username":"%s","groups":["system:authenticated"]},"object":%s,"oldObject":%s,"dryRun":false}}""".formatted(namespace, pod, operation, user, object, oldObject);
+                "userInfo":{"username":"%s","groups":["system:authenticated"]},
+                "object":%s,"oldObject":%s,"dryRun":false}}""".formatted(namespace, pod, operation, user, object, oldObject);
     }
 }

@@ -87,7 +87,8 @@ public final class E2e {
     }
 
     /** The scenario explains its failures itself, because it has to do so before it deletes its cluster. */
-    private Optional<DisruptionResult> disrupted(KubernetesClient client, Options options, DisruptionCase disruption, Protection protection) {
+    private Optional<DisruptionResult> disrupted(KubernetesClient client, Options options, DisruptionCase disruption,
+            Protection protection) {
         try {
             DisruptionResult result = new DisruptionScenario(client, options, installation, disruption, protection).run();
             failures.addAll(result.violations());

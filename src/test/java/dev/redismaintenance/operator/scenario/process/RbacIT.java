@@ -242,7 +242,8 @@ class RbacIT {
                 }
                 ground.client.resource(o).serverSideApply();
             });
-            try (RedisCluster cluster = spec(ground).password("pa55word").pods(pod -> new PodBuilder(LiteralPassword.of("pa55word").apply(pod))
+            try (RedisCluster cluster = spec(ground).password("pa55word")
+                    .pods(pod -> new PodBuilder(LiteralPassword.of("pa55word").apply(pod))
                             .editMetadata().addNewOwnerReference()
                             .withApiVersion("apps/v1").withKind("StatefulSet").withName("cache").withUid(owner.getMetadata().getUid()).withController(true)
                             .endOwnerReference().endMetadata().build()).create();
