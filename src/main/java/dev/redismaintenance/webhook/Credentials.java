@@ -30,7 +30,8 @@ record Credentials(
     }
 
     Credentials promoted() {
-        return new Credentials(next, Optional.empty(), current, Optional.empty());
+        return new Credentials(
+                /* current= */ next, /* next= */ Optional.empty(), /* previous= */ current, Optional.empty());
     }
 
     Credentials registered(Instant now) {

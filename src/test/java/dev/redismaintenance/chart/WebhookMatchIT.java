@@ -130,7 +130,8 @@ class WebhookMatchIT {
     @Test
     void a_selector_and_a_condition_keep_other_pods_free_while_the_operator_is_down() {
         install("""
-                failurePolicy: Fail, matchConditions: [{ name: caches, expression: "request.name.startsWith('cache-')" }], namespaceSelector:
+                failurePolicy: Fail, matchConditions: [{ name: caches, expression: "request.name.startsWith('cache-')" }],
+                namespaceSelector:
                   { matchLabels: { team: cache }, matchExpressions: [{ key: team, operator: Exists }] }""".replace('\n', ' '), "");
 
         await(() -> {
