@@ -79,6 +79,7 @@ class CredentialPlannerTest {
                 readConfiguration = readConfiguration.filter(read -> step.isPresent());
             }
 
+            @SuppressWarnings("ReferenceEquality") // The identity stands for the resourceVersion.
             void write(Step write) {
                 if (write instanceof Register register && readConfiguration.orElseThrow() == configuration) {
                     configuration = new Registration(register.bundle().orElseThrow(), register.path());

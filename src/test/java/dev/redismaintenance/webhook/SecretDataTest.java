@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SecretDataTest {
-    private static final Instant NOW = Instant.now();
+    private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final String LONGEST_NAME = "s".repeat(63) + "." + "n".repeat(63) + ".svc";
     private static final Credentials RENEWING =
             Credentials.of(issue()).withNext(issue()).registered(NOW);

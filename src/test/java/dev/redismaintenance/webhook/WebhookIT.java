@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WebhookIT {
     private static final String POD = "cache-0";
     private static final String CAUSE = "cache-0 still serves \"slots\"";
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Timing QUICK =
             new Timing(Duration.ofMillis(200), Duration.ofSeconds(6), Duration.ofSeconds(8), Duration.ofDays(1));
 

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class WebhookServerTest {
+    @SuppressWarnings("TimeInStaticInitializer") // The TLS client checks the certificate against the real clock.
     private static final Instant NOW = Instant.now();
+
     private static final Duration PERIOD = Timing.DEFAULT.tokenPeriod();
     private static final TokenKey KEY = TokenKey.random();
     private static final String PATH = KEY.path(NOW, PERIOD);

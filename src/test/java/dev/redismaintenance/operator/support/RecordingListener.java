@@ -47,7 +47,9 @@ public final class RecordingListener implements AutoCloseable {
                 answer(client);
             } catch (IOException e) {
                 // a client that hangs up ends only its own connection, and close() ends the loop
-                continue;
+                if (socket.isClosed()) {
+                    return;
+                }
             }
         }
     }

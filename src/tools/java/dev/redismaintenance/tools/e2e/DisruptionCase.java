@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The evictions, updates and deletions that {@code E2E_CASES} selects. {@code docs/development.md} describes each. */
+@SuppressWarnings("ImmutableEnumChecker") // The steps have no state, and the set is never changed.
 enum DisruptionCase {
     DRAINS(DisruptionSteps::drainInTurn),
     SHARED_WORKER(DisruptionSteps::drainOne, NO_PERSISTENCE, SHARD_ON_ONE_WORKER),

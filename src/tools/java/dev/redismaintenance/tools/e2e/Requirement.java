@@ -3,6 +3,7 @@ package dev.redismaintenance.tools.e2e;
 import java.util.function.Predicate;
 
 /** What must hold at the end of a {@link DisruptionCase}. */
+@SuppressWarnings("ImmutableEnumChecker") // The predicates have no state.
 enum Requirement {
     NOTHING_LOST(
             "nothing is lost, and no read is stale",
