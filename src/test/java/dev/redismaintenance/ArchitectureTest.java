@@ -52,7 +52,7 @@ class ArchitectureTest {
             entry("gate", "cluster.."),
             entry("plan", "cluster..", "gate"),
             entry("plan.settings", "cluster..", "gate", "plan"),
-            entry("plan.replica", "cluster..", "gate", "plan", "plan.settings"),
+            entry("plan.replica", "cluster..", "gate", "plan", "plan.settings", "plan.member"),
             entry("plan.member", "cluster..", "gate", "plan", "plan.settings"),
             entry("plan.slots", "cluster..", "gate", "plan", "plan.settings", "plan.replica"),
             entry("plan.pod", "cluster..", "gate", "plan", "plan.settings", "plan.replica", "plan.member", "plan.slots"),

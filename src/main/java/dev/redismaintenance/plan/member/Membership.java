@@ -63,6 +63,11 @@ public final class Membership {
                         + " to clients, but its address is " + host + "; running CLUSTER MEET on " + via.get().name()));
     }
 
+    /** Returns the MEET for a replica that has restarted at a new IP. As a primary, it would send clients to the old one (measured). */
+    public static Optional<Decision> correctAddress(Situation s, Member replica) {
+        return tellsAnotherAddress(replica) ? mend(s, replica.id()).filter(d -> d.reason() == Reason.ReportingAddress) : Optional.empty();
+    }
+
     /** Returns why no server of the cluster can be read, as the end of a sentence. */
     static Optional<String> cause(Situation s) {
         return s.trouble().filter(t -> s.view().blind() && t.reason() != Reason.NotAClusterMember).map(t -> ": " + t.message());

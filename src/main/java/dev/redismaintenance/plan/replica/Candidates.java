@@ -16,6 +16,7 @@ import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.member.Membership;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -128,6 +129,7 @@ public final class Candidates {
     public static Decision handOver(Situation s, Member from, Member to, UnavailableNodes away, NodeId touched, Reason reason,
             String message) {
         return notReady(s.view(), from, to).map(why -> Decisions.wait(Reason.WaitingForReplica, why))
+                .or(() -> Membership.correctAddress(s, to))
                 .orElseGet(() -> Decisions.gated(s, s.view().afterHandover(from.id(), to.id()), away, Set.of(touched),
                         new Step.Handover(from.id(), to.id()), reason, message + TakeoverNotes.remarks(from, to)));
     }

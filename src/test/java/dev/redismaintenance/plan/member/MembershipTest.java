@@ -14,6 +14,7 @@ import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Simulation;
@@ -25,6 +26,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Story;
+import dev.redismaintenance.plan.replica.Candidates;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -52,6 +54,17 @@ class MembershipTest {
     void one_that_tells_another_is_met_at_its_pods() {
         Step.Meet meet = met(v -> v.withReport(id, r -> r.at("10.9.9.9")));
         assertEquals(simulation.cluster().ip("cache-4") + " 6379 16379", meet.host() + " " + meet.port() + " " + meet.busPort());
+    }
+
+    @Test
+    void a_replica_that_tells_another_is_met_before_it_takes_over() {
+        Situation seen = simulation.situation(maintenance);
+        Situation s = seen.with(seen.view().withReport(id, r -> r.at("10.9.9.9")));
+        Member replica = s.view().member(id).orElseThrow();
+        Member primary = s.view().primaryOf(id).orElseThrow();
+        Decision next = Candidates.handOver(s, primary, replica, s.awayWithoutTarget(), primary.id(), Reason.HandingOver, "");
+        assertEquals(Reason.ReportingAddress, next.reason());
+        assertEquals(simulation.cluster().ip("cache-4"), ((Step.Meet) ((Decision.Act) next).step()).host());
     }
 
     @Test
