@@ -63,9 +63,10 @@ class PrestopWithOperatorIT {
         scene.cluster.recreatePod(pod);
     }
 
-    @Test
-    void it_does_nothing_on_the_pod_in_maintenance_and_its_handover_in_another_shard_stays() throws IOException {
-        String image = "redis:7.0";
+    @ParameterizedTest
+    @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
+    void it_does_nothing_on_the_pod_in_maintenance_and_its_handover_in_another_shard_stays(String image)
+            throws IOException {
         Hook hook = Hook.in(directory, image);
         try (Scene scene = new Scene(image).withLedger()) {
             enter(scene);
@@ -101,6 +102,24 @@ class PrestopWithOperatorIT {
                     .anyMatch(line -> line.contains(scene.cluster.ip("cache-0") + " ") && line.endsWith("FAILOVER")));
             scene.maintenances.awaitReady(NAME, Reason.InMaintenance);
             leave(scene);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
+    void a_primary_that_is_taking_slots_hands_over_and_no_key_is_lost(String image) throws IOException {
+        Hook hook = Hook.in(directory, image);
+        try (Scene scene = new Scene(image)) {
+            scene.cluster.loadDataForLongMove();
+            long keys = scene.cluster.keys();
+            scene.withLedger();
+            scene.maintenances.on(NAME, "cache-0", spec -> spec.setDemoteNode(false));
+            scene.maintenances.awaitMoving(NAME);
+            restart(scene, hook, "cache-1");
+            scene.maintenances.awaitReady(NAME, Reason.InMaintenance);
+            leave(scene);
+            scene.deleteLedger();
+            assertEquals(keys, scene.cluster.keys());
         }
     }
 }
