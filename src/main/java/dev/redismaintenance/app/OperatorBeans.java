@@ -8,6 +8,7 @@ import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.AutomaticDrains;
+import dev.redismaintenance.operator.drains.DrainCheckSchedule;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.operator.drains.DrainSettings;
@@ -130,13 +131,19 @@ final class OperatorBeans {
         timer.close();
     }
 
+    @Produces
+    @Singleton
+    DrainCheckSchedule drainCheckSchedule() {
+        return new DrainCheckSchedule();
+    }
+
     void startDrains(@Observes StartupEvent started, OperatorConfig config, Kubernetes kubernetes, Informers informers,
-            MaintenanceLoop loop, OperatorMetrics metrics, SharedTimer timer) {
+            MaintenanceLoop loop, OperatorMetrics metrics, SharedTimer timer, DrainCheckSchedule schedule) {
         if (config.automatic()) {
             DrainSettings settings = new DrainSettings(config.automaticTriggers(), Duration.ofSeconds(config.automaticCordonSeconds()),
                     Optional.of(config.webhook()).filter(OperatorConfig.Webhook::enabled).map(OperatorBeans::webhookSettings));
             DrainLoop drains = new DrainLoop(kubernetes, loop.memory(), settings, Clock.systemUTC());
-            new AutomaticDrains(drainSource(informers, config), drains, loop.memory(), metrics::drainsWait).start(timer);
+            new AutomaticDrains(drainSource(informers, config), drains, loop.memory(), metrics::drainsWait).start(timer, schedule);
         }
     }
 
@@ -151,9 +158,10 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    DisruptionPolicy disruptionPolicy(Kubernetes kubernetes, Informers informers, MaintenanceLoop loop, OperatorConfig config) {
+    DisruptionPolicy disruptionPolicy(Kubernetes kubernetes, Informers informers, MaintenanceLoop loop, OperatorConfig config,
+            DrainCheckSchedule schedule) {
         return new PodProtection(drainSource(informers, config), kubernetes, loop.memory(),
-                Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), Clock.systemUTC());
+                Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), schedule::checkSoon, Clock.systemUTC());
     }
 
     /**

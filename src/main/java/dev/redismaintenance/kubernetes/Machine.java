@@ -1,7 +1,9 @@
 package dev.redismaintenance.kubernetes;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The signs that a Kubernetes Node is about to be drained or removed.
@@ -16,5 +18,15 @@ public record Machine(
     public Machine {
         holders = Set.copyOf(holders);
         declined = Set.copyOf(declined);
+    }
+
+    /** Returns whether an eviction from this Node counts as a drain. */
+    public boolean isLeaving() {
+        return cordoned || removal.isPresent();
+    }
+
+    /** Returns the names of the Nodes that are cordoned or marked for removal. */
+    public static Set<String> leaving(List<Machine> machines) {
+        return machines.stream().filter(Machine::isLeaving).map(Machine::name).collect(Collectors.toSet());
     }
 }

@@ -34,6 +34,8 @@ public final class Pods {
     private final Map<String, String> machines = new TreeMap<>();
     private final Set<String> unregistered = new TreeSet<>();
     private final Set<String> unowned = new TreeSet<>();
+    private final Set<String> ignored = new TreeSet<>();
+    private final Map<String, String> sets = new TreeMap<>();
     private final Set<String> astray = new TreeSet<>();
     private final Map<String, LeaveRequest> requests = new TreeMap<>();
     private final Set<String> labelled = new TreeSet<>();
@@ -114,12 +116,23 @@ public final class Pods {
 
     private Reach reach(String pod) {
         if (update.isPresent()) {
-            return new Reach(List.of(), Optional.of(new Reach.Controller("StatefulSet", "cache", true)), Listening.UNSAID, false,
+            return new Reach(List.of(), Optional.of(new Reach.Controller("StatefulSet", sets.getOrDefault(pod, "cache"), true)),
+                    Listening.UNSAID, false,
                     Optional.of(Instant.EPOCH).filter(time -> cluster.up(pod)), Optional.empty(), Optional.empty(), Optional.empty(), false,
-                    false);
+                    ignored.contains(pod));
         }
         return new Reach(List.of(), unowned.contains(pod) ? Optional.empty()
                 : Optional.of(new Reach.Controller("CacheCluster", "cache", false)), Listening.UNSAID);
+    }
+
+    /** Gives a pod of the StatefulSet the annotation that says that it is no cluster node. */
+    public void ignore(String pod) {
+        ignored.add(pod);
+    }
+
+    /** Makes the pod the only one of the StatefulSet {@code other}. */
+    public void ownStatefulSet(String pod) {
+        sets.put(pod, "other");
     }
 
     /** No controller would recreate it. */

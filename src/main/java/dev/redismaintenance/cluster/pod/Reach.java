@@ -48,6 +48,11 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
         this(ips, controller, listening, ofMachine, started, astray, instance, standstill, automatic, ignored, List.of());
     }
 
+    /** Returns the name of the StatefulSet that controls the pod. */
+    public Optional<String> statefulSet() {
+        return controller.filter(Controller::statefulSet).map(Controller::name);
+    }
+
     Reach astray(String name) {
         return new Reach(ips, controller, listening, ofMachine, started, Optional.of(name), instance, standstill, automatic, ignored,
                 passwords);

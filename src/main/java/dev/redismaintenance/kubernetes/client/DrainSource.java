@@ -1,7 +1,6 @@
 package dev.redismaintenance.kubernetes.client;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.kubernetes.Machines;
@@ -42,7 +41,12 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
     public Map<String, UpdatePlan> updates(String namespace, Set<String> pods) {
         Map<String, UpdatePlan> plans = new HashMap<>();
         pods.stream()
-                .flatMap(name -> informers.pods().get(namespace, name).flatMap(DrainSource::setOf).stream())
+                .flatMap(name ->
+                        informers
+                                .pods()
+                                .get(namespace, name)
+                                .flatMap(pod -> pod.reach().statefulSet())
+                                .stream())
                 .forEach(set -> informers
                         .statefulSet(namespace, set)
                         .flatMap(StatefulSetFacts::update)
@@ -67,21 +71,27 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
         return statefulSet(namespace, pod).filter(set -> set.keeps(pod.name())).isPresent();
     }
 
+    /** Returns whether a scale-down has removed the pod of this name. A StatefulSet without pods counts as paused. */
+    public boolean isScaledAway(String namespace, String pod) {
+        int ordinal = pod.lastIndexOf('-');
+        return ordinal > 0
+                && informers
+                        .statefulSet(namespace, pod.substring(0, ordinal))
+                        .filter(set -> set.replicas() > 0 && !set.keeps(pod))
+                        .isPresent();
+    }
+
     @Override
     public boolean isLeaving(String kubernetesNode) {
         return informers
                 .node(kubernetesNode)
                 .map(this::machine)
-                .filter(m -> m.cordoned() || m.removal().isPresent())
+                .filter(Machine::isLeaving)
                 .isPresent();
     }
 
     private Optional<StatefulSetFacts> statefulSet(String namespace, PodFacts pod) {
-        return setOf(pod).flatMap(name -> informers.statefulSet(namespace, name));
-    }
-
-    private static Optional<String> setOf(PodFacts pod) {
-        return pod.reach().controller().filter(Reach.Controller::statefulSet).map(Reach.Controller::name);
+        return pod.reach().statefulSet().flatMap(name -> informers.statefulSet(namespace, name));
     }
 
     /** Returns whether the lists of the namespace are complete. Half a list would end the maintenances of the other half. */

@@ -4,7 +4,6 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.ApiWrites;
@@ -110,16 +109,12 @@ class Fabric8Machines implements Machines {
     public List<PodFacts> asking(String namespace, List<PodFacts> pods) throws KubernetesException {
         Map<String, Boolean> sets = new HashMap<>();
         for (PodFacts pod : pods) {
-            Optional<String> set = setOf(pod);
+            Optional<String> set = pod.reach().statefulSet();
             if (set.isPresent() && !sets.containsKey(set.get())) {
                 sets.put(set.get(), asks(namespace, set.get()));
             }
         }
-        return pods.stream().filter(p -> p.reach().automatic() || setOf(p).filter(sets::get).isPresent()).toList();
-    }
-
-    private static Optional<String> setOf(PodFacts pod) {
-        return pod.reach().controller().filter(Reach.Controller::statefulSet).map(Reach.Controller::name);
+        return pods.stream().filter(p -> p.reach().automatic() || p.reach().statefulSet().filter(sets::get).isPresent()).toList();
     }
 
     /** Who may only watch them has seen one that asks, and cannot tell which here. */

@@ -22,8 +22,12 @@ public record AutomaticDrains(
         DrainSource source, DrainLoop loop, OperatorMemory memory, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticDrains.class);
 
-    public void start(SharedTimer timer) {
-        timer.every(Duration.ofSeconds(1), "the check for drains", this::check);
+    public void start(SharedTimer timer, DrainCheckSchedule schedule) {
+        timer.every(DrainCheckSchedule.TICK, "the check for drains", () -> {
+            if (schedule.tick()) {
+                check();
+            }
+        });
     }
 
     public void check() {
@@ -46,7 +50,8 @@ public record AutomaticDrains(
                     pods.getOrDefault(namespace, Set.of()),
                     sets.getOrDefault(namespace, Set.of()),
                     !asked.isEmpty(),
-                    source.updates(namespace, asked));
+                    source.updates(namespace, asked),
+                    pod -> source.isScaledAway(namespace, pod));
             try {
                 loop.reconcile(namespace, asking, machines.get());
             } catch (KubernetesException e) {

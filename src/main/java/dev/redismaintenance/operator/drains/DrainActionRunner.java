@@ -32,6 +32,8 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, PodQuery query
             begin(begin);
         } else if (action instanceof DrainAction.End end) {
             end(end);
+        } else if (action instanceof DrainAction.EndWithoutRestore end) {
+            endWithoutRestore(end);
         } else if (action instanceof DrainAction.Forget forget) {
             kubernetes.noteDeclined(forget.machine(), namespace, false);
         } else if (action instanceof DrainAction.Release release) {
@@ -71,19 +73,34 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, PodQuery query
     }
 
     private void end(DrainAction.End end) throws KubernetesException {
-        NodeMaintenance m = kubernetes.maintenances(namespace).stream()
-                .filter(one -> one.getMetadata().getName().equals(end.maintenance()))
-                .findFirst()
-                .orElseThrow();
+        NodeMaintenance m = maintenance(end.maintenance());
         if (end.stay() && Intent.hasNodeName(m)) {
             m.getSpec().setEvictPods(EvictPods.Never);
             kubernetes.changeMaintenance(m);
         }
-        kubernetes.annotateMaintenance(m, Automatic.ENDED, end.why());
-        kubernetes.deleteMaintenance(m);
+        delete(m, end.why());
         if (end.fruitless()) {
             known.fruitlessTurns().merge(RunningDrains.turn(m), 1, Integer::sum);
         }
+    }
+
+    private void endWithoutRestore(DrainAction.EndWithoutRestore end) throws KubernetesException {
+        NodeMaintenance m = maintenance(end.maintenance());
+        m.getSpec().setSkipShardsRestore(true);
+        kubernetes.changeMaintenance(m);
+        delete(m, end.why());
+    }
+
+    private void delete(NodeMaintenance m, String why) throws KubernetesException {
+        kubernetes.annotateMaintenance(m, Automatic.ENDED, why);
+        kubernetes.deleteMaintenance(m);
+    }
+
+    private NodeMaintenance maintenance(String name) throws KubernetesException {
+        return kubernetes.maintenances(namespace).stream()
+                .filter(one -> one.getMetadata().getName().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** A pod that was released without a maintenance is protected again, because it may join a cluster later. */

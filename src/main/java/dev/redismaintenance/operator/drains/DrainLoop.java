@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -41,7 +42,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DrainLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DrainLoop.class);
-    private static final Duration NEVER = Duration.ofDays(1);
     /** Each attempt takes the Lease, which makes the other operator pod stand by. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
 
@@ -60,11 +60,16 @@ public final class DrainLoop {
      *
      * @param requested whether a pod of the namespace has a recorded request to leave
      * @param updates   the plans of the StatefulSets of such pods
+     * @param scaledAway tells whether a scale-down has removed the pod of a name
      */
     public record Asking(
-            Set<String> pods, Set<String> statefulSets, boolean requested, Map<String, UpdatePlan> updates) {
+            Set<String> pods,
+            Set<String> statefulSets,
+            boolean requested,
+            Map<String, UpdatePlan> updates,
+            Predicate<String> scaledAway) {
         public Asking(Set<String> pods, Set<String> statefulSets) {
-            this(pods, statefulSets, false, Map.of());
+            this(pods, statefulSets, false, Map.of(), pod -> false);
         }
 
         PodQuery query() {
@@ -75,11 +80,8 @@ public final class DrainLoop {
         }
 
         boolean asks(PodFacts pod) {
-            Optional<Reach.Controller> controller = pod.reach().controller();
             return pods.contains(pod.name())
-                    || controller
-                            .filter(c -> c.statefulSet() && statefulSets.contains(c.name()))
-                            .isPresent();
+                    || pod.reach().statefulSet().filter(statefulSets::contains).isPresent();
         }
     }
 
@@ -209,12 +211,16 @@ public final class DrainLoop {
         Instant now = clock.instant();
         LeaveRequests requests = new LeaveRequests(
                 pods.stream().filter(asking::asks).toList(),
-                RequestedDrains.leaving(machines),
+                Machine.leaving(machines),
                 asking.updates(),
                 webhook.requestFor(),
                 now);
-        RunningDrains running =
-                new RunningDrains(pods, automatic.isEmpty() ? Set.of() : downAtStart(namespace), known.drains(), now);
+        RunningDrains running = new RunningDrains(
+                pods,
+                automatic.isEmpty() ? Set.of() : downAtStart(namespace),
+                asking.scaledAway(),
+                known.drains(),
+                now);
         RequestedDrains drains = new RequestedDrains(requests, all, running, removals);
         known.drains().explain(drains.causes(declined));
         noteWaiting(known, drains.held());
@@ -268,10 +274,10 @@ public final class DrainLoop {
                     signals.since(m),
                     on(m.name(), optedIn).findAny().isPresent(),
                     manual.contains(m.name()),
-                    Optional.ofNullable(lastTurn.get(m.name())).map(this::since).orElse(NEVER)));
+                    Optional.ofNullable(lastTurn.get(m.name())).map(this::since).orElse(DrainPlanner.NEVER)));
         });
         Set<String> down = automatic.isEmpty() ? Set.of() : downAtStart(namespace);
-        RunningDrains observed = new RunningDrains(pods, down, known.drains(), clock.instant());
+        RunningDrains observed = new RunningDrains(pods, down, asking.scaledAway(), known.drains(), clock.instant());
         List<DrainPlanner.Running> running = automatic.stream()
                 .map(m -> observed.of(
                         m,

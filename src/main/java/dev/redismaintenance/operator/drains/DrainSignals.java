@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Tracks which Kubernetes Nodes are cordoned or marked for removal, and since when this process has seen that. */
 final class DrainSignals {
@@ -29,10 +28,7 @@ final class DrainSignals {
 
     /** Returns the names of the Nodes that may be drained. */
     Set<String> see(List<Machine> machines) {
-        Set<String> leaving = machines.stream()
-                .filter(m -> m.cordoned() || m.removal().isPresent())
-                .map(Machine::name)
-                .collect(Collectors.toSet());
+        Set<String> leaving = Machine.leaving(machines);
         since.keySet().retainAll(leaving);
         leaving.forEach(name -> since.putIfAbsent(name, clock.instant()));
         return leaving;

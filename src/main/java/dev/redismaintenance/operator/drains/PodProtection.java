@@ -30,16 +30,24 @@ public final class PodProtection implements DisruptionPolicy {
     private final Kubernetes kubernetes;
     private final OperatorMemory memory;
     private final Executor writer;
+    private final Runnable onFirstRequest;
     private final Clock clock;
     /** The UIDs of the pods with a write that is queued. They bound the queue by the number of protected pods. */
     private final Set<String> queued = ConcurrentHashMap.newKeySet();
 
+    /** @param onFirstRequest runs when a request is recorded on a pod that had none */
     public PodProtection(
-            ProtectedPods pods, Kubernetes kubernetes, OperatorMemory memory, Executor writer, Clock clock) {
+            ProtectedPods pods,
+            Kubernetes kubernetes,
+            OperatorMemory memory,
+            Executor writer,
+            Runnable onFirstRequest,
+            Clock clock) {
         this.pods = pods;
         this.kubernetes = kubernetes;
         this.memory = memory;
         this.writer = writer;
+        this.onFirstRequest = onFirstRequest;
         this.clock = clock;
     }
 
@@ -64,7 +72,7 @@ public final class PodProtection implements DisruptionPolicy {
     private boolean concerns(Disruption disruption, PodFacts pod) {
         // the API server refuses an eviction whose precondition names an earlier pod
         boolean meant = disruption.uid().map(pod.uid()::equals).orElse(true);
-        if (!meant || pod.terminating() || !pod.running() || pod.reach().ignored()) {
+        if (!meant || pod.terminating() || !pod.running()) {
             return false;
         }
         return disruption.kind() == Disruption.Kind.EVICTION
@@ -94,6 +102,9 @@ public final class PodProtection implements DisruptionPolicy {
     private void write(String namespace, PodFacts pod, LeaveRequest request) {
         try {
             kubernetes.recordLeaveRequest(namespace, pod, Optional.of(request));
+            if (pod.leave().request().isEmpty()) {
+                onFirstRequest.run();
+            }
         } catch (KubernetesException e) {
             LOG.warn(
                     "the request that pod {}/{} should leave is not recorded until it is repeated: {}",

@@ -5,7 +5,6 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -31,8 +30,6 @@ import java.util.stream.Stream;
 
 /** Turns the requests that the webhook has recorded in one namespace into the input of {@link DrainPlanner}. */
 final class RequestedDrains {
-    private static final Duration NEVER = Duration.ofDays(1);
-
     private final LeaveRequests requests;
     private final List<Asked> asked;
     private final List<NodeMaintenance> all;
@@ -51,14 +48,6 @@ final class RequestedDrains {
         this.running = running;
         this.known = running.known();
         this.removals = removals;
-    }
-
-    /** Returns the names of the Nodes from which an eviction counts as a drain. */
-    static Set<String> leaving(List<Machine> machines) {
-        return machines.stream()
-                .filter(m -> m.cordoned() || m.removal().isPresent())
-                .map(Machine::name)
-                .collect(Collectors.toSet());
     }
 
     Optional<DrainAction> next(Set<String> declined) {
@@ -128,7 +117,8 @@ final class RequestedDrains {
                 && !Intent.wants(m)
                 && Reported.is(m, ConditionType.Stalled)
                 && held().stream().noneMatch(one -> one.kind() == LeaveRequest.Kind.Update);
-        return !Reported.awaitsUpdate(m) && !askedAgain && !stuck;
+        return running.where(m) == DrainPlanner.Pods.SCALED_AWAY
+                || (!Reported.awaitsUpdate(m) && !askedAgain && !stuck);
     }
 
     private String lapsed(NodeMaintenance m) {
@@ -162,7 +152,7 @@ final class RequestedDrains {
                         .anyMatch(m -> !Automatic.is(m)
                                 && Reported.holds(m)
                                 && turn.equals(m.getSpec().getNodeName())),
-                lastTurn.map(then -> Duration.between(then, requests.now())).orElse(NEVER));
+                lastTurn.map(then -> Duration.between(then, requests.now())).orElse(DrainPlanner.NEVER));
     }
 
     private static String why(Asked one) {
@@ -170,12 +160,12 @@ final class RequestedDrains {
             case Drain -> "Kubernetes Node " + one.turn() + " is being drained";
             case Eviction -> "pod " + one.pod().name() + " is to be evicted";
             case Update ->
-                "the StatefulSet " + LeaveRequests.statefulSet(one.pod()).orElse("") + " updates pod "
+                "the StatefulSet " + one.pod().reach().statefulSet().orElse("") + " updates pod "
                         + one.pod().name();
         };
     }
 
-    /** Returns whether the maintenance has found that the pod is no cluster node, or that an update can only help it. */
+    /** Returns whether the maintenance has found that the pod is no cluster node. */
     private boolean servesNoCluster(Asked one) {
         PodFacts pod = one.pod();
         Optional<NodeMaintenance> own = maintenanceOf(one).filter(Intent::wants).filter(Reported::answered);
@@ -191,9 +181,7 @@ final class RequestedDrains {
                             .filter(ready -> IgnoredPods.in(ready.getMessage()).contains(pod.name()))
                             .isPresent();
         }
-        boolean broken =
-                one.kind() == LeaveRequest.Kind.Update && !pod.ready() && Reported.is(m, ConditionType.Stalled);
-        return pod.mark().isEmpty() && (broken || Reported.stalledBy(m, Reason.NotAClusterMember));
+        return pod.mark().isEmpty() && Reported.stalledBy(m, Reason.NotAClusterMember);
     }
 
     private Optional<NodeMaintenance> maintenanceOf(Asked one) {

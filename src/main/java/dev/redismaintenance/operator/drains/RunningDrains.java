@@ -19,13 +19,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Observes how far each automatic maintenance of a namespace is.
  *
  * @param down the snapshots of pods that were down when their maintenance began. Such a pod may never be ready on another worker
  */
-record RunningDrains(List<PodFacts> pods, Set<String> down, DrainMemory known, Instant now) {
+record RunningDrains(
+        List<PodFacts> pods, Set<String> down, Predicate<String> scaledAway, DrainMemory known, Instant now) {
     /** Returns whether the maintenance is one that {@link DrainLoop} begins and ends. Those of a worker's pods follow their owner. */
     static boolean takesTurns(NodeMaintenance m) {
         return Automatic.ofSinglePod(m) || (Automatic.is(m) && Intent.hasNodeName(m));
@@ -55,7 +57,18 @@ record RunningDrains(List<PodFacts> pods, Set<String> down, DrainMemory known, I
     }
 
     DrainPlanner.Pods where(NodeMaintenance m) {
-        return Intent.hasNodeName(m) ? whereAll(m) : whereOne(m);
+        DrainPlanner.Pods where = Intent.hasNodeName(m) ? whereAll(m) : whereOne(m);
+        return where == DrainPlanner.Pods.UNPLACED && awaitsScaledAway(m) ? DrainPlanner.Pods.SCALED_AWAY : where;
+    }
+
+    private boolean awaitsScaledAway(NodeMaintenance m) {
+        List<String> names = Intent.hasNodeName(m)
+                ? m.getStatus().getNodes().stream().map(NodeStatus::getPodName).toList()
+                : List.of(m.getSpec().getPodName());
+        boolean endsAnyway = m.getSpec().isSkipShardsRestore() && !Intent.wants(m);
+        return !endsAnyway
+                && names.stream().allMatch(scaledAway)
+                && pods.stream().noneMatch(pod -> names.contains(pod.name()));
     }
 
     /** A successor that does not become ready holds up nobody for long: the safety checks of the next maintenance count it as down. */

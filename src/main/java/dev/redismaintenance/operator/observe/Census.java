@@ -188,6 +188,11 @@ public final class Census {
         return rows(all).anyMatch(row -> SilentPod.names(row, pod)) || all.stream().anyMatch(a -> a.member() && siblings(pod, a.pod()));
     }
 
+    /** Returns whether none of these pods can form a cluster with the pod: it has no sibling there without the annotation ignore. */
+    static boolean isSingle(PodFacts pod, Stream<PodFacts> unread) {
+        return unread.noneMatch(other -> !other.reach().ignored() && siblings(pod, other));
+    }
+
     private static boolean siblings(PodFacts one, PodFacts other) {
         return !one.name().equals(other.name()) && one.reach().controller().isPresent()
                 && one.reach().controller().equals(other.reach().controller());
@@ -196,7 +201,7 @@ public final class Census {
     /** Handles a pod that cannot be read and that no known cluster lists. Unreadable pods of its controller may be its cluster. */
     private static void unlisted(Answer answer, List<Answer> all, Found found) {
         PodFacts pod = answer.pod();
-        boolean single = all.stream().noneMatch(a -> a.trouble().isPresent() && !a.pod().reach().ignored() && siblings(pod, a.pod()));
+        boolean single = isSingle(pod, all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod));
         if (pod.reach().ignored() && single) {
             found.troubles().remove(pod.name());
             found.ignored().add(pod.name());

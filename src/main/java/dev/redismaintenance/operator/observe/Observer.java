@@ -235,7 +235,9 @@ public final class Observer {
                 survey.ask(pod.stream().toList());
             }
             if (!survey.leadsOn() && begun().isEmpty()) {
-                pod.filter(survey::isSilent).ifPresent(survey::askAround);
+                // the annotation ignore counts only for a pod that no cluster lists
+                pod.filter(p -> survey.isSilent(p) || (p.reach().ignored() && survey.report(p.name()).isEmpty()))
+                        .ifPresent(survey::askAround);
             }
         }
 
@@ -376,7 +378,17 @@ public final class Observer {
 
         private Optional<Trouble> trouble(ClusterView view, Optional<NodeId> node, boolean begun) {
             ReadFailure failure = new ReadFailure(namespace, called(), pod, survey, chosen, this::hints);
+            if (!begun && isIgnored()) {
+                return failure.ofPod(view, node).map(cause -> new Trouble(Reason.NotAClusterMember,
+                        "no cluster lists pod " + called() + ", and its annotation says that it is no cluster node: " + cause.message()));
+            }
             return begun && view.blind() ? Optional.of(failure.ofCluster()) : failure.ofPod(view, node);
+        }
+
+        /** Returns whether the annotation ignore lets a pod go that was asked to leave. */
+        private boolean isIgnored() {
+            return Automatic.ofSinglePod(self) && !survey.leadsOn()
+                    && pod.filter(p -> p.reach().ignored() && Census.isSingle(p, pods.values().stream())).isPresent();
         }
 
         private PodHints hints(String name) {

@@ -18,6 +18,9 @@ public sealed interface DrainAction {
         }
     }
 
+    /** Deletes an automatic NodeMaintenance, and leaves roles and slots where they are. */
+    record EndWithoutRestore(String maintenance, String why) implements DrainAction {}
+
     /** Removes the pod's request to leave, which does not count any more. */
     record Withdraw(String pod) implements DrainAction {}
 

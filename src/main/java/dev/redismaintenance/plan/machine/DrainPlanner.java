@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * <li>A maintenance ends when its worker is schedulable again or gone, and the drained pods return. It also ends when all its pods run
  * elsewhere, and then they stay there. That happens after {@link #AWAY}, or at once if the worker will be removed or another worker is
  * waiting: these pods must serve before the next ones can leave.</li>
+ * <li>A maintenance whose pods were scaled away ends without a restore: nothing is left to give roles or slots back to.</li>
  * <li>Maintenances run one after another. The next starts when the pods of the previous one have left their worker, and those that were
  * scheduled elsewhere are ready.</li>
  * <li>Drain tools choose their own order of workers and do not publish it. So if no pod is evicted for {@link #TURN} while other workers
@@ -31,6 +32,9 @@ public final class DrainPlanner {
 
     /** How long moved pods stay in maintenance while their worker may return. A reboot takes less. */
     public static final Duration AWAY = Duration.ofMinutes(15);
+
+    /** The time since the last turn of a worker that has had none. */
+    public static final Duration NEVER = Duration.ofDays(1);
 
     /** How long to wait for an evicted pod to be scheduled. That takes seconds if a worker has room. */
     static final Duration SCHEDULING_TIME = Duration.ofSeconds(10);
@@ -73,6 +77,8 @@ public final class DrainPlanner {
         HERE,
         /** All pods have left the worker, and some are not scheduled yet. */
         UNPLACED,
+        /** A scale-down has removed all pods that are still in maintenance, and the maintenance would wait for them. */
+        SCALED_AWAY,
         /** All are on other machines, and not all are ready. */
         ARRIVING,
         /** All are on other machines, and ready unless they were down before. */
@@ -111,7 +117,7 @@ public final class DrainPlanner {
             return ending
                     || switch (pods) {
                         case HERE -> true;
-                        case UNPLACED -> away.compareTo(SCHEDULING_TIME) < 0;
+                        case UNPLACED, SCALED_AWAY -> away.compareTo(SCHEDULING_TIME) < 0;
                         case ARRIVING -> away.compareTo(AWAY) < 0;
                         case ELSEWHERE -> false;
                     };
@@ -132,7 +138,7 @@ public final class DrainPlanner {
             List<Leaving> leaving, List<Running> running, Set<String> declined, Duration cordonFor) {
         DrainPlanner p = new DrainPlanner(leaving, running, declined);
         return Stream.<Supplier<Optional<DrainAction>>>of(
-                        p::forgetDeclined, p::endFinished, () -> p.takeTurns(cordonFor))
+                        p::forgetDeclined, p::endScaledAway, p::endFinished, () -> p.takeTurns(cordonFor))
                 .flatMap(step -> step.get().stream())
                 .findFirst();
     }
@@ -161,6 +167,13 @@ public final class DrainPlanner {
                 .sorted()
                 .findFirst()
                 .map(DrainAction.Forget::new);
+    }
+
+    private Optional<DrainAction> endScaledAway() {
+        return running.stream()
+                .filter(r -> r.pods() == Pods.SCALED_AWAY)
+                .findFirst()
+                .map(r -> new DrainAction.EndWithoutRestore(r.maintenance(), "a scale-down has removed its pods"));
     }
 
     private Optional<DrainAction> endFinished() {

@@ -5,7 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The part of a worker's Ready message that names the pods in which no cluster node was found. The status has no other record of them. */
+/**
+ * The part of a worker's Ready message that names the pods in which no cluster node was found. The status has no field for them, because
+ * earlier versions of the operator and of the Java model cannot read a resource with an unknown field.
+ */
 public final class IgnoredPods {
     private static final String LEAD = "; ignored, because they are not cluster nodes: ";
     private static final Pattern NAMES = Pattern.compile(Pattern.quote(LEAD) + "([^;]*?)(?: and \\d+ more)?(?:;|$)");

@@ -2,7 +2,6 @@ package dev.redismaintenance.plan.machine;
 
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +72,8 @@ public record LeaveRequests(
     }
 
     private boolean outdated(PodFacts pod) {
-        return statefulSet(pod)
+        return pod.reach()
+                .statefulSet()
                 .map(updates::get)
                 .filter(plan -> plan.outdated(pod))
                 .isPresent();
@@ -82,7 +82,10 @@ public record LeaveRequests(
     private boolean isLatest(Asked asked) {
         return recorded().stream()
                 .filter(other -> other.kind() == LeaveRequest.Kind.Update && outdated(other.pod()))
-                .filter(other -> statefulSet(other.pod()).equals(statefulSet(asked.pod())))
+                .filter(other -> other.pod()
+                        .reach()
+                        .statefulSet()
+                        .equals(asked.pod().reach().statefulSet()))
                 .max(Comparator.comparing(Asked::at)
                         .thenComparing(other -> other.pod().name()))
                 .equals(Optional.of(asked));
@@ -90,9 +93,5 @@ public record LeaveRequests(
 
     private Duration age(Asked asked) {
         return Duration.between(asked.at(), now);
-    }
-
-    public static Optional<String> statefulSet(PodFacts pod) {
-        return pod.reach().controller().filter(Reach.Controller::statefulSet).map(Reach.Controller::name);
     }
 }

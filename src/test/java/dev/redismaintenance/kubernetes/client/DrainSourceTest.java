@@ -104,6 +104,18 @@ class DrainSourceTest {
     }
 
     @Test
+    void a_pod_is_scaled_away_only_outside_the_ordinals_of_a_statefulset_that_still_has_pods() throws Exception {
+        statefulSet("cache", OPT_IN, 1, 2);
+        statefulSet("paused", OPT_IN, 0, 0);
+        start();
+        List<String> away =
+                List.of("cache-0", "cache-1", "cache-2", "cache-3", "paused-0", "deleted-0", "cache").stream()
+                        .filter(name -> source.isScaledAway("cache", name))
+                        .toList();
+        assertEquals(List.of("cache-0", "cache-3"), away);
+    }
+
+    @Test
     void the_annotation_of_a_namespace_protects_its_servers_but_no_exporter_or_application() throws Exception {
         client.resource(new NamespaceBuilder()
                         .withNewMetadata()

@@ -16,6 +16,7 @@ import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.AutomaticDrains;
+import dev.redismaintenance.operator.drains.DrainCheckSchedule;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
@@ -215,7 +216,7 @@ class DrainOperatorsTest {
         Kubernetes kubernetes = new Fabric8Kubernetes(client, informers);
         MaintenanceLoop loop = process(kubernetes);
         new AutomaticDrains(new DrainSource(informers), drainLoop(kubernetes, loop), loop.memory(), waiting -> {})
-                .start(timer);
+                .start(timer, new DrainCheckSchedule());
         Operator operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false));
         operator.register(new NodeMaintenanceReconciler(
                 loop, new InformerSource(informers, new InServiceKeeper(kubernetes)), timer));

@@ -31,6 +31,7 @@ public final class WebhookWorld implements ProtectedPods {
     /** Every change of a shard's primary, as the pod that has taken over. */
     public final List<String> promotions = new ArrayList<>();
 
+    private int firstRequests;
     private MaintenanceLoop operator;
     private DrainLoop drains;
     private PodProtection policy;
@@ -54,7 +55,13 @@ public final class WebhookWorld implements ProtectedPods {
         DrainSettings settings =
                 new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5), Optional.of(webhook));
         drains = new DrainLoop(world.kubernetes, operator.memory(), settings, world.clock());
-        policy = new PodProtection(this, world.kubernetes, operator.memory(), Runnable::run, world.clock());
+        policy = new PodProtection(
+                this, world.kubernetes, operator.memory(), Runnable::run, () -> firstRequests++, world.clock());
+    }
+
+    /** Returns how often the webhook has asked for an early check. */
+    public int firstRequests() {
+        return firstRequests;
     }
 
     public Set<String> primaries() {
@@ -81,6 +88,20 @@ public final class WebhookWorld implements ProtectedPods {
 
     public Optional<String> ask(String pod, Disruption.Kind kind, boolean dryRun) {
         return policy.refusal(new Disruption(NAMESPACE, pod, Optional.empty(), kind, dryRun));
+    }
+
+    /** Repeats a request for three minutes, and returns the last refusal. It returns empty as soon as the pod may go. */
+    public Optional<String> insist(String pod, Disruption.Kind kind) {
+        Optional<String> refusal = ask(pod, kind, false);
+        for (int i = 0; i < 36 && refusal.isPresent(); i++) {
+            seconds(5);
+            refusal = ask(pod, kind, false);
+        }
+        return refusal;
+    }
+
+    public Optional<String> insist(String pod) {
+        return insist(pod, Disruption.Kind.EVICTION);
     }
 
     /** Returns the refusal, or evicts the pod. The test fails if the cluster still needs it. */
@@ -135,9 +156,10 @@ public final class WebhookWorld implements ProtectedPods {
                 world.pods.all().stream().anyMatch(pod -> pod.leave().request().isPresent());
         DrainLoop.Asking asking = new DrainLoop.Asking(
                 Set.of(),
-                Set.of("cache"),
+                Set.of("cache", "other"),
                 requested,
-                Map.of("cache", world.pods.update().orElseThrow()));
+                Map.of("cache", world.pods.update().orElseThrow()),
+                scaledDown::contains);
         drains.see(machines);
         try {
             drains.reconcile(NAMESPACE, asking, machines);

@@ -1,0 +1,60 @@
+package dev.redismaintenance.operator.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.simulation.world.WebhookWorld;
+import dev.redismaintenance.operator.simulation.world.World;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What becomes of an automatic maintenance whose pod does not return. The loops run in memory. */
+class ScaleDownTest {
+    private final WebhookWorld w = new WebhookWorld(Topology.of(3, 1, 0)
+            .onMachine("worker-0", "cache-0", "cache-4")
+            .onMachine("worker-1", "cache-1", "cache-5")
+            .onMachine("worker-2", "cache-2", "cache-3"));
+    private final World world = w.world;
+
+    @Test
+    void a_pod_that_returns_after_a_scale_down_was_undone_is_protected_again() {
+        assertEquals(Optional.empty(), w.insist("cache-5"));
+        w.scaledDown.add("cache-5");
+        world.pods.delete("cache-5");
+        w.seconds(2);
+        w.scaledDown.clear();
+        world.pods.recreate("cache-5");
+        w.untilRestored();
+        assertEquals(List.of("cache-0", "cache-1", "cache-2"), List.copyOf(w.primaries()));
+        assertTrue(w.evict("cache-5").isPresent());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_maintenance_of_a_pod_that_is_scaled_away_ends(boolean drain) {
+        if (drain) {
+            world.pods.cordon("worker-1");
+        }
+        assertEquals(Optional.empty(), w.insist("cache-5"));
+        w.scaledDown.add("cache-5");
+        world.pods.delete("cache-5");
+        world.cluster.personForgets("cache-5");
+        world.pods.uncordon("worker-1");
+        w.untilRestored();
+        assertEquals(List.of("cache-0", "cache-1", "cache-2"), List.copyOf(w.primaries()));
+    }
+
+    @Test
+    void the_maintenance_of_a_missing_pod_waits_while_its_stateful_set_wants_it() {
+        assertEquals(Optional.empty(), w.insist("cache-0"));
+        world.pods.delete("cache-0");
+        w.seconds(600);
+        world.pods.recreate("cache-0");
+        w.untilRestored();
+        assertTrue(w.primaries().contains("cache-0"));
+    }
+}
