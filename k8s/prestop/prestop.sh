@@ -194,7 +194,7 @@ consider() { # ADDRESS
       ;;
     *) pass_over "$1" "the server at this address does not follow this primary"; return 1 ;;
   esac
-  candidate=${reply%% myself,*} && candidate=${candidate##*"$NL"} && candidate=${candidate%% *}
+  row=${reply%% myself,*} && row=${row##*"$NL"} && candidate=${row%% *}
   case "$excluded " in *" $candidate "*) return 0 ;; esac
   # A replica without a link accepts CLUSTER FAILOVER, and writes then pause for 5 s without a result.
   ask "$1" INFO replication && reply_has master_link_status:up || { pass_over "$1" "it is not in sync"; return 0; }
@@ -205,7 +205,7 @@ consider() { # ADDRESS
   # The operator turns this setting off on a pod in maintenance, which may be stopped at any moment.
   if ask "$1" CONFIG GET cluster-allow-replica-migration && reply_has "migration${NL}no"; then rank=0; else rank=1; fi
   if [ "$rank" -gt "$best_rank" ] || { [ "$rank" = "$best_rank" ] && [ "${offset:-0}" -gt "$best_offset" ]; }; then
-    best=$1 best_id=$candidate best_rank=$rank best_offset=${offset:-0}
+    best=$1 best_id=$candidate best_announces=${row#* } best_rank=$rank best_offset=${offset:-0}
   fi
 }
 
@@ -238,6 +238,28 @@ voters_know_best() {
 
 # Steps
 
+# A replica that has just restarted waits 5 s for its copy (repl-diskless-sync-delay). It is listed as online while it still loads that copy.
+await_copy() {
+  list_online && [ -z "$online" ] && reply_has ,state= || return 0
+  say "No replica has its copy yet. The hook waits for one."
+  while before "$patience" && list_online && reply_has ,state=; do
+    for replica in $online; do
+      if ask "$replica" INFO replication && reply_has master_link_status:up; then return 0; fi
+    done
+    sleep 0.1
+  done
+}
+
+# A restarted pod tells clients its old IP until it gets a MEET (clusterProcessPacket). Only an address at which the replica has just answered,
+# and at which this server lists it too, is met: any other could belong to another cluster.
+correct_address() {
+  [ "${best_announces%%@*}" != "$best" ] || return 0
+  case "$members " in *" $own_id=$best "*) ;; *) return 0 ;; esac
+  bus=${best_announces#*@}
+  ask "$own" CLUSTER MEET "${best%:*}" "${best##*:}" "${bus%%,*}" && [ "${reply##*"$NL"}" = OK ] ||
+    say "The replica $best may tell clients its old address: $(first_line)."
+}
+
 # Primaries vote once per epoch, so of two failovers in the same instant Redis can lose one. Each shard therefore has its own part of a cycle
 # on the wall clock. The wait is at least one turn, in which a replica that was told to stop in the same instant closes its port.
 await_turn() {
@@ -258,6 +280,7 @@ await_turn() {
 
 # The status is 0 once the own server has no slots.
 hand_over() {
+  correct_address
   await_turn
   excluded="$excluded $best_id"
   ask "$best" CLUSTER FAILOVER && [ "${reply##*"$NL"}" = OK ] || { pass_over "$best" "$(first_line)"; return 1; }
@@ -314,6 +337,7 @@ exec_cli "$total" "$own" SUBSCRIBE $STOPPING >/dev/null 2>&1 &
 subscriber=$!
 trap 'kill "$subscriber" 2>/dev/null' EXIT
 
+await_copy
 give_up_slots
 say "This server has handed over its slots. It stays for $stay s, so that clients follow the redirects."
 sleep "$stay"

@@ -149,6 +149,7 @@ class PrestopIT {
                                 "+cluster|info",
                                 "+cluster|replicas",
                                 "+cluster|getslotmigrations",
+                                "+cluster|meet",
                                 "+cluster|failover"));
         Hook.Result refused = hook.with("REDIS_PASSWORD", PASSWORD).run(cluster, "cache-0");
         refused.assertIs(1, "WRONGPASS");
@@ -195,6 +196,27 @@ class PrestopIT {
         Hook hook = Hook.in(directory, VALKEY);
         handsOverAndStops(hook, "cache-6");
         assertEquals(List.of("FAILOVER", "FAILOVER"), failovers(hook));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {REDIS, VALKEY})
+    void a_replica_that_has_just_restarted_gets_its_copy_and_its_new_address_before_it_takes_over(String image)
+            throws IOException {
+        create(image, spec -> spec.args("--appendonly", "no", "--rdb-del-sync-files", "yes"));
+        Hook hook = Hook.in(directory, image).with("PRESTOP_TIMEOUT_SECONDS", 40);
+        on("cache-0", jedis -> jedis.configSet("repl-diskless-sync-delay", "5"));
+        cluster.recreatePod("cache-3");
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> on("cache-0", jedis -> jedis.info("replication")).contains("state=wait_bgsave"));
+        Hook.Result result = hook.run(cluster, "cache-0");
+        result.assertIs(0, "No replica has its copy yet");
+        result.assertHandedOver();
+        String nodes = on("cache-3", Jedis::clusterNodes);
+        assertTrue(
+                nodes.lines()
+                        .anyMatch(row ->
+                                row.contains("myself,master") && row.contains(" " + cluster.ip("cache-3") + ":")),
+                nodes);
     }
 
     @Test
