@@ -8,6 +8,8 @@ set -uf
 STOPPING=redis-maintenance:stopping
 # Servers give up a coordinated failover after 5 s (CLUSTER_MF_TIMEOUT).
 FAILOVER_MS=5500
+# The wait for a copy leaves this time for the failover. Half of the default time was too short for a restarted replica (measured).
+HANDOVER_MS=2000
 TURN_MS=150
 MOST_TURNS=10
 CALL_SECONDS=2
@@ -242,7 +244,7 @@ voters_know_best() {
 await_copy() {
   list_online && [ -z "$online" ] && reply_has ,state= || return 0
   say "No replica has its copy yet. The hook waits for one."
-  while before "$patience" && list_online && reply_has ,state=; do
+  while before $((deadline - HANDOVER_MS)) && list_online && reply_has ,state=; do
     for replica in $online; do
       if ask "$replica" INFO replication && reply_has master_link_status:up; then return 0; fi
     done
