@@ -64,7 +64,8 @@ final class CredentialPlanner {
         boolean agrees = registered.stream()
                 .allMatch(entry -> (entry.path().equals(path) || entry.path().equals(ahead))
                         && bundle.map(entry.bundle()::equals).orElse(true));
-        return agrees ? Optional.empty() : Optional.of(new Register(bundle, path));
+        boolean keepAhead = registered.stream().allMatch(entry -> entry.path().equals(ahead));
+        return agrees ? Optional.empty() : Optional.of(new Register(bundle, keepAhead ? ahead : path));
     }
 
     private Optional<Step> renew(Credentials stored, Instant now) {

@@ -200,6 +200,17 @@ class CredentialPlannerTest {
     }
 
     @Test
+    void a_new_bundle_keeps_the_token_that_a_pod_with_a_faster_clock_has_written() {
+        Credentials own = Credentials.of(credential("own", SETTINGS.dnsName(), BEGIN));
+        String ahead =
+                own.current().orElseThrow().tokenKey().path(BEGIN.plus(TIMING.tokenPeriod()), TIMING.tokenPeriod());
+
+        assertEquals(
+                Optional.of(new Register(Optional.of("own"), ahead)),
+                PLANNER.next(own, own, List.of(new Registration("other", ahead)), BEGIN));
+    }
+
+    @Test
     void a_renewal_does_not_go_on_while_the_configuration_cannot_be_written() {
         Credentials waiting = Credentials.of(credential("old", SETTINGS.dnsName(), BEGIN))
                 .withNext(credential("new", SETTINGS.dnsName(), BEGIN));
