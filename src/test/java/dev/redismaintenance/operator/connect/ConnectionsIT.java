@@ -16,6 +16,7 @@ import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.LiteralPassword;
 import dev.redismaintenance.operator.support.LogTape;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.operator.support.Scene;
@@ -133,7 +134,8 @@ class ConnectionsIT {
     @Test
     void as_the_pods_say_and_as_another_one_of_the_cluster_says_once_the_pod_says_nothing() {
         secrets.add("pa55word-that-pods-name");
-        scene = new Scene("valkey:8.1", spec -> spec.password("pa55word-that-pods-name"));
+        scene = new Scene("valkey:8.1", spec -> spec.password("pa55word-that-pods-name")
+                .pods(LiteralPassword.of("pa55word-that-pods-name")));
         try (Watch watch = watch()) {
             scene.maintenances.on("patch", "cache-1");
             scene.maintenances.awaitStalled("patch", Reason.AuthenticationFailed);
