@@ -83,7 +83,7 @@ class ArchitectureTest {
             entry("operator.sdk", "api", "cluster..", "gate", "kubernetes..", "metrics", "snapshot", "plan", "plan.pod",
                     "operator.resource", "operator.memory", "operator.report", "operator.loop", "operator.drains", "threads"),
             entry("rest", "api", "cluster..", "kubernetes", "snapshot", "plan", "operator.resource", "operator.observe", "threads"),
-            entry("webhook", "metrics", "operator.drains", "threads"),
+            entry("webhook", "kubernetes.pod", "metrics", "operator.drains", "threads"),
             entry("app", "kubernetes..", "server.client", "operator..", "rest", "webhook", "threads"));
 
     private static Map.Entry<String, List<String>> entry(String room, String... others) {

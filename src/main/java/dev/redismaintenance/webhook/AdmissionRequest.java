@@ -3,6 +3,7 @@ package dev.redismaintenance.webhook;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.operator.drains.Disruption;
 import java.io.IOException;
 import java.util.HashMap;
@@ -36,6 +37,8 @@ record AdmissionRequest(Map<String, String> fields) {
 
     private static final String EVICTED_UID = "/request/object/deleteOptions/preconditions/uid";
     private static final String DELETED_UID = "/request/oldObject/metadata/uid";
+    private static final String DELETED_DRAINABLE =
+            "/request/oldObject/metadata/labels/" + MarkText.DRAINABLE.replace("/", "~1");
     private static final Set<String> NEEDED = Set.of(
             VERSION,
             UID,
@@ -49,7 +52,8 @@ record AdmissionRequest(Map<String, String> fields) {
             DRY_RUN,
             EVICTION_DRY_RUN,
             EVICTED_UID,
-            DELETED_UID);
+            DELETED_UID,
+            DELETED_DRAINABLE);
 
     /** @throws IOException if the body is no AdmissionReview of version 1 */
     static AdmissionRequest parse(byte[] body) throws IOException {
@@ -110,7 +114,8 @@ record AdmissionRequest(Map<String, String> fields) {
     private Disruption of(Disruption.Kind kind, String uidField) {
         boolean dryRun = text(DRY_RUN).equals("true") || fields.containsKey(EVICTION_DRY_RUN);
         Optional<String> podUid = Optional.of(text(uidField)).filter(value -> !value.isEmpty());
-        return new Disruption(text(NAMESPACE), text(NAME), podUid, kind, dryRun);
+        boolean drainable = text(DELETED_DRAINABLE).equals("true");
+        return new Disruption(text(NAMESPACE), text(NAME), podUid, kind, dryRun, drainable);
     }
 
     private String text(String pointer) {

@@ -126,6 +126,12 @@ class WebhookIT {
             assertEquals(
                     429,
                     assertThrows(KubernetesClientException.class, same::delete).getCode());
+            pod.edit(stored -> stored.edit()
+                    .editMetadata()
+                    .addToLabels("redis-maintenance.dev/drainable", "true")
+                    .endMetadata()
+                    .build());
+            assertThrows(KubernetesClientException.class, same::delete);
         }
         assertTrue(podExists());
         pod.withGracePeriod(0).delete();
@@ -133,10 +139,22 @@ class WebhookIT {
         assertFalse(podExists());
         assertEquals(
                 List.of(
-                        new Disruption(ground.namespace, POD, Optional.empty(), Disruption.Kind.EVICTION, false),
-                        new Disruption(ground.namespace, POD, Optional.empty(), Disruption.Kind.EVICTION, true),
+                        new Disruption(ground.namespace, POD, Optional.empty(), Disruption.Kind.EVICTION, false, false),
+                        new Disruption(ground.namespace, POD, Optional.empty(), Disruption.Kind.EVICTION, true, false),
                         new Disruption(
-                                ground.namespace, POD, Optional.of(uid), Disruption.Kind.CONTROLLER_DELETION, false)),
+                                ground.namespace,
+                                POD,
+                                Optional.of(uid),
+                                Disruption.Kind.CONTROLLER_DELETION,
+                                false,
+                                false),
+                        new Disruption(
+                                ground.namespace,
+                                POD,
+                                Optional.of(uid),
+                                Disruption.Kind.CONTROLLER_DELETION,
+                                false,
+                                true)),
                 asked);
     }
 

@@ -59,7 +59,7 @@ public final class PodProtection implements DisruptionPolicy {
             return Optional.empty();
         }
         PodFacts pod = held.get();
-        boolean released = pod.leave().drainable();
+        boolean released = isReleased(disruption, pod);
         // the cluster's own budget may still refuse a released pod, and its request must not expire meanwhile
         boolean evictedAgain = disruption.kind() == Disruption.Kind.EVICTION
                 && pod.leave().request().isPresent();
@@ -67,6 +67,16 @@ public final class PodProtection implements DisruptionPolicy {
             record(disruption.namespace(), pod, kind(disruption, pod));
         }
         return released ? Optional.empty() : Optional.of(message(disruption));
+    }
+
+    /**
+     * The label wakes the StatefulSet controller, which may ask before the cache has that label. After a refusal it would wait for its
+     * backoff, which was 82 seconds (measured).
+     */
+    private static boolean isReleased(Disruption disruption, PodFacts cached) {
+        return disruption.kind() == Disruption.Kind.CONTROLLER_DELETION
+                ? disruption.drainable()
+                : cached.leave().drainable();
     }
 
     private boolean concerns(Disruption disruption, PodFacts pod) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.WebhookWorld;
 import dev.redismaintenance.operator.simulation.world.World;
@@ -20,10 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DisturbedEvictionsTest {
     private static final String NODE = "worker-0";
 
-    private final WebhookWorld w = new WebhookWorld(Topology.of(3, 1, 0)
-            .onMachine(NODE, "cache-0", "cache-4")
-            .onMachine("worker-1", "cache-1", "cache-5")
-            .onMachine("worker-2", "cache-2", "cache-3"));
+    private final WebhookWorld w = WebhookWorld.ofThreeWorkers();
     private final World world = w.world;
     private final Set<String> primaries = w.primaries();
 

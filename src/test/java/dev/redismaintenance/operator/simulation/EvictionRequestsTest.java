@@ -24,10 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EvictionRequestsTest {
     private static final List<String> MACHINES = List.of("worker-0", "worker-1", "worker-2");
 
-    private final WebhookWorld k = new WebhookWorld(Topology.of(3, 1, 0)
-            .onMachine("worker-0", "cache-0", "cache-4")
-            .onMachine("worker-1", "cache-1", "cache-5")
-            .onMachine("worker-2", "cache-2", "cache-3"));
+    private final WebhookWorld k = WebhookWorld.ofThreeWorkers();
     private final World world = k.world;
 
     @Test

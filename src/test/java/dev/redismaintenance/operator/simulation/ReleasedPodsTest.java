@@ -68,6 +68,28 @@ class ReleasedPodsTest {
         assertTrue(w.insist("cache-0").orElseThrow().contains("AuthenticationFailed"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_annotation_ignore_releases_no_pod_of_an_unreadable_stateful_set_that_asks_for_protection(boolean drain) {
+        world.pods.known().forEach(world.pods::ignore);
+        world.pods
+                .known()
+                .forEach(pod -> world.cluster.trouble(pod, ServerException.Kind.AuthenticationFailed, "WRONGPASS"));
+        if (drain) {
+            world.pods.cordon(NODE);
+        }
+        String refusal = w.insist("cache-0").orElseThrow();
+        assertTrue(refusal.contains("Remove one of the two annotations"), refusal);
+    }
+
+    @Test
+    void the_label_in_the_request_of_a_deletion_counts_and_not_that_in_the_cache() {
+        world.pods.template("v2");
+        assertEquals(Optional.empty(), w.askToDelete("cache-5", true));
+        assertEquals(Optional.empty(), w.insist("cache-5", Disruption.Kind.CONTROLLER_DELETION));
+        assertTrue(w.askToDelete("cache-5", false).isPresent());
+    }
+
     @Test
     void an_update_holds_an_unready_primary_that_has_the_only_copy() {
         world.cluster.kill("cache-3");

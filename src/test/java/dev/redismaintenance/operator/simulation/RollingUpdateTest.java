@@ -17,10 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A StatefulSet replaces its pods, and the webhook holds each deletion. The loops run in memory. */
 class RollingUpdateTest {
-    private final WebhookWorld k = new WebhookWorld(Topology.of(3, 1, 0)
-            .onMachine("worker-0", "cache-0", "cache-4")
-            .onMachine("worker-1", "cache-1", "cache-5")
-            .onMachine("worker-2", "cache-2", "cache-3"));
+    private final WebhookWorld k = WebhookWorld.ofThreeWorkers();
     private final World world = k.world;
 
     private void makePrimary(WebhookWorld in, String replica) {

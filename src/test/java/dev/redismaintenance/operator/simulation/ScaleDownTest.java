@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.WebhookWorld;
 import dev.redismaintenance.operator.simulation.world.World;
 import java.util.List;
@@ -14,10 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of an automatic maintenance whose pod does not return. The loops run in memory. */
 class ScaleDownTest {
-    private final WebhookWorld w = new WebhookWorld(Topology.of(3, 1, 0)
-            .onMachine("worker-0", "cache-0", "cache-4")
-            .onMachine("worker-1", "cache-1", "cache-5")
-            .onMachine("worker-2", "cache-2", "cache-3"));
+    private final WebhookWorld w = WebhookWorld.ofThreeWorkers();
     private final World world = w.world;
 
     @Test

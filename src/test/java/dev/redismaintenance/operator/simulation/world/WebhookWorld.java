@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
-/** A {@link World} whose pods belong to an annotated StatefulSet, with the webhook's policy and the programs that stop pods. */
+/** A {@link World} with the webhook's policy and the programs that stop pods. The namespace and the StatefulSet cache are annotated. */
 public final class WebhookWorld implements ProtectedPods {
     public static final Duration REQUEST_FOR = Duration.ofSeconds(60);
     private static final String NAMESPACE = InMemoryKubernetes.NAMESPACE;
@@ -47,6 +47,14 @@ public final class WebhookWorld implements ProtectedPods {
             primaries = now;
         });
         restartOperator();
+    }
+
+    /** Returns three shards on three workers, with each replica on another worker than its primary. */
+    public static WebhookWorld ofThreeWorkers() {
+        return new WebhookWorld(Topology.of(3, 1, 0)
+                .onMachine("worker-0", "cache-0", "cache-4")
+                .onMachine("worker-1", "cache-1", "cache-5")
+                .onMachine("worker-2", "cache-2", "cache-3"));
     }
 
     public void restartOperator() {
@@ -87,7 +95,15 @@ public final class WebhookWorld implements ProtectedPods {
     }
 
     public Optional<String> ask(String pod, Disruption.Kind kind, boolean dryRun) {
-        return policy.refusal(new Disruption(NAMESPACE, pod, Optional.empty(), kind, dryRun));
+        boolean drainable = kind == Disruption.Kind.CONTROLLER_DELETION
+                && world.pods.find(pod).filter(p -> p.leave().drainable()).isPresent();
+        return policy.refusal(new Disruption(NAMESPACE, pod, Optional.empty(), kind, dryRun, drainable));
+    }
+
+    /** Asks as the StatefulSet controller does, with a pod in the request whose label may be newer than the cache. */
+    public Optional<String> askToDelete(String pod, boolean drainable) {
+        return policy.refusal(new Disruption(
+                NAMESPACE, pod, Optional.empty(), Disruption.Kind.CONTROLLER_DELETION, false, drainable));
     }
 
     /** Repeats a request for three minutes, and returns the last refusal. It returns empty as soon as the pod may go. */
@@ -155,8 +171,8 @@ public final class WebhookWorld implements ProtectedPods {
         boolean requested =
                 world.pods.all().stream().anyMatch(pod -> pod.leave().request().isPresent());
         DrainLoop.Asking asking = new DrainLoop.Asking(
-                Set.of(),
-                Set.of("cache", "other"),
+                Set.copyOf(world.pods.known()),
+                Set.of("cache"),
                 requested,
                 Map.of("cache", world.pods.update().orElseThrow()),
                 scaledDown::contains);
