@@ -9,7 +9,7 @@ STOPPING=redis-maintenance:stopping
 # Servers give up a coordinated failover after 5 s (CLUSTER_MF_TIMEOUT).
 FAILOVER_MS=5500
 # The wait for a copy leaves this time for the failover. Half of the default time was too short for a restarted replica (measured).
-HANDOVER_MS=2000
+RESERVE_MS=2000
 TURN_MS=150
 MOST_TURNS=10
 CALL_SECONDS=2
@@ -179,6 +179,14 @@ END
 # Valkey shows the pause of a failover that somebody else has asked for. Redis does not, and starts that failover anew.
 failover_runs() { ask "$own" INFO clients && reply_has paused_reason:failover_in_progress; }
 
+# A replica that has just restarted waits 5 s for its copy (repl-diskless-sync-delay). It is listed as online while it still loads that copy.
+all_replicas_copy() {
+  list_online && reply_has ,state= || return 1
+  for replica in $online; do
+    ask "$replica" INFO replication && reply_has master_link_status:down || return 1
+  done
+}
+
 pass_over() { # ADDRESS CAUSE
   say "The replica $1 cannot take over: $2."
   excluded="$excluded $1"
@@ -240,11 +248,10 @@ voters_know_best() {
 
 # Steps
 
-# A replica that has just restarted waits 5 s for its copy (repl-diskless-sync-delay). It is listed as online while it still loads that copy.
 await_copy() {
-  list_online && [ -z "$online" ] && reply_has ,state= || return 0
+  all_replicas_copy || return 0
   say "No replica has its copy yet. The hook waits for one."
-  while before $((deadline - HANDOVER_MS)) && list_online && reply_has ,state=; do
+  while before $((deadline - RESERVE_MS)) && list_online && reply_has ,state=; do
     for replica in $online; do
       if ask "$replica" INFO replication && reply_has master_link_status:up; then return 0; fi
     done
@@ -302,7 +309,8 @@ hand_over() {
 
 # Returns once the own server has no slots, or ends the hook.
 give_up_slots() {
-  waits=
+  read_clock
+  patience=$(((now + deadline) / 2)) waits=
   while observe; do
     [ -n "$first_slot" ] || return 0
     if before "$patience" && list_online && [ -n "$online" ] && { slots_move || failover_runs; }; then
@@ -326,7 +334,6 @@ give_up_slots() {
 read_settings
 read_clock
 deadline=$((now + (total - stay) * 1000))
-patience=$((now + (total - stay) * 500))
 excluded='' missed=''
 
 observe || fail "The server at $own cannot be asked for its role: $(first_line). Check the port, the password and the TLS settings of the hook."

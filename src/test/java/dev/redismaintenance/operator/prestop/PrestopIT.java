@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -217,6 +219,37 @@ class PrestopIT {
                         .anyMatch(row ->
                                 row.contains("myself,master") && row.contains(" " + cluster.ip("cache-3") + ":")),
                 nodes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {REDIS, VALKEY})
+    void a_replica_that_still_loads_its_copy_is_waited_for(String image) throws IOException {
+        // A loading server answers after each 1024 bytes, and each key takes 10 ms.
+        create(
+                image,
+                spec -> spec.args(
+                        "--rdbcompression",
+                        "no",
+                        "--loading-process-events-interval-bytes",
+                        "1024",
+                        "--key-load-delay",
+                        "10000"));
+        Hook hook = Hook.in(directory, image);
+        on("cache-3", jedis -> jedis.clusterReplicate(cluster.nodeId("cache-2")));
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> on("cache-3", jedis -> jedis.info("replication")).contains("master_link_status:up"));
+        String[] pairs = IntStream.range(0, 300)
+                .boxed()
+                .flatMap(i -> Stream.of("{b}" + i, "x".repeat(1024)))
+                .toArray(String[]::new);
+        on("cache-0", jedis -> jedis.mset(pairs));
+        on("cache-3", jedis -> jedis.clusterReplicate(cluster.nodeId("cache-0")));
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> on("cache-0", jedis -> jedis.info("replication")).contains("state=online"));
+        Hook.Result result = hook.run(cluster, "cache-0");
+        result.assertIs(0, "No replica has its copy yet");
+        result.assertHandedOver();
+        assertEquals(300L, on("cache-3", Jedis::dbSize));
     }
 
     @Test
