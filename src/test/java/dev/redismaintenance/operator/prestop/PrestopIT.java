@@ -253,6 +253,17 @@ class PrestopIT {
     }
 
     @Test
+    void an_address_at_which_the_primary_does_not_list_the_replica_is_not_met() throws IOException {
+        create(VALKEY, spec -> spec);
+        Hook hook = Hook.in(directory, VALKEY);
+        on("cache-3", jedis -> jedis.configSet("cluster-announce-port", "7001"));
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> on("cache-0", Jedis::clusterNodes).contains(":7001@"));
+        hook.run(cluster, "cache-0").assertHandedOver();
+        assertFalse(hook.commandLines().toString().contains("MEET"));
+    }
+
+    @Test
     void a_replica_that_is_still_copying_or_must_not_be_promoted_is_not_asked() throws IOException {
         create(REDIS, spec -> spec);
         Hook hook = Hook.in(directory, REDIS);
