@@ -53,4 +53,7 @@ public interface Machines {
 
     /** Which of these pods ask for automatic maintenance, by themselves or by their StatefulSet? */
     List<PodFacts> asking(String namespace, List<PodFacts> pods) throws KubernetesException;
+
+    /** Returns whether the pod or its StatefulSet asks for automatic maintenance. The annotation of a namespace does not count. */
+    boolean hasOptedIn(String namespace, PodFacts pod) throws KubernetesException;
 }

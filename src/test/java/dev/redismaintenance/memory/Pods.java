@@ -130,6 +130,11 @@ public final class Pods {
         ignored.add(pod);
     }
 
+    /** Removes that annotation from all pods. */
+    public void stopIgnoring() {
+        ignored.clear();
+    }
+
     /** Makes the pod the only one of the StatefulSet {@code other}. */
     public void ownStatefulSet(String pod) {
         sets.put(pod, "other");

@@ -117,6 +117,12 @@ class Fabric8Machines implements Machines {
         return pods.stream().filter(p -> p.reach().automatic() || p.reach().statefulSet().filter(sets::get).isPresent()).toList();
     }
 
+    @Override
+    public boolean hasOptedIn(String namespace, PodFacts pod) throws KubernetesException {
+        Optional<String> set = pod.reach().statefulSet();
+        return pod.reach().automatic() || (set.isPresent() && asks(namespace, set.get()));
+    }
+
     /** Who may only watch them has seen one that asks, and cannot tell which here. */
     private boolean asks(String namespace, String set) throws KubernetesException {
         try {

@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.connect;
 
+import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
@@ -28,6 +29,15 @@ public final class UnlistedPod {
                         + ". If it belongs to another cluster, name the Secret of each cluster in the annotation "
                         + PodReader.CONNECTION
                         + " of its pods or StatefulSet, because spec.connection applies to all pods");
+    }
+
+    /** The annotations contradict each other. The pod may own slots, so the request for protection wins. */
+    public static Trouble optedIn(Trouble cause) {
+        return new Trouble(
+                cause.reason(),
+                cause.message() + ". The annotation " + PodReader.IGNORE
+                        + " does not count, because the pod or its StatefulSet has " + AutomaticOptIn.ANNOTATION
+                        + ". Remove one of the two annotations");
     }
 
     public static Trouble notIgnored(Trouble cause) {

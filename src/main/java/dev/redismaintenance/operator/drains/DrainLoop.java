@@ -83,16 +83,6 @@ public final class DrainLoop {
             return pods.contains(pod.name())
                     || pod.reach().statefulSet().filter(statefulSets::contains).isPresent();
         }
-
-        /** Returns whether the pod has the annotation ignore, although it or its StatefulSet has opted in. A namespace does not count. */
-        boolean conflicts(PodFacts pod) {
-            return pod.reach().ignored()
-                    && (pod.reach().automatic()
-                            || pod.reach()
-                                    .statefulSet()
-                                    .filter(statefulSets::contains)
-                                    .isPresent());
-        }
     }
 
     public DrainLoop(Kubernetes kubernetes, OperatorMemory memory, DrainSettings settings, Clock clock) {
@@ -231,7 +221,7 @@ public final class DrainLoop {
                 asking.scaledAway(),
                 known.drains(),
                 now);
-        RequestedDrains drains = new RequestedDrains(requests, all, running, removals, asking::conflicts);
+        RequestedDrains drains = new RequestedDrains(requests, all, running, removals);
         known.drains().explain(drains.causes(declined));
         noteWaiting(known, drains.held());
         return drains.next(declined);

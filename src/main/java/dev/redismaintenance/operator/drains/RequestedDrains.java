@@ -25,16 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns the requests that the webhook has recorded in one namespace into the input of {@link DrainPlanner}. */
 final class RequestedDrains {
-    private static final String CONFLICT =
-            "its annotation redis-maintenance.dev/ignore says that it is no cluster node, but it or its "
-                    + "StatefulSet asks for protection with redis-maintenance.dev/automatic. Remove one of the two annotations";
-
     private final LeaveRequests requests;
     private final List<Asked> asked;
     private final List<NodeMaintenance> all;
@@ -42,18 +37,10 @@ final class RequestedDrains {
     private final RunningDrains running;
     private final DrainMemory known;
     private final Map<String, String> removals;
-    private final Predicate<PodFacts> conflicting;
 
-    /**
-     * @param removals    why each Kubernetes Node with a removal taint starts without a request
-     * @param conflicting pods whose annotations contradict each other. An unreadable one may own slots, so it is not released
-     */
+    /** @param removals why each Kubernetes Node with a removal taint starts without a request */
     RequestedDrains(
-            LeaveRequests requests,
-            List<NodeMaintenance> all,
-            RunningDrains running,
-            Map<String, String> removals,
-            Predicate<PodFacts> conflicting) {
+            LeaveRequests requests, List<NodeMaintenance> all, RunningDrains running, Map<String, String> removals) {
         this.requests = requests;
         this.asked = requests.counting();
         this.all = all;
@@ -61,7 +48,6 @@ final class RequestedDrains {
         this.running = running;
         this.known = running.known();
         this.removals = removals;
-        this.conflicting = conflicting;
     }
 
     Optional<DrainAction> next(Set<String> declined) {
@@ -76,7 +62,7 @@ final class RequestedDrains {
                 .map(m -> running.of(m, lapsed(m)))
                 .toList();
         return asked.stream()
-                .filter(one -> servesNoCluster(one) && !conflicting.test(one.pod()))
+                .filter(this::servesNoCluster)
                 .findFirst()
                 .<DrainAction>map(one -> new DrainAction.Release(one.pod().name()))
                 .or(() -> DrainPlanner.next(
@@ -217,9 +203,6 @@ final class RequestedDrains {
             if (declined.contains(one.turn()) && maintenanceOf(one).isEmpty()) {
                 cause = Optional.of("someone has deleted the automatic maintenance of Kubernetes Node " + one.turn()
                         + ". Uncordon the Node, or create a NodeMaintenance for it");
-            }
-            if (servesNoCluster(one) && conflicting.test(one.pod())) {
-                cause = Optional.of(CONFLICT);
             }
             cause.ifPresent(text -> causes.put(one.pod().name(), text));
         }

@@ -21,6 +21,7 @@ import dev.redismaintenance.operator.connect.InvalidConnection;
 import dev.redismaintenance.operator.connect.Logins;
 import dev.redismaintenance.operator.connect.PasswordFinder;
 import dev.redismaintenance.operator.connect.UnlistedPod;
+import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
@@ -178,8 +179,11 @@ public final class Census {
             judge(silent, all, resource, found);
         }
         stopped.stream().filter(p -> ofKnownCluster(p, all)).forEach(p -> found.suspects().add(p.name()));
-        answers.stream().filter(a -> troubles.containsKey(a.pod().name()) && !ofKnownCluster(a.pod(), all))
-                .forEach(a -> unlisted(a, all, found));
+        for (Answer a : answers) {
+            if (troubles.containsKey(a.pod().name()) && !ofKnownCluster(a.pod(), all)) {
+                unlisted(resource, a, all, found);
+            }
+        }
         return found;
     }
 
@@ -199,10 +203,12 @@ public final class Census {
     }
 
     /** Handles a pod that cannot be read and that no known cluster lists. Unreadable pods of its controller may be its cluster. */
-    private static void unlisted(Answer answer, List<Answer> all, Found found) {
+    private void unlisted(NodeMaintenance resource, Answer answer, List<Answer> all, Found found) throws KubernetesException {
         PodFacts pod = answer.pod();
         boolean single = isSingle(pod, all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod));
-        if (pod.reach().ignored() && single) {
+        if (pod.reach().ignored() && Automatic.is(resource) && kubernetes.hasOptedIn(resource.getMetadata().getNamespace(), pod)) {
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.optedIn(trouble));
+        } else if (pod.reach().ignored() && single) {
             found.troubles().remove(pod.name());
             found.ignored().add(pod.name());
         } else if (pod.reach().ignored()) {

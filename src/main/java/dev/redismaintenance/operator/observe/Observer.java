@@ -27,6 +27,7 @@ import dev.redismaintenance.operator.connect.Connections;
 import dev.redismaintenance.operator.connect.FoundPasswords;
 import dev.redismaintenance.operator.connect.InvalidConnection;
 import dev.redismaintenance.operator.connect.PasswordFinder;
+import dev.redismaintenance.operator.connect.UnlistedPod;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.resource.Automatic;
@@ -376,9 +377,13 @@ public final class Observer {
             return all.stream().filter(m -> podName.equals(m.getSpec().getPodName()) && which.test(m)).map(m -> m.getMetadata().getUid()).collect(Collectors.toCollection(HashSet::new));
         }
 
-        private Optional<Trouble> trouble(ClusterView view, Optional<NodeId> node, boolean begun) {
+        private Optional<Trouble> trouble(ClusterView view, Optional<NodeId> node, boolean begun) throws KubernetesException {
             ReadFailure failure = new ReadFailure(namespace, called(), pod, survey, chosen, this::hints);
             if (!begun && isIgnored()) {
+                if (kubernetes.hasOptedIn(namespace, pod.orElseThrow())) {
+                    return failure.ofPod(view, node)
+                            .map(cause -> cause.reason() == Reason.NotAClusterMember ? cause : UnlistedPod.optedIn(cause));
+                }
                 return failure.ofPod(view, node).map(cause -> new Trouble(Reason.NotAClusterMember,
                         "no cluster lists pod " + called() + ", and its annotation says that it is no cluster node: " + cause.message()));
             }

@@ -80,6 +80,9 @@ class ReleasedPodsTest {
         }
         String refusal = w.insist("cache-0").orElseThrow();
         assertTrue(refusal.contains("Remove one of the two annotations"), refusal);
+
+        world.pods.stopIgnoring();
+        assertTrue(w.insist("cache-0").orElseThrow().contains("AuthenticationFailed"));
     }
 
     @Test

@@ -259,6 +259,11 @@ public final class InMemoryKubernetes implements Kubernetes {
         return all.stream().filter(pod -> !unasked.contains(pod.name())).toList();
     }
 
+    @Override
+    public boolean hasOptedIn(String namespace, PodFacts pod) {
+        return pod.reach().statefulSet().filter("cache"::equals).isPresent();
+    }
+
     /** These pods do not ask for automatic maintenance. */
     public synchronized void unasked(Set<String> names) {
         unasked = Set.copyOf(names);
