@@ -51,7 +51,7 @@ public interface Machines {
     /** Notes on the Kubernetes Node whether a person of this namespace has declined the automatic maintenance; nothing where it is gone. */
     void noteDeclined(String kubernetesNode, String namespace, boolean declined) throws KubernetesException;
 
-    /** Which of these pods ask for automatic maintenance, by themselves or by their StatefulSet? */
+    /** Which of these pods ask for automatic maintenance, by themselves, by their StatefulSet or by their namespace? */
     List<PodFacts> asking(String namespace, List<PodFacts> pods) throws KubernetesException;
 
     /** Returns whether the pod or its StatefulSet asks for automatic maintenance. The annotation of a namespace does not count. */

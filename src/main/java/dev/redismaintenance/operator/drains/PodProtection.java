@@ -71,7 +71,7 @@ public final class PodProtection implements DisruptionPolicy {
 
     /**
      * The label wakes the StatefulSet controller, which may ask before the cache has that label. After a refusal it would wait for its
-     * backoff, which was 82 seconds (measured).
+     * backoff, which doubles with each refusal (client-go's {@code DefaultControllerRateLimiter}).
      */
     private static boolean isReleased(Disruption disruption, PodFacts cached) {
         return disruption.kind() == Disruption.Kind.CONTROLLER_DELETION
