@@ -107,6 +107,15 @@ class Fabric8Machines implements Machines {
 
     @Override
     public List<PodFacts> asking(String namespace, List<PodFacts> pods) throws KubernetesException {
+        return optedIn(namespace, pods);
+    }
+
+    @Override
+    public boolean hasOptedIn(String namespace, PodFacts pod) throws KubernetesException {
+        return !optedIn(namespace, List.of(pod)).isEmpty();
+    }
+
+    private List<PodFacts> optedIn(String namespace, List<PodFacts> pods) throws KubernetesException {
         Map<String, Boolean> sets = new HashMap<>();
         for (PodFacts pod : pods) {
             Optional<String> set = pod.reach().statefulSet();
@@ -115,12 +124,6 @@ class Fabric8Machines implements Machines {
             }
         }
         return pods.stream().filter(p -> p.reach().automatic() || p.reach().statefulSet().filter(sets::get).isPresent()).toList();
-    }
-
-    @Override
-    public boolean hasOptedIn(String namespace, PodFacts pod) throws KubernetesException {
-        Optional<String> set = pod.reach().statefulSet();
-        return pod.reach().automatic() || (set.isPresent() && asks(namespace, set.get()));
     }
 
     /** Who may only watch them has seen one that asks, and cannot tell which here. */

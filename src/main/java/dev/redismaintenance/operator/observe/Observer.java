@@ -380,14 +380,18 @@ public final class Observer {
         private Optional<Trouble> trouble(ClusterView view, Optional<NodeId> node, boolean begun) throws KubernetesException {
             ReadFailure failure = new ReadFailure(namespace, called(), pod, survey, chosen, this::hints);
             if (!begun && isIgnored()) {
-                if (kubernetes.hasOptedIn(namespace, pod.orElseThrow())) {
-                    return failure.ofPod(view, node)
-                            .map(cause -> cause.reason() == Reason.NotAClusterMember ? cause : UnlistedPod.optedIn(cause));
-                }
-                return failure.ofPod(view, node).map(cause -> new Trouble(Reason.NotAClusterMember,
-                        "no cluster lists pod " + called() + ", and its annotation says that it is no cluster node: " + cause.message()));
+                return ofIgnoredPod(failure.ofPod(view, node));
             }
             return begun && view.blind() ? Optional.of(failure.ofCluster()) : failure.ofPod(view, node);
+        }
+
+        /** The annotation {@code ignore} releases an unreadable pod, unless the pod or its StatefulSet has opted in. */
+        private Optional<Trouble> ofIgnoredPod(Optional<Trouble> unreadable) throws KubernetesException {
+            if (kubernetes.hasOptedIn(namespace, pod.orElseThrow())) {
+                return unreadable.map(cause -> cause.reason() == Reason.NotAClusterMember ? cause : UnlistedPod.optedIn(cause));
+            }
+            return unreadable.map(cause -> new Trouble(Reason.NotAClusterMember,
+                    "no cluster lists pod " + called() + ", and its annotation says that it is no cluster node: " + cause.message()));
         }
 
         /** Returns whether the annotation ignore lets a pod go that was asked to leave. */
