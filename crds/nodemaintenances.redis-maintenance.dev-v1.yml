@@ -291,6 +291,16 @@ spec:
                 maxLength: 253
                 pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                 type: "string"
+              waitForClientsSeconds:
+                description: "At the start: how long each pod is held back while clients\
+                  \ still send commands to it, counted from when it has given up its\
+                  \ slots. The condition StaleClients names these clients. When the\
+                  \ time is over, the maintenance becomes Ready anyway. 0: do not\
+                  \ wait. At most 3600. Unset (the default): the setting of the operator,\
+                  \ which is 0 by default."
+                maximum: 3600.0
+                minimum: 0.0
+                type: "integer"
             type: "object"
             x-kubernetes-validations:
             - message: "set exactly one of podName (the cluster node in one pod) and\
@@ -372,7 +382,7 @@ spec:
                       description: "Type of the condition: Ready, Reconciling, Stalled,\
                         \ QuorumVerified, SnapshotTaken, Closed, ShardsMigrated, ReplicasEvicted,\
                         \ EndpointsRebound, Restored, Overdue, ReducedRedundancy,\
-                        \ NodesDiffer or KeysLost."
+                        \ NodesDiffer, KeysLost, StaleClients or ClientsAffected."
                       maxLength: 316
                       minLength: 1
                       pattern: "^[A-Za-z][A-Za-z0-9]*$"

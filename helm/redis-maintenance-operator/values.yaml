@@ -78,6 +78,9 @@ operator:
   # Whether the operator deletes a pod that serves nothing if a PodDisruptionBudget keeps refusing its eviction. Automatic maintenances
   # never do. If false, the operator has no permission to delete pods.
   deleteAfterRefusedEviction: true
+  # How long a pod is held back while clients still send commands to it. It applies to automatic maintenances, and to others without
+  # `spec.waitForClientsSeconds`. 0: only warn.
+  waitForClientsSeconds: 0
   # DEBUG, INFO, WARN or ERROR.
   logLevel: INFO
   # JVM options (`JDK_JAVA_OPTIONS`). They replace the defaults of the image; leave empty to keep them.

@@ -40,6 +40,7 @@ spec:
             - { name: REDIS_MAINTENANCE_LEASE_DURATION, value: 15s }
             - { name: REDIS_MAINTENANCE_RESCHEDULE_TIMEOUT, value: 10m }
             - { name: REDIS_MAINTENANCE_DELETE_AFTER_REFUSED_EVICTION, value: "true" }
+            - { name: REDIS_MAINTENANCE_WAIT_FOR_CLIENTS_SECONDS, value: "0" }
             - { name: REDIS_MAINTENANCE_AUTOMATIC, value: "false" }
             - { name: REDIS_MAINTENANCE_AUTOMATIC_TRIGGERS, value: "Cordon,Removal" }
             - { name: REDIS_MAINTENANCE_AUTOMATIC_CORDON_SECONDS, value: "5" }

@@ -20,6 +20,7 @@ automatic:
 operator:
   rescheduleTimeout: 10m
   deleteAfterRefusedEviction: true
+  waitForClientsSeconds: 0
 drainBudgets: []
 createdObjects:
   labels: {}

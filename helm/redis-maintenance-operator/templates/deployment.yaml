@@ -90,6 +90,8 @@ spec:
               value: {{ .rescheduleTimeout | quote }}
             - name: REDIS_MAINTENANCE_DELETE_AFTER_REFUSED_EVICTION
               value: {{ .deleteAfterRefusedEviction | quote }}
+            - name: REDIS_MAINTENANCE_WAIT_FOR_CLIENTS_SECONDS
+              value: {{ .waitForClientsSeconds | int | quote }}
             - name: REDIS_MAINTENANCE_AUTOMATIC
               value: {{ $.Values.automatic.enabled | quote }}
             - name: REDIS_MAINTENANCE_AUTOMATIC_TRIGGERS

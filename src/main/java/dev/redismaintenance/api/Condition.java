@@ -18,7 +18,8 @@ public class Condition {
     @Pattern("^[A-Za-z][A-Za-z0-9]*$")
     @Size(min = 1, max = 316)
     @JsonPropertyDescription("Type of the condition: Ready, Reconciling, Stalled, QuorumVerified, SnapshotTaken, Closed, "
-            + "ShardsMigrated, ReplicasEvicted, EndpointsRebound, Restored, Overdue, ReducedRedundancy, NodesDiffer or KeysLost.")
+            + "ShardsMigrated, ReplicasEvicted, EndpointsRebound, Restored, Overdue, ReducedRedundancy, NodesDiffer, KeysLost, "
+            + "StaleClients or ClientsAffected.")
     private String type;
 
     @Required

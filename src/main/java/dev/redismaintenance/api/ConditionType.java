@@ -29,5 +29,9 @@ public enum ConditionType {
     /** A node that takes over differs in users, modules or settings, or could not be compared. Only there while True. */
     NodesDiffer,
     /** A primary has restarted during the maintenance, and most of its keys are gone. Only there while True. */
-    KeysLost
+    KeysLost,
+    /** Clients kept sending commands to the node after it gave up its slots. Unknown if they cannot be listed; otherwise absent. */
+    StaleClients,
+    /** Applications will notice the maintenance; a dry run says most. Unknown if they cannot be checked; otherwise absent. */
+    ClientsAffected
 }

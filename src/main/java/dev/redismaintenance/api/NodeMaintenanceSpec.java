@@ -3,6 +3,7 @@ package dev.redismaintenance.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Size;
@@ -128,6 +129,14 @@ public class NodeMaintenanceSpec {
             + "GivenUp and the cause) and never starts by itself. A change of the spec starts a new attempt.")
     private boolean giveUpWhenRefused;
 
+    /** It has no default for the API server, for the same reason as {@link #giveUpWhenRefused}. */
+    @Min(0)
+    @Max(3600)
+    @JsonPropertyDescription("At the start: how long each pod is held back while clients still send commands to it, counted from when "
+            + "it has given up its slots. The condition StaleClients names these clients. When the time is over, the maintenance becomes "
+            + "Ready anyway. 0: do not wait. At most 3600. Unset (the default): the setting of the operator, which is 0 by default.")
+    private Integer waitForClientsSeconds;
+
     @Default("1")
     @Min(1)
     @JsonPropertyDescription("How many slot migrations, each from one primary to another, may run at the same time. At least 1. "
@@ -205,6 +214,10 @@ public class NodeMaintenanceSpec {
     public boolean isGiveUpWhenRefused() { return giveUpWhenRefused; }
 
     public void setGiveUpWhenRefused(boolean giveUpWhenRefused) { this.giveUpWhenRefused = giveUpWhenRefused; }
+
+    /** Null where nothing is said: the setting of the operator applies. */
+    public Integer getWaitForClientsSeconds() { return waitForClientsSeconds; }
+    public void setWaitForClientsSeconds(Integer waitForClientsSeconds) { this.waitForClientsSeconds = waitForClientsSeconds; }
 
     public int getMaxConcurrentMoves() { return maxConcurrentMoves; }
 

@@ -109,7 +109,7 @@ final class OperatorBeans {
         return new MaintenanceLoop(kubernetes, new JedisServers(), new CountedSlotWork(new JedisSlotWork(), metrics::moved), questions(),
                 labour(), metrics, Clock.systemUTC(), Pace.DEFAULT.withOverdue(config.overdueAfter()),
                 new OperatorSettings(config.overrideGates(), config.healRestartedClusters(), config.snapshotsKept(),
-                        config.rescheduleTimeout(), config.deleteAfterRefusedEviction()),
+                        config.rescheduleTimeout(), config.deleteAfterRefusedEviction(), config.waitForClientsSeconds()),
                 NamespaceLease.Candidate.named(process, config.leaseDuration(), System::nanoTime));
     }
 

@@ -46,6 +46,10 @@ public interface OperatorConfig {
     @WithDefault("true")
     boolean deleteAfterRefusedEviction();
 
+    /** The default of {@code spec.waitForClientsSeconds}, which automatic maintenances use. */
+    @WithDefault("0")
+    int waitForClientsSeconds();
+
     /** A map in YAML or JSON, for everything that the operator creates. */
     @WithDefault("{}")
     Optional<String> createdLabels();

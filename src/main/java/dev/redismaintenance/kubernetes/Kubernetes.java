@@ -3,6 +3,7 @@ package dev.redismaintenance.kubernetes;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.client.ClientPod;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -55,6 +56,11 @@ public interface Kubernetes extends Machines {
     /** What helps whoever cannot get at the pod's server. */
     default PodHints hints(String namespace, String pod) throws KubernetesException {
         return PodHints.NONE;
+    }
+
+    /** Returns the pod that has this IP address to itself. Only the namespaces that the operator serves are searched, this one first. */
+    default Optional<ClientPod> podAt(String namespace, String ip) throws KubernetesException {
+        return Optional.empty();
     }
 
     /** One pod, without what only its Kubernetes Node tells. */

@@ -33,6 +33,8 @@ public interface Machines {
     /** Writes one annotation and leaves everything else as it is, whoever changes it at the same time. */
     void annotateMaintenance(NodeMaintenance maintenance, String name, String value) throws KubernetesException;
 
+    void removeAnnotation(NodeMaintenance maintenance, String name) throws KubernetesException;
+
     /** It leaves; it is gone when its node is restored. */
     void deleteMaintenance(NodeMaintenance maintenance) throws KubernetesException;
 

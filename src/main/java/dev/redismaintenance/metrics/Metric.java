@@ -19,6 +19,8 @@ public enum Metric {
     OVERDUE("redis_maintenance_overdue", Type.GAUGE, Unit.NONE, "1 if the maintenance has lasted longer than `redis-maintenance.overdue-after`; else 0.", NAMESPACE, NAME),
     READY("redis_maintenance_ready", Type.GAUGE, Unit.NONE, "1 while Ready=True: the machine can be serviced; else 0.", NAMESPACE, NAME),
     STALLED("redis_maintenance_stalled", Type.GAUGE, Unit.NONE, "1 while Stalled=True: a person must act; else 0.", NAMESPACE, NAME),
+    STALE_CLIENTS("redis_maintenance_stale_clients", Type.GAUGE, Unit.NONE,
+            "1 while StaleClients=True: clients kept sending commands to a node without slots; else 0.", NAMESPACE, NAME),
     PROGRESS("redis_maintenance_progress_percent", Type.GAUGE, Unit.PERCENT, "How much of the data that has to leave the node, or to return to it, has done so.", NAMESPACE, NAME),
     PHASE("redis_maintenance_phase", Type.GAUGE, Unit.NONE, "1 for the current phase; other phases are absent.", NAMESPACE, NAME, TARGET, REASON),
     GATE_REFUSING("redis_maintenance_gate_refusing", Type.GAUGE, Unit.NONE, "1 for each safety check that fails at present; absent for the others.", NAMESPACE, NAME, GATE),

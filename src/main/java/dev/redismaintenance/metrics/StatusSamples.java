@@ -24,6 +24,7 @@ public final class StatusSamples {
         samples.add(Sample.of(Metric.OVERDUE, holds(status, ConditionType.Overdue), namespace, name));
         samples.add(Sample.of(Metric.READY, holds(status, ConditionType.Ready), namespace, name));
         samples.add(Sample.of(Metric.STALLED, holds(status, ConditionType.Stalled), namespace, name));
+        samples.add(Sample.of(Metric.STALE_CLIENTS, holds(status, ConditionType.StaleClients), namespace, name));
         Optional.ofNullable(status.getProgressPercent()).ifPresent(percent -> samples.add(Sample.of(Metric.PROGRESS, percent, namespace, name)));
         find(status, ConditionType.Ready).ifPresent(ready -> samples.add(Sample.of(Metric.PHASE, 1, namespace, name,
                 Optional.ofNullable(status.getTarget()).orElse(""), ready.getReason())));

@@ -90,8 +90,8 @@ public enum Reason {
             "Wait: this takes a little longer than cluster-node-timeout. If it is stalled, bring the server back, or promote the replica "
                     + "that the message names."),
     WaitingForClients(
-            "Clients still send commands to the node that has handed its shard over. It stays until they know the new primary.",
-            "Wait: at most 10 seconds."),
+            "Clients may still send commands to the node that has given up its slots. It stays until they know the new primary.",
+            "Wait: at most 10 seconds, or as long as waitForClientsSeconds allows. The condition StaleClients names the clients."),
     WaitingForElection(
             "Redis allows no new election in this shard yet.",
             "Wait. The message says how long."),

@@ -1,6 +1,7 @@
 package dev.redismaintenance.server;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.client.ClientConnection;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Usage;
 import java.util.List;
@@ -31,6 +32,12 @@ public interface Servers {
 
     /** Returns those of the users and modules that clients use. It lists all clients if a user is asked about, which can take a while. */
     Usage usage(Endpoint server, Usage asked) throws ServerException;
+
+    /** Lists connections with {@code CLIENT LIST}. The server serves nobody else while it formats the lines. */
+    List<ClientConnection> clients(Endpoint server, ClientFilter filter) throws ServerException;
+
+    /** Closes these connections with {@code CLIENT KILL ID}, and returns how many of them still existed. */
+    long closeClients(Endpoint server, List<Long> ids) throws ServerException;
 
     /** Copies one function library with {@code FUNCTION LOAD}. A library of that name on the target stays as it is. */
     void copyLibrary(Endpoint from, Endpoint to, String name) throws ServerException;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.operator.drains.DrainSettings.Trigger;
+import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.webhook.WebhookSettings;
 import dev.redismaintenance.webhook.WebhookSettings.Timing;
 import io.smallrye.config.ConfigValidationException;
@@ -159,6 +160,19 @@ class OperatorConfigTest {
         assertEquals(Optional.of(List.of("example.com/a", "b")), config.automaticRemovalTaints());
         assertEquals(Duration.ZERO, config.rescheduleTimeout());
         assertFalse(config.deleteAfterRefusedEviction());
+    }
+
+    @Test
+    void the_wait_for_clients_is_read_and_one_out_of_range_is_refused() throws IOException {
+        assertEquals(
+                30,
+                read(Map.of("REDIS_MAINTENANCE_WAIT_FOR_CLIENTS_SECONDS", "30")).waitForClientsSeconds());
+        assertEquals(
+                Duration.ofSeconds(30),
+                new OperatorSettings(false, false, 0, Duration.ZERO, true, 30).waitForClients());
+        Exception e = assertThrows(
+                IllegalArgumentException.class, () -> new OperatorSettings(false, false, 0, Duration.ZERO, true, -1));
+        assertTrue(e.getMessage().contains("wait-for-clients-seconds"), e.getMessage());
     }
 
     @Test

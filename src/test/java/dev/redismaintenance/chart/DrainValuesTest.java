@@ -69,6 +69,7 @@ class DrainValuesTest {
             delimiter = '|',
             value = {
                 "automatic: { removalTaints: [example.com/retiring, spot] } | AUTOMATIC_REMOVAL_TAINTS | example.com/retiring,spot",
+                "operator: { waitForClientsSeconds: 30 } | WAIT_FOR_CLIENTS_SECONDS | 30",
                 "operator: { rescheduleTimeout: 0s } | RESCHEDULE_TIMEOUT | 0s",
                 "operator: { deleteAfterRefusedEviction: false } | DELETE_AFTER_REFUSED_EVICTION | false"
             })
@@ -84,6 +85,7 @@ class DrainValuesTest {
             value = {
                 "automatic: { removalTaints: ['spot=true:NoSchedule'] } | /automatic/removalTaints/0",
                 "automatic: { removalTaints: ['a,b'] } | /automatic/removalTaints/0",
+                "operator: { waitForClientsSeconds: 3601 } | /operator/waitForClientsSeconds",
                 "operator: { rescheduleTimeout: -1s } | /operator/rescheduleTimeout"
             })
     void a_value_that_the_operator_would_misread_is_refused(String values, String path) {

@@ -30,7 +30,10 @@ class CommandsDocTest {
             | `CONFIG SET` | A `CONFIG REWRITE` of yours during the maintenance stores the changed value. \
             | Restores the value of the running server only. |
             | `CLUSTER SETSLOT`, and atomic migration | End the sharded subscriptions of a slot that moves. \
-            | Nothing: clients have to subscribe again. |
+            | [Closes those connections](../clients.md#sharded-subscriptions), so that the clients subscribe again. |
+            | `CLIENT KILL` | The client misses messages until it has connected again. \
+            | Sends it only by ID, for a connection that has lost a shard channel. |
+            | `CLIENT LIST` | Holds up the server while it formats the list. | [Lists only when it can find something](../clients.md#cost). |
             | `CLUSTER MIGRATION IMPORT` | Copies the source's function libraries, and replaces those of the same name. \
             | Migrates key by key if the code differs. Added libraries stay. |
             | `CLUSTER CANCELSLOTMIGRATIONS` | Cancels all migrations of the server. \
@@ -99,8 +102,8 @@ class CommandsDocTest {
         return """
                 ## Optional permissions
 
-                With these, the operator [compares users and modules, restores functions](../takeover.md), and saves moved keys. It
-                asks with `ACL DRYRUN` first, so a missing one adds nothing to the `ACL LOG`.
+                With these, the operator [compares users and modules, restores functions](../takeover.md), [looks after clients](../clients.md), and
+                saves moved keys. It asks with `ACL DRYRUN` first, so a missing one adds nothing to the `ACL LOG`.
 
                 ```
                 ACL SETUSER maintenance +%s

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.Address;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.client.ClientActivity;
 import dev.redismaintenance.cluster.node.Memory;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
@@ -50,7 +51,7 @@ final class Eyes {
         return new Profile(Optional.of(node.users).filter(users -> !denied.contains(OptionalPermission.ACL_USERS)), node.modules,
                 node.connections, node.data.isEmpty() ? 0 : 1, !node.settings.getOrDefault("masterauth", "").isEmpty(),
                 Optional.of(node.libraries).filter(all -> all.isEmpty() || !denied.contains(OptionalPermission.FUNCTION_LIST)), denied,
-                Usage.NONE);
+                Usage.NONE, ClientActivity.NONE);
     }
 
     private boolean stateOk(MemoryNode node) {

@@ -3,12 +3,14 @@ package dev.redismaintenance.memory;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.client.ClientConnection;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.OptionalPermission;
 import dev.redismaintenance.cluster.node.Persistence;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.node.Usage;
 import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.server.ClientFilter;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -111,6 +113,17 @@ public final class InMemoryCluster implements Servers {
         MemoryNode node = reach("usage", server);
         return new Usage(asked.users().stream().filter(node.inUse::contains).collect(Collectors.toSet()),
                 asked.modules().stream().filter(node.inUse::contains).collect(Collectors.toSet()));
+    }
+
+    /** These servers report no connections, so the operator has no reason to ask. */
+    @Override
+    public List<ClientConnection> clients(Endpoint server, ClientFilter filter) {
+        throw new AssertionError("the clients of " + server + " are listed although it has none");
+    }
+
+    @Override
+    public long closeClients(Endpoint server, List<Long> ids) {
+        throw new AssertionError("clients of " + server + " are closed although it has none");
     }
 
     @Override

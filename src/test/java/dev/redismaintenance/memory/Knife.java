@@ -1,12 +1,15 @@
 package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.client.ClientConnection;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Usage;
+import dev.redismaintenance.server.ClientFilter;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
+import java.util.List;
 
 /** Servers that go away under the caller: each call is performed, counted, and the last never returns. */
 public final class Knife implements Servers {
@@ -31,6 +34,16 @@ public final class Knife implements Servers {
     @Override
     public Usage usage(Endpoint server, Usage asked) throws ServerException {
         return cut("usage " + server, () -> servers.usage(server, asked));
+    }
+
+    @Override
+    public List<ClientConnection> clients(Endpoint server, ClientFilter filter) throws ServerException {
+        return cut("clients " + server, () -> servers.clients(server, filter));
+    }
+
+    @Override
+    public long closeClients(Endpoint server, List<Long> ids) throws ServerException {
+        return cut("closeClients " + server, () -> servers.closeClients(server, ids));
     }
 
     @Override

@@ -71,6 +71,7 @@ class ProfileIT {
                     "default",
                     "-acl|users",
                     "-client|list",
+                    "-client|kill",
                     "-command|list",
                     "-function|list",
                     "-function|load",

@@ -7,9 +7,16 @@ public enum OptionalPermission {
     ACL_USERS("acl|users", "Compares the names of the users before a node takes over.", "ACL", "USERS"),
     CLIENT_LIST(
             "client|list",
-            "Finds out whether clients use a user that another node lacks. Runs only then.",
+            "Finds stale clients, sharded subscribers, what a dry run says about clients, and the users that are in use.",
             "CLIENT",
             "LIST"),
+    CLIENT_KILL(
+            "client|kill",
+            "Closes the connections whose sharded subscriptions a failover or slot move has ended.",
+            "CLIENT",
+            "KILL",
+            "ID",
+            "1"),
     COMMAND_LIST(
             "command|list",
             "Finds the commands of a module that another node lacks. Runs only then.",

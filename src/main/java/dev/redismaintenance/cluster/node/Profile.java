@@ -1,5 +1,6 @@
 package dev.redismaintenance.cluster.node;
 
+import dev.redismaintenance.cluster.client.ClientActivity;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
  *     listed
  * @param denied the optional permissions that the operator lacks on this server
  * @param usage what its clients use; read only if another node lacks one of its users or modules
+ * @param clients the counters of its clients
  */
 public record Profile(
         Optional<Set<String>> users,
@@ -27,10 +29,19 @@ public record Profile(
         boolean hasPrimaryAuth,
         Optional<Map<String, String>> libraries,
         Set<OptionalPermission> denied,
-        Usage usage) {
+        Usage usage,
+        ClientActivity clients) {
     /** A server as it is installed. */
     public static final Profile PLAIN = new Profile(
-            Optional.of(Set.of("default")), Set.of(), 0, 0, false, Optional.of(Map.of()), Set.of(), Usage.NONE);
+            Optional.of(Set.of("default")),
+            Set.of(),
+            0,
+            0,
+            false,
+            Optional.of(Map.of()),
+            Set.of(),
+            Usage.NONE,
+            ClientActivity.NONE);
 
     public static final String CODE_NOT_READ = "";
 
@@ -42,11 +53,17 @@ public record Profile(
     }
 
     public Profile with(Usage read) {
-        return new Profile(users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, read);
+        return new Profile(
+                users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, read, clients);
+    }
+
+    public Profile with(ClientActivity other) {
+        return new Profile(
+                users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, usage, other);
     }
 
     public Profile withLibraries(Optional<Map<String, String>> others) {
-        return new Profile(users, modules, connections, databasesInUse, hasPrimaryAuth, others, denied, usage);
+        return new Profile(users, modules, connections, databasesInUse, hasPrimaryAuth, others, denied, usage, clients);
     }
 
     /** Returns the names of the libraries, as far as they are known. */

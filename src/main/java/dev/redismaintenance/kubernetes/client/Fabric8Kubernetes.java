@@ -3,6 +3,7 @@ package dev.redismaintenance.kubernetes.client;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.client.ClientPod;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -64,6 +65,7 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +158,12 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     public PodHints hints(String namespace, String pod) throws KubernetesException {
         return wholePod(namespace, pod).filter(p -> p.getSpec() != null).map(p -> PodHintsReader.read(p, Instant.now()))
                 .orElse(PodHints.NONE);
+    }
+
+    @Override
+    public Optional<ClientPod> podAt(String namespace, String ip) throws KubernetesException {
+        List<String> served = informers.map(Informers::namespaces).orElse(List.of(namespace));
+        return ClientPodFinder.find(client, served.stream().sorted(Comparator.comparing(other -> !other.equals(namespace))).toList(), ip);
     }
 
     /** Not everybody lets this operator read them. */

@@ -161,6 +161,13 @@ class Fabric8Machines implements Machines {
     }
 
     @Override
+    public void removeAnnotation(NodeMaintenance maintenance, String name) throws KubernetesException {
+        var meta = maintenance.getMetadata();
+        writes.patch(new NodeMaintenance(),
+                ApiCalls.named(meta.getNamespace(), meta.getName()).withAnnotations(Collections.singletonMap(name, null)));
+    }
+
+    @Override
     public void deleteMaintenance(NodeMaintenance maintenance) throws KubernetesException {
         writes.delete(NodeMaintenance.class, maintenance.getMetadata().getNamespace(), maintenance.getMetadata().getName());
     }

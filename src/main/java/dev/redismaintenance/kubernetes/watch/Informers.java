@@ -52,6 +52,7 @@ public final class Informers {
     /** A change removes the version of its scope, and the next reader gets one that was never used before. */
     private final ExpiringMap<Scope, Long> versions = new ExpiringMap<>();
 
+    private final List<String> namespaces;
     private final AtomicLong lastVersion = new AtomicLong();
     private final PodCache pods = new PodCache(this::podChanged);
     private final ReducedCache<Node, Node> nodes =
@@ -89,6 +90,7 @@ public final class Informers {
      * @param automatic  whether automatic maintenance is on, which needs StatefulSets and Kubernetes Nodes
      */
     public Informers(KubernetesClient client, List<String> namespaces, boolean automatic) {
+        this.namespaces = List.copyOf(namespaces);
         ReducedCache<ConfigMap, String> snapshots = new ReducedCache<>(
                 ConfigMap::new,
                 map -> Optional.ofNullable(map.getMetadata().getResourceVersion()),
@@ -224,6 +226,11 @@ public final class Informers {
                         .filter(Objects::nonNull)
                         .map(RetryingInformer::state);
         return covering.anyMatch(state -> state.phase() == InformerState.Phase.WATCHING);
+    }
+
+    /** Returns the namespaces that the operator serves; none stands for all. */
+    public List<String> namespaces() {
+        return namespaces;
     }
 
     public PodCache pods() {

@@ -87,14 +87,20 @@ public final class ReadyMonitor {
     }
 
     /** Monitors a pod in maintenance. Returns the time until its next full observation, or empty if changes cannot be noticed. */
-    public static Optional<Duration> monitorPod(IdleState idle, Reading before, Observation seen, Instant now) {
+    public static Optional<Duration> monitorPod(
+            IdleState idle, Reading before, Observation seen, Optional<Instant> clientCheck, Instant now) {
         Set<Endpoint> servers = relevantNodes(seen.situation())
                 .map(seen.endpoints()::get)
                 .filter(Objects::nonNull)
                 .limit(MOST_SERVERS)
                 .collect(Collectors.toSet());
         boolean allAnswer = seen.situation().view().all().stream().allMatch(Member::reachable);
-        return monitor(idle, before, servers, allAnswer ? FULL_CHECK : FREQUENT_FULL_CHECK, now);
+        Duration usual = allAnswer ? FULL_CHECK : FREQUENT_FULL_CHECK;
+        Duration interval = clientCheck
+                .map(due -> Duration.between(now, due))
+                .filter(left -> left.compareTo(usual) < 0)
+                .orElse(usual);
+        return monitor(idle, before, servers, interval, now);
     }
 
     /** Monitors a Kubernetes Node in the same way. The NodeMaintenances of its pods monitor the servers. */

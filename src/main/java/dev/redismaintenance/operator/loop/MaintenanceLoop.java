@@ -77,7 +77,8 @@ public final class MaintenanceLoop {
         this.leases = new LeaseGuard(kubernetes, listener, pace);
         this.readyMonitor = new ReadyMonitor(kubernetes, servers, questions);
         this.errors = new ErrorReporter(kubernetes);
-        this.pods = new PodLoop(kubernetes, observer, runner, leases, listener, pace, settings);
+        this.pods = new PodLoop(kubernetes, observer, runner, new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
+                new SubscriberCloser(kubernetes, servers), leases, listener, pace, settings);
         this.machines = new MachineLoop(kubernetes,
                 new MachineObserver(kubernetes, observer, new Census(kubernetes, servers, questions), pace.waitsTooLong(),
                         settings.evictions()),

@@ -34,6 +34,8 @@ record PodLoop(
         Kubernetes kubernetes,
         Observer observer,
         StepRunner runner,
+        StaleClientFinder staleClients,
+        SubscriberCloser subscribers,
         LeaseGuard leases,
         LoopListener listener,
         Pace pace,
@@ -56,7 +58,7 @@ record PodLoop(
             PodDecider decider =
                     new PodDecider(r.resource(), seen, situation, managingOperator(r, situation), settings, r.now());
             PodPlan plan = new PodPlan(Optional.of(seen), situation, decider.decide());
-            return carryOut(r, new WriteCheck(kubernetes).ofPod(r, plan));
+            return carryOut(r, new WriteCheck(kubernetes).ofPod(r, staleClients.check(r, plan)));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return carryOut(r, PodPlan.refused(ErrorReporter.forbidden(e)));
@@ -111,6 +113,9 @@ record PodLoop(
         }
         PodReporter reporter = new PodReporter(kubernetes, listener, pace);
         PodPlan plan = decided.with(admission.decision());
+        if (plan.seen().isPresent()) {
+            subscribers.update(r, plan.seen().get(), plan.situation(), plan.decision());
+        }
         Phase phase = plan.track(r.memory().phases(), r.now());
         if (reporter.viewsSettle(r, plan, phase)) {
             return ReconcileResult.after(pace.waiting());
@@ -132,7 +137,8 @@ record PodLoop(
     }
 
     private ReconcileResult later(Reconciliation r, PodPlan plan, Phase phase) {
-        return ReconcileResult.after(pace.next(plan.decision(), phase.waited(r.now()), plan.working()));
+        return ReconcileResult.after(
+                plan.atMost(pace.next(plan.decision(), phase.waited(r.now()), plan.working()), r.now()));
     }
 
     /** Gives the Lease up if nothing is under way, and the resource if the maintenance has ended. */
@@ -160,7 +166,8 @@ record PodLoop(
         }
         return plan.seen()
                 .filter(seen -> decision.reason() == Reason.InMaintenance)
-                .flatMap(seen -> ReadyMonitor.monitorPod(r.memory().idle(), r.reading(), seen, r.now()))
+                .flatMap(seen ->
+                        ReadyMonitor.monitorPod(r.memory().idle(), r.reading(), seen, plan.clientCheck(), r.now()))
                 .map(ReconcileResult::after)
                 .orElseGet(() -> later(r, plan, report.phase()));
     }

@@ -20,13 +20,14 @@ final class StallDetector {
         return standsStill(r, phase, pace) || (reported && !phase.advances(r.now()));
     }
 
-    /** Returns whether the wait is for another maintenance, or for the other pods of the machine. */
+    /** Returns whether the wait is for another maintenance, for the other pods of the machine, or has a limit of its own. */
     static boolean waitsForMaintenanceOnly(Decision decision, Situation situation) {
         boolean foreign = situation.rollouts().stream().anyMatch(rollout -> !rollout.paced())
                 || !situation.takeovers().isEmpty()
                 || situation.slots().failure().isPresent();
         return decision.reason() == Reason.WaitingForRelease
                 || decision.reason() == Reason.WaitingForUpdate
+                || decision.reason() == Reason.WaitingForClients
                 || (decision.reason() == Reason.WaitingForTurn && !foreign);
     }
 }

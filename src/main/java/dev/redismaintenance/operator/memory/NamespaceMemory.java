@@ -31,6 +31,7 @@ public record NamespaceMemory(
         OthersAtWork othersAtWork,
         LeftSlots leftSlots,
         CrashedServers crashedServers,
+        ListedClients listedClients,
         DrainMemory drains,
         Map<String, ResourceMemory> resources) {
 
@@ -50,6 +51,7 @@ public record NamespaceMemory(
                 new OthersAtWork(lease::holds),
                 new LeftSlots(),
                 new CrashedServers(),
+                new ListedClients(),
                 new DrainMemory(),
                 new ConcurrentHashMap<>());
     }

@@ -22,6 +22,7 @@ public record ResourceMemory(
         KeyCounts keyCounts,
         NamespaceDeletion namespaceDeletion,
         IdleState idle,
+        ClientMemory clients,
         ReportedErrors errors) {
 
     ResourceMemory(NodeMaintenance resource) {
@@ -36,6 +37,7 @@ public record ResourceMemory(
                 new KeyCounts(),
                 new NamespaceDeletion(),
                 new IdleState(),
+                new ClientMemory(),
                 new ReportedErrors());
     }
 

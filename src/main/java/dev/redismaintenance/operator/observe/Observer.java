@@ -182,7 +182,8 @@ public final class Observer {
                     Intent.keyLoss(self));
             SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> memory.workers().seen(podName, left, now));
             Situation situation = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
-            return new Observation(UsageSurvey.addTo(situation, servers, endpoints, preflight), endpoints, ofOtherPods(), going(),
+            Situation withClients = new ClientSurvey(servers, memory.listedClients(), self, now).addTo(situation, endpoints);
+            return new Observation(UsageSurvey.addTo(withClients, servers, endpoints, preflight), endpoints, ofOtherPods(), going(),
                     guests(view), requested.look(self, all), survey.copies(),
                     blocked.or(choice::trouble).or(() -> MissedSnapshot.trouble(self, pod, choice)));
         }

@@ -39,6 +39,10 @@ public enum EventReason {
     FewerVoters(ConditionType.ReducedRedundancy, Finding.FewerVoters),
     NotAlike(Type.Warning, ConditionType.NodesDiffer, ConditionStatus.True, Finding.NotAlike),
     RestartedEmpty(Type.Warning, ConditionType.KeysLost, ConditionStatus.True, Finding.RestartedEmpty),
+    OldSlotMap(Type.Warning, ConditionType.StaleClients, ConditionStatus.True, Finding.OldSlotMap),
+    ScriptsCached(ConditionType.ClientsAffected, Finding.ScriptsCached),
+    SubscribersClosed(Type.Normal, "A failover or slot move has ended sharded subscriptions. The operator has closed those connections, so "
+            + "that their clients subscribe again."),
     SlotsMoved(Type.Normal, "Slots have arrived. The message has the slots, both nodes, the keys, the bytes and the rate."),
     BigKeys(Type.Warning, "Big keys will block a server noticeably while they migrate. Reported once, before anything moves."),
     GateOverridden(Type.Warning, "The maintenance continues although this check fails or waits, because spec.overrideGates names it. The "

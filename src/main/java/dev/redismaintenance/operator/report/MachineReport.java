@@ -90,6 +90,7 @@ public final class MachineReport {
         overdue().ifPresent(message -> conditions.add(ConditionType.Overdue, True, Finding.ClosedForLong, message));
         RiskReport.ofMachine(conditions, seen, entering);
         LostKeysReport.ofMachine(conditions, seen.children(), entering);
+        ClientReport.ofMachine(conditions, resource, seen);
         status.setConditions(conditions.list());
         List<NodeStatus> nodes = nodes();
         status.setNodes(nodes);

@@ -64,6 +64,7 @@ public final class StatusReport {
     private final Decision decision;
     private final NodeMaintenanceStatus previous;
     private final Optional<Rehearsal> rehearsal;
+    private final PodDecision considered;
     private final boolean attached;
     private final boolean looked;
     private final Optional<WantedSnapshot> wanted;
@@ -81,6 +82,7 @@ public final class StatusReport {
         this.decision = considered.decision();
         this.previous = Optional.ofNullable(resource.getStatus()).orElseGet(NodeMaintenanceStatus::new);
         this.rehearsal = considered.rehearsal();
+        this.considered = considered;
         this.attached = situation.remembered().reverted().replicaRole();
         this.wanted = wanted;
         this.entering = Intent.wants(resource);
@@ -109,7 +111,8 @@ public final class StatusReport {
         STEPS.forEach(type -> conditions.before(type)
                 .ifPresentOrElse(conditions::keep, () -> conditions.add(type, Unknown, Finding.NotAsked, Finding.NotAsked.sentence())));
         restored();
-        Stream.of(ConditionType.Overdue, ConditionType.ReducedRedundancy, ConditionType.NodesDiffer, ConditionType.KeysLost)
+        Stream.of(ConditionType.Overdue, ConditionType.ReducedRedundancy, ConditionType.NodesDiffer, ConditionType.KeysLost,
+                        ConditionType.StaleClients, ConditionType.ClientsAffected)
                 .forEach(type -> conditions.before(type).ifPresent(conditions::keep));
         status.setConditions(conditions.list());
         status.setGates(gates());
@@ -139,6 +142,7 @@ public final class StatusReport {
             RiskReport.leaving(conditions, s, decision);
         }
         LostKeysReport.ofPod(conditions, s.remembered().lostKeys(), entering && decision.reason() == Reason.TakingSnapshot);
+        ClientReport.ofPod(conditions, s, considered, entering);
         status.setConditions(conditions.list());
         status.setGates(gates());
         Optional.ofNullable(resource.getSpec().getPodName()).filter(name -> !name.isEmpty()).ifPresentOrElse(name -> {

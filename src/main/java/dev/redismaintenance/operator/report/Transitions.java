@@ -15,7 +15,7 @@ import java.util.Set;
 final class Transitions {
     /** Told also where there was no such condition before: there is one only when there is something to say, or it is the record of who did it. */
     private static final Set<EventReason> ALSO_FIRST = Set.of(EventReason.ClosedForLong, EventReason.Uncordoned, EventReason.LeftInPlace,
-            EventReason.FewerVoters, EventReason.NotAlike, EventReason.RestartedEmpty);
+            EventReason.FewerVoters, EventReason.NotAlike, EventReason.RestartedEmpty, EventReason.OldSlotMap, EventReason.ScriptsCached);
 
     private Transitions() {
     }

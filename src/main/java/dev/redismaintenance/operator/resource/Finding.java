@@ -48,7 +48,8 @@ public enum Finding {
     NodeUnknown("No server that the operator can read lists the node."),
     // ReplicasEvicted
     HoldsNoReplica("The node is no replica: it holds no copy of a shard."),
-    NoSpare("No spare node is available, so the replica stays here. Every shard has an in-sync copy elsewhere."),
+    NoSpare("No spare node is available, so the replica stays here. Every shard has an in-sync copy elsewhere. While the only "
+            + "replica of a shard is away, WAIT returns 0."),
     AttachedByOthers("Someone else has made the node a replica again, twice. It stays one."),
     NotRequested("evictHaReplica is false: the replica stays."),
     BeingMoved("A spare node is taking over the replica role."),
@@ -95,7 +96,27 @@ public enum Finding {
     RestartedEmpty(
             "A primary restarted before a replica was promoted, and came back without most of its keys. Its replicas copy that state.",
             "Restore the shard from a backup, unless it is a cache. Find out why the server ended: kubectl describe pod. To prevent "
-                    + "it, enable persistence, or delay the start of a server by more than twice cluster-node-timeout.");
+                    + "it, enable persistence, or delay the start of a server by more than twice cluster-node-timeout."),
+    // StaleClients
+    OldSlotMap(
+            "Clients follow each redirection but keep their old slot map. They can stop working when the pod stops.",
+            "Change the setting that the message names, or restart those clients before the pod stops."),
+    // ClientsAffected, worst first
+    ScriptsCached(
+            "The shard has cached scripts. A node that takes over may lack them, and the servers offer no way to copy them.",
+            "Use the script helper of your client library, which loads a script again after NOSCRIPT, or use functions."),
+    KeepsSlotMap(
+            "A connected library keeps its old slot map unless it is configured to refresh it.",
+            "Check that the application has topology refresh enabled."),
+    NoReplicaToWaitFor(
+            "The only replica of a shard will be away, so WAIT returns 0 and locks that rely on it fail.",
+            "If your applications use WAIT, add a replica or an empty node on another machine first."),
+    Subscribers("Subscribers will miss messages until they have subscribed again."),
+    ReplicaReads("Clients read from replicas. Their reads can stall or fail when the pod stops."),
+    BlockedClients("Clients wait in blocking commands. They are redirected or get the error UNBLOCKED when the slots move."),
+    ClientsNotChecked(
+            "The operator cannot list or close the connections of a server. The maintenance goes on without that.",
+            "Grant the permission that the message names, or check the clients yourself.");
 
     private final String sentence;
     private final Optional<String> fix;

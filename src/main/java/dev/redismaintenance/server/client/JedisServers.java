@@ -3,10 +3,12 @@ package dev.redismaintenance.server.client;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.client.ClientConnection;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Usage;
 import dev.redismaintenance.cluster.slots.SlotJob;
+import dev.redismaintenance.server.ClientFilter;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -146,6 +148,20 @@ public final class JedisServers implements Servers {
     public Usage usage(Endpoint server, Usage asked) throws ServerException {
         try (Line line = exchange.open(server)) {
             return UsageReader.read(line, asked);
+        }
+    }
+
+    @Override
+    public List<ClientConnection> clients(Endpoint server, ClientFilter filter) throws ServerException {
+        try (Line line = exchange.open(server)) {
+            return ClientCommands.list(line, filter);
+        }
+    }
+
+    @Override
+    public long closeClients(Endpoint server, List<Long> ids) throws ServerException {
+        try (Line line = exchange.open(server)) {
+            return ClientCommands.close(line, ids);
         }
     }
 

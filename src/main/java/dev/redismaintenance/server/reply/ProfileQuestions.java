@@ -1,5 +1,6 @@
 package dev.redismaintenance.server.reply;
 
+import dev.redismaintenance.cluster.client.ClientActivity;
 import dev.redismaintenance.cluster.node.OptionalPermission;
 import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.node.Usage;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +30,7 @@ public final class ProfileQuestions {
     /** Matches the line of a primary without slots in {@code CLUSTER NODES}. */
     private static final Pattern EMPTY_PRIMARY = Pattern.compile("(?m)[ ,]master[ ,].* connected$");
 
+    private static final Pattern COUNT = Pattern.compile("count=(\\d{1,18})");
     private static final Pattern SOME_LIBRARIES = Pattern.compile("number_of_libraries:[1-9]");
 
     private final String infoText;
@@ -97,7 +100,28 @@ public final class ProfileQuestions {
                 + info.number("cluster_connections").orElse(0L);
         int databases =
                 info.databases().stream().mapToInt(number -> number + 1).max().orElse(0);
-        return new Profile(users, modules(), connections, databases, hasPrimaryAuth, digests, denied, Usage.NONE);
+        return new Profile(
+                users, modules(), connections, databases, hasPrimaryAuth, digests, denied, Usage.NONE, clients(info));
+    }
+
+    private static ClientActivity clients(InfoText info) {
+        // Redis stops counting by kind once scripts have made up too many kinds of errors (afterErrorReply)
+        long redirections = info.field("errorstat_ERRORSTATS_DISABLED").isPresent()
+                ? info.number("total_error_replies").orElse(0L)
+                : errors(info, "MOVED") + errors(info, "CLUSTERDOWN");
+        return new ClientActivity(
+                info.number("connected_clients").orElse(0L),
+                info.number("pubsubshard_channels").orElse(0L),
+                info.number("number_of_cached_scripts").orElse(0L),
+                redirections);
+    }
+
+    private static long errors(InfoText info, String code) {
+        return info.field("errorstat_" + code)
+                .map(COUNT::matcher)
+                .filter(Matcher::lookingAt)
+                .map(count -> Long.parseLong(count.group(1)))
+                .orElse(0L);
     }
 
     /** All modules share one field name, so {@link InfoText} has only the last of them. */

@@ -23,7 +23,8 @@ public final class ReportQuestions {
     public static final List<Command> COMMANDS = Stream.of(
             List.of(Command.of("CLUSTER", "NODES"),
                     Command.of("CLUSTER", "INFO"),
-                    Command.of("INFO", "server", "clients", "memory", "persistence", "stats", "replication", "keyspace", "modules")),
+                    Command.of("INFO", "server", "clients", "memory", "persistence", "stats", "replication", "keyspace", "modules",
+                            "errorstats")),
             OF_SETTINGS,
             List.of(WayAnswers.OF_VALKEY, WayAnswers.OF_REDIS)).flatMap(List::stream).toList();
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.cluster.client.ClientActivity;
 import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.node.Usage;
@@ -87,7 +88,8 @@ class MismatchesTest {
     @Test
     void keys_in_a_database_that_the_taker_lacks_are_an_obstacle() {
         set(Setting.CLUSTER_DATABASES, "16", "4");
-        Profile five = new Profile(Optional.empty(), Set.of(), 0, 5, false, Optional.empty(), Set.of(), Usage.NONE);
+        Profile five = new Profile(
+                Optional.empty(), Set.of(), 0, 5, false, Optional.empty(), Set.of(), Usage.NONE, ClientActivity.NONE);
         String why = Mismatches.obstacle(primaryWith(five), member("cache-3")).orElseThrow();
         assertTrue(why.contains("cache-0 has keys in database 4"), why);
     }

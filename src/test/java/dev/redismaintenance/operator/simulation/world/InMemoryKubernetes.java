@@ -398,6 +398,12 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
+    public synchronized void removeAnnotation(NodeMaintenance maintenance, String name) {
+        annotateMaintenance(maintenance, name, "");
+        resources.get(maintenance.getMetadata().getName()).getMetadata().getAnnotations().remove(name);
+    }
+
+    @Override
     public synchronized void annotateMaintenance(NodeMaintenance maintenance, String name, String value) {
         writes++;
         copies.remove(maintenance.getMetadata().getName());

@@ -1,0 +1,39 @@
+package dev.redismaintenance.cluster.client;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What a connection does that makes its application notice a maintenance. */
+public enum ClientTrait {
+    READS_FROM_REPLICAS,
+    BLOCKS,
+    SUBSCRIBES,
+    SUBSCRIBES_TO_SHARD,
+    /** Lettuce 6 does not refresh its slot map unless it is told to (measured, 6.6.0). */
+    LETTUCE_6;
+
+    /** A worker that repeats one of these is not blocked at every moment. */
+    private static final Set<String> BLOCKING =
+            Set.of("blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop");
+
+    /** Returns the traits that at least one of the connections has. */
+    public static Set<ClientTrait> of(List<ClientConnection> connections) {
+        return Stream.of(values())
+                .filter(trait -> connections.stream().anyMatch(trait::describes))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private boolean describes(ClientConnection connection) {
+        return switch (this) {
+            case READS_FROM_REPLICAS -> connection.readsFromReplicas();
+            case BLOCKS ->
+                BLOCKING.contains(connection.command())
+                        || (connection.isBlocked() && connection.command().startsWith("xread"));
+            case SUBSCRIBES -> connection.channels() > 0;
+            case SUBSCRIBES_TO_SHARD -> connection.shardChannels() > 0;
+            case LETTUCE_6 -> connection.isLettuce() && connection.version().startsWith("6.");
+        };
+    }
+}

@@ -1,0 +1,57 @@
+package dev.redismaintenance.kubernetes.client;
+
+import dev.redismaintenance.cluster.client.ClientPod;
+import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.pod.PodReader;
+import io.fabric8.kubernetes.api.model.ListOptions;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds the pod that has an IP address. The informers keep only the pods of servers, so it asks the API server. */
+final class ClientPodFinder {
+    private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
+
+    private ClientPodFinder() {}
+
+    /** @param namespaces are searched in this order; none stands for all */
+    static Optional<ClientPod> find(KubernetesClient client, List<String> namespaces, String ip)
+            throws KubernetesException {
+        // resourceVersion 0 has the API server answer from its cache, instead of reading every pod from etcd
+        ListOptions options = new ListOptionsBuilder().withResourceVersion("0").build();
+        var pods = client.pods();
+        for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {
+            var scope = namespace.isEmpty() ? pods.inAnyNamespace() : pods.inNamespace(namespace);
+            Optional<ClientPod> found =
+                    ApiCalls.call(
+                                    "list",
+                                    "pods",
+                                    () -> scope.withField("status.podIP", ip).list(options))
+                            .getItems()
+                            .stream()
+                            .filter(ClientPodFinder::ownsAddress)
+                            .findFirst()
+                            .map(ClientPodFinder::describe);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean ownsAddress(Pod pod) {
+        return !Boolean.TRUE.equals(pod.getSpec().getHostNetwork())
+                && !ENDED.contains(String.valueOf(pod.getStatus().getPhase()));
+    }
+
+    private static ClientPod describe(Pod pod) {
+        return new ClientPod(
+                pod.getMetadata().getNamespace(),
+                pod.getMetadata().getName(),
+                PodReader.controller(pod).map(Object::toString));
+    }
+}

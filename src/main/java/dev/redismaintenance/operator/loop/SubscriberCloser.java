@@ -1,0 +1,125 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.text.Plural;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.observe.Observation;
+import dev.redismaintenance.operator.report.EventReason;
+import dev.redismaintenance.operator.resource.SubscriberNotes;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.client.ShardChanges;
+import dev.redismaintenance.plan.client.ShardSubscribers;
+import dev.redismaintenance.server.ClientFilter;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.Servers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes the connections whose shard channels a failover or a slot move has ended, so that their clients subscribe again. It notes the
+ * subscribers before the step, and compares when the server sees its new shard. A server or API server that refuses this delays nothing.
+ */
+record SubscriberCloser(Kubernetes kubernetes, Servers servers) {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriberCloser.class);
+    /** While slots move, the source lists its subscribers at this interval, and a millisecond later for each of them. */
+    private static final Duration WHILE_MOVING = Duration.ofSeconds(1);
+
+    /** Runs before the decided step. */
+    void update(Reconciliation r, Observation seen, Situation s, Decision decision) throws KubernetesException {
+        if (s.slots().moving() && !r.memory().clients().maySubscribersBeListed(r.now())) {
+            return;
+        }
+        Map<NodeId, ShardSubscribers> noted = new HashMap<>();
+        SubscriberNotes.parse(SubscriberNotes.text(r.resource())).forEach(server -> noted.put(server.node(), server));
+        Set<NodeId> due = new TreeSet<>(ShardChanges.affected(s, decision));
+        noted.values().stream()
+                .filter(server ->
+                        report(s, server.node()).filter(server::shardChanged).isPresent())
+                .forEach(server -> due.add(server.node()));
+        boolean over = ShardChanges.areOver(s, decision);
+        boolean hasWork = !due.isEmpty() || (over && !noted.isEmpty());
+        if (!hasWork || r.lease().take(r.name()).isPresent()) {
+            return;
+        }
+        List<String> closed = new ArrayList<>();
+        for (NodeId node : due) {
+            try {
+                long count = renew(
+                        noted, report(s, node).orElseThrow(), seen.endpoints().get(node));
+                if (count > 0) {
+                    closed.add(
+                            Plural.of(count, "connection") + " to " + s.view().nameOf(node));
+                }
+            } catch (ServerException e) {
+                LOG.warn(
+                        "the sharded subscribers of {} could not be checked: {}",
+                        s.view().nameOf(node),
+                        e.getMessage());
+            }
+        }
+        long subscribers = noted.values().stream()
+                .mapToLong(server -> server.channels().size())
+                .sum();
+        r.memory().clients().listSubscribersAgainAt(r.now().plus(WHILE_MOVING).plusMillis(subscribers));
+        publish(r, SubscriberNotes.write(over ? List.of() : noted.values()), closed);
+    }
+
+    private static Optional<NodeReport> report(Situation s, NodeId node) {
+        return s.view().member(node).flatMap(Member::report);
+    }
+
+    /** Closes what has ended since the server's note, replaces that note, and returns the number of closed connections. */
+    private long renew(Map<NodeId, ShardSubscribers> noted, NodeReport report, Endpoint server) throws ServerException {
+        ShardSubscribers present = ShardSubscribers.of(report, servers.clients(server, new ClientFilter.Subscribers()));
+        ShardSubscribers earlier = noted.getOrDefault(report.id(), present);
+        List<Long> reduced = earlier.reducedIn(present);
+        List<Long> ended =
+                reduced.isEmpty() ? reduced : earlier.ended(servers.clients(server, new ClientFilter.ById(reduced)));
+        // the shard may have changed since the observation, and the server may have restarted
+        long closed = !ended.isEmpty() && earlier.shardChanged(servers.report(server))
+                ? servers.closeClients(server, ended)
+                : 0;
+        noted.put(report.id(), present);
+        return closed;
+    }
+
+    private void publish(Reconciliation r, String notes, List<String> closed) throws KubernetesException {
+        String fitting = SubscriberNotes.limited(notes);
+        if (fitting.length() < notes.length()) {
+            LOG.warn("there are too many sharded subscribers for one annotation; some will not be closed");
+        }
+        try {
+            if (fitting.isEmpty() && !SubscriberNotes.text(r.resource()).isEmpty()) {
+                kubernetes.removeAnnotation(r.resource(), SubscriberNotes.ANNOTATION);
+            } else if (!fitting.equals(SubscriberNotes.text(r.resource()))) {
+                kubernetes.annotateMaintenance(r.resource(), SubscriberNotes.ANNOTATION, fitting);
+            }
+            if (!closed.isEmpty()) {
+                String message = "closed " + String.join(", ", closed)
+                        + ", because the server had ended their sharded subscriptions";
+                LOG.info("{}", message);
+                kubernetes.event(
+                        r.resource(),
+                        EventReason.SubscribersClosed.event(message, r.now().toString()));
+            }
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            LOG.warn(
+                    "sharded subscribers could not be noted or reported, and may stay without messages: {}",
+                    e.getMessage());
+        }
+    }
+}

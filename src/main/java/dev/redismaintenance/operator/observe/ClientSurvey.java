@@ -1,0 +1,57 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.client.ClientActivity;
+import dev.redismaintenance.cluster.client.ClientTrait;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.operator.memory.ListedClients;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.client.ClientAccess;
+import dev.redismaintenance.plan.client.ClientEffects;
+import dev.redismaintenance.server.ClientFilter;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.Servers;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Adds to the situation of a dry run what the connections of the affected servers do. */
+record ClientSurvey(Servers servers, ListedClients listed, NodeMaintenance resource, Instant now) {
+    Situation addTo(Situation s, Map<NodeId, Endpoint> endpoints) {
+        if (!Intent.dryRun(resource)) {
+            return s;
+        }
+        ClusterView view = s.view();
+        for (Member node : ClientEffects.nodes(s)) {
+            ClientActivity activity = ClientAccess.activity(node);
+            if (activity.hasOtherConnections() && ClientAccess.cannotList(node).isEmpty()) {
+                ListedClients.Listing listing = listed.of(key(node), now, () -> list(endpoints.get(node.id())));
+                ClientActivity found = activity.listed(listing.traits(), listing.failure());
+                view = view.withReport(
+                        node.id(), report -> report.with(report.profile().with(found)));
+            }
+        }
+        return s.with(view);
+    }
+
+    private ListedClients.Key key(Member node) {
+        return new ListedClients.Key(
+                resource.getMetadata().getUid(),
+                resource.getMetadata().getGeneration(),
+                node.report().orElseThrow().runId());
+    }
+
+    private ListedClients.Listing list(Endpoint server) {
+        try {
+            return new ListedClients.Listing(
+                    ClientTrait.of(servers.clients(server, new ClientFilter.All())), Optional.empty(), now);
+        } catch (ServerException e) {
+            return new ListedClients.Listing(Set.of(), Optional.of(e.getMessage()), now);
+        }
+    }
+}

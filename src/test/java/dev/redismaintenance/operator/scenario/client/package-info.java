@@ -1,0 +1,2 @@
+/** What the applications' connections notice of a maintenance, on real servers. */
+package dev.redismaintenance.operator.scenario.client;
