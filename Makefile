@@ -71,6 +71,13 @@ dashboard: servers kube-binaries promtool ## the dashboard's panels as docs/dash
 e2e: ## the operator in a real Kubernetes cluster that it starts (root, Linux), or that of KUBECONFIG=FILE: Nodes drained for real under traffic; docs/development.md
 	@MVN="$(MVN)" hack/e2e.sh
 
+clients: ## real client libraries through maintenances on a real Kubernetes cluster (root, Go, Node.js, Python), into docs/clients.md
+	@MVN="$(MVN)" hack/clients.sh
+
+bench-clients: servers ## how long the checks of clients hold up a server with 10,000 connections, into docs/clients.md
+	@$(MVN) -q test-compile dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=test
+	@exec java -cp target/test-classes:target/classes:$$(cat target/bench.classpath) dev.redismaintenance.tools.bench.ClientListBench
+
 image: ## the container image as target/image.tar, without a daemon or a registry; IMAGE_NAME, IMAGE_TAR, IMAGE_BASE, IMAGE_JDK
 	@MVN="$(MVN)" hack/image.sh
 
@@ -92,4 +99,4 @@ clean: ## removes what was built, not the caches
 	$(MVN) clean
 
 .PHONY: help servers kube-binaries promtool rest-tools test-tools test test-fast test-all format lint gitops demo bench bench-operator
-.PHONY: failure-matrix dashboard e2e image image-check image-index clean
+.PHONY: failure-matrix dashboard e2e clients bench-clients image image-check image-index clean

@@ -29,6 +29,7 @@ public final class E2e {
         List<SickResult> sick;
         List<DisruptionResult> disruptions;
         List<Comparison> comparisons;
+        List<ClientResult> clients;
         try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
             if (options.stories().stream().anyMatch(story -> story != ScenarioKind.WEBHOOK && story != ScenarioKind.COMPARISON)) {
@@ -38,11 +39,12 @@ public final class E2e {
             sick = e2e.sick(client, options);
             disruptions = e2e.disruptions(client, options);
             comparisons = e2e.comparisons(client, options);
+            clients = e2e.clients(client, options);
             failures = e2e.failures;
             installation.show();
         }
         String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions)
-                + comparisons.stream().map(Comparison::text).collect(Collectors.joining());
+                + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients);
         Files.writeString(Options.TABLE, text);
         System.out.println("\n" + text);
         failures.forEach(failure -> System.out.println("failed: " + failure));
@@ -52,6 +54,7 @@ public final class E2e {
         }
         if (options.write()) {
             Pages.write(results.where(), comparisons);
+            Pages.writeClients(results.where(), clients);
         }
         System.exit(good ? 0 : 1);
     }
@@ -84,6 +87,13 @@ public final class E2e {
         comparisons.forEach(comparison -> comparison.bars().stream().filter(bar -> !bar.held())
                 .forEach(bar -> failures.add(comparison.disruption().text() + ": " + bar.text())));
         return comparisons;
+    }
+
+    private List<ClientResult> clients(KubernetesClient client, Options options) {
+        List<ClientResult> results = options.clientCases().stream().filter(one -> options.stories().contains(ScenarioKind.CLIENTS))
+                .flatMap(one -> tried(one, () -> new ClientScenario(client, one).run()).stream()).toList();
+        results.forEach(result -> failures.addAll(result.violations()));
+        return results;
     }
 
     /** The scenario explains its failures itself, because it has to do so before it deletes its cluster. */

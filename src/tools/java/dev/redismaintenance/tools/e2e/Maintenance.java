@@ -104,7 +104,7 @@ record Maintenance(KubernetesClient client, String name, String node) {
     }
 
     /** Returns the condition if its status is True. */
-    private Optional<Condition> trueCondition(ConditionType type) {
+    Optional<Condition> trueCondition(ConditionType type) {
         return resource()
                 .map(NodeMaintenance::getStatus)
                 .flatMap(status -> status.getConditions().stream()

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param layouts      {@code E2E_LAYOUTS}, of the story that services all machines
  * @param cases        {@code E2E_CASES}, of the stories with the webhook
  * @param protections  {@code E2E_PROTECTIONS}, of the comparison
+ * @param clientCases  {@code E2E_CLIENT_CASES}, of the story with client libraries
  * @param storageClass {@code E2E_STORAGE_CLASS}; empty for the cluster's default
  * @param operations   {@code E2E_OPS}, of the client in a second, half of them writes
  * @param megabytes    {@code E2E_MB}, of data
@@ -31,7 +32,7 @@ import java.util.Optional;
  *                     it
  */
 record Options(String operator, String java, List<ScenarioKind> stories, List<String> images, List<Shape> shapes, List<Route> routes,
-        List<Way> ways, List<PodLayout> layouts, List<DisruptionCase> cases, List<Protection> protections,
+        List<Way> ways, List<PodLayout> layouts, List<DisruptionCase> cases, List<Protection> protections, List<ClientCase> clientCases,
         Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep, boolean write,
         Optional<String> power, boolean disposable) {
     static final Path TABLE = Path.of("target", "e2e.md");
@@ -44,6 +45,7 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
                 constants(PodLayout.class, "E2E_LAYOUTS", PodLayout.values()),
                 constants(DisruptionCase.class, "E2E_CASES", DisruptionCase.values()),
                 constants(Protection.class, "E2E_PROTECTIONS", Comparison.PROTECTIONS.toArray(Protection[]::new)),
+                constants(ClientCase.class, "E2E_CLIENT_CASES", ClientCase.values()),
                 maybe("E2E_STORAGE_CLASS"),
                 Integer.parseInt(text("E2E_OPS", "500")),
                 Integer.parseInt(text("E2E_MB", "50")), Integer.parseInt(text("E2E_UNRELATED_PODS", "0")),

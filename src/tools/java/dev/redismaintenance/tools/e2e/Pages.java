@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
  * Puts the results where they are read: between the marks of {@code docs/benchmarks/drain.md}. {@code HeadlineFiguresTest} then fails until
  * the README says the same.
  */
-final class Pages {
+public final class Pages {
+    public static final Path CLIENTS = Path.of("docs", "clients.md");
     private static final Path PAGE = Path.of("docs", "benchmarks", "drain.md");
     private static final String BEGIN = "<!-- e2e: written by make e2e with E2E_WRITE=true -->\n";
     private static final String ROLLING = "<!-- e2e rolling: written by make e2e with E2E_WRITE=true -->\n";
@@ -50,6 +51,13 @@ final class Pages {
         }
     }
 
+    /** Only a run of all cases is written. A failed write is written too. */
+    static void writeClients(String where, List<ClientResult> results) throws IOException {
+        if (results.size() == ClientCase.values().length) {
+            put(CLIENTS, "<!-- clients: written by make clients -->\n", where + ClientResult.tables(results));
+        }
+    }
+
     /** On what it was measured, and of what code. */
     static String where(KubernetesClient client) {
         return "%s, commit %s; %s.\n".formatted(LocalDate.now(ZoneOffset.UTC), Machine.commit(),
@@ -62,7 +70,7 @@ final class Pages {
                 node.getStatus().getNodeInfo().getOsImage(), node.getStatus().getCapacity().get("cpu"), node.getStatus().getCapacity().get("memory"));
     }
 
-    private static void put(Path file, String mark, String text) throws IOException {
+    public static void put(Path file, String mark, String text) throws IOException {
         String page = Files.readString(file);
         int begin = page.indexOf(mark) + mark.length();
         int end = page.indexOf(END, begin);

@@ -11,5 +11,7 @@ enum ScenarioKind {
     /** Runs each {@link DisruptionCase} with the webhook. */
     WEBHOOK,
     /** Runs the cases of the benchmark with each protection of a {@link Comparison}. */
-    COMPARISON
+    COMPARISON,
+    /** Runs real client libraries in each {@link ClientCase}; {@code make clients} installs them first. */
+    CLIENTS
 }

@@ -1,0 +1,70 @@
+package dev.redismaintenance.tools.e2e;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The result of one {@link ClientCase}.
+ *
+ * @param staleClients the message of that condition when the maintenance became Ready
+ */
+record ClientResult(ClientCase tried, List<Program> programs, Optional<String> staleClients) {
+    /** @param lost the number of acknowledged writes that the list lacks */
+    record Program(String library, boolean recommended, Map<String, WorkloadResult> workloads, long lost) {}
+
+    List<String> violations() {
+        return programs.stream()
+                .filter(program -> tried.fields().isPresent() && isViolation(program))
+                .map(program -> tried.text() + ": " + program)
+                .toList();
+    }
+
+    private static boolean isViolation(Program program) {
+        WorkloadResult writes = program.workloads().get("write");
+        return program.lost() > 0 || (program.recommended() && (writes.errors() > 0 || !writes.recovered()));
+    }
+
+    /** Returns one table for each workload, with a column for each case. */
+    static String tables(List<ClientResult> results) {
+        return results.isEmpty()
+                ? ""
+                : table(results, "write", "writes") + table(results, "message", "sharded subscription")
+                        + table(results, "script", "scripts") + "\nAcknowledged writes that were lost: "
+                        + results.stream()
+                                .map(r -> r.programs().stream()
+                                                .mapToLong(Program::lost)
+                                                .sum() + " in `" + r.tried().text() + "`")
+                                .collect(Collectors.joining(", "))
+                        + ".\n"
+                        + results.stream()
+                                .flatMap(r -> r.staleClients().stream()
+                                        .map(message -> "\n`StaleClients` at `Ready` in `"
+                                                + r.tried().text() + "`:\n\n> " + message + "\n"))
+                                .collect(Collectors.joining());
+    }
+
+    /** The programs stand in pairs: the defaults, then the recommended settings. */
+    private static String table(List<ClientResult> results, String workload, String title) {
+        StringBuilder text = new StringBuilder("\n| " + title + " | settings |");
+        results.forEach(
+                result -> text.append(" `").append(result.tried().text()).append("` |"));
+        text.append("\n|").append(" --- |".repeat(results.size() + 2)).append('\n');
+        for (int row = 0; row < results.get(0).programs().size(); row++) {
+            Program program = results.get(0).programs().get(row);
+            text.append(program.recommended() ? "| | recommended |" : "| " + program.library() + " | defaults |");
+            for (ClientResult result : results) {
+                text.append(' ')
+                        .append(result.programs()
+                                .get(row)
+                                .workloads()
+                                .get(workload)
+                                .text())
+                        .append(" |");
+            }
+            text.append('\n');
+        }
+        return text.toString();
+    }
+}
