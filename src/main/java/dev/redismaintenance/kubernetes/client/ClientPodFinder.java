@@ -11,16 +11,22 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Finds the pod that has an IP address. The informers keep only the pods of servers, so it asks the API server. */
 final class ClientPodFinder {
     private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
+    /** The address comes from a server, and goes into a field selector. */
+    private static final Pattern IP = Pattern.compile("[0-9a-fA-F:.]+");
 
     private ClientPodFinder() {}
 
     /** @param namespaces are searched in this order; none stands for all */
     static Optional<ClientPod> find(KubernetesClient client, List<String> namespaces, String ip)
             throws KubernetesException {
+        if (!IP.matcher(ip).matches()) {
+            return Optional.empty();
+        }
         // resourceVersion 0 has the API server answer from its cache, instead of reading every pod from etcd
         ListOptions options = new ListOptionsBuilder().withResourceVersion("0").build();
         var pods = client.pods();

@@ -53,7 +53,7 @@ public final class StaleClientText {
                 .map(client -> describe(client, podAt.apply(client.host())))
                 .collect(Collectors.joining("; "));
         return Plural.of(clients.size(), "client") + " kept sending commands to pod " + pod
-                + " after it gave up its slots, and can fail when that pod stops. " + advice + ". Clients of " + pod
+                + ", which owns no slots, and can fail when that pod stops. " + advice + ". Clients of " + pod
                 + ": " + names
                 + (clients.size() > MOST_NAMED ? "; and " + (clients.size() - MOST_NAMED) + " more" : "");
     }

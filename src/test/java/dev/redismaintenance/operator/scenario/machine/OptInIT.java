@@ -10,23 +10,16 @@ import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.operator.support.Ground;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Reads the annotation {@code automatic} from a real API server, with the chart's permissions. The pods run no server. */
 class OptInIT {
-    private static Ground ground;
-    private static Kubernetes kubernetes;
+    private final Ground ground = new Ground();
+    private final Kubernetes kubernetes = new Fabric8Kubernetes(ground.account());
 
-    @BeforeAll
-    static void begin() {
-        ground = new Ground();
-        kubernetes = new Fabric8Kubernetes(ground.account());
-    }
-
-    @AfterAll
-    static void end() {
+    @AfterEach
+    void end() {
         ground.client.pods().inNamespace(ground.namespace).withGracePeriod(0).delete();
         ground.close();
     }
@@ -47,7 +40,7 @@ class OptInIT {
         }
     }
 
-    private static PodFacts podOfSet(String set, boolean onPod, boolean onSet) throws KubernetesException {
+    private PodFacts podOfSet(String set, boolean onPod, boolean onSet) throws KubernetesException {
         String uid = ground.client
                 .resource("""
                 apiVersion: apps/v1
