@@ -46,5 +46,9 @@ public class LettuceClient {
             }
         });
         subscription.sync().ssubscribe(Workload.CHANNEL);
+        if (Workload.RECOMMENDED) {
+            // Lettuce reconnects to the old address. A repeated SSUBSCRIBE goes to the slot's owner, and changes nothing otherwise.
+            Workload.repeat("subscribe", n -> subscription.async().ssubscribe(Workload.CHANNEL));
+        }
     }
 }

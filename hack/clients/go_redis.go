@@ -56,7 +56,25 @@ func main() {
 	}
 	go repeat("script", func(int) error { return run(ctx, client, []string{key}).Err() })
 
-	for message := range connect(recommended).SSubscribe(ctx, os.Getenv("CHANNEL")).Channel() {
+	subscriber := connect(recommended)
+	if recommended {
+		repeat("subscribe", func(int) error { return receive(ctx, subscriber) })
+	}
+	for message := range subscriber.SSubscribe(ctx, os.Getenv("CHANNEL")).Channel() {
+		report("message", "ok", message.Payload)
+	}
+}
+
+// receive returns at the first error. Channel() hides a MOVED reply to SSUBSCRIBE, and then waits for ever.
+func receive(ctx context.Context, client *redis.ClusterClient) error {
+	client.ReloadState(ctx)
+	subscription := client.SSubscribe(ctx, os.Getenv("CHANNEL"))
+	defer subscription.Close()
+	for {
+		message, err := subscription.ReceiveMessage(ctx)
+		if err != nil {
+			return err
+		}
 		report("message", "ok", message.Payload)
 	}
 }

@@ -59,8 +59,7 @@ final class ClientScenario {
             String channel = channelOf(pod);
             try (ClusterClient servers = connect(seeds);
                     ClusterClient publishing = connect(seeds)) {
-                publisher.scheduleWithFixedDelay(
-                        () -> publishing.call(Protocol.Command.SPUBLISH, channel, "1"), 0, 100, TimeUnit.MILLISECONDS);
+                publisher.scheduleWithFixedDelay(() -> publish(publishing, channel), 0, 100, TimeUnit.MILLISECONDS);
                 start(Map.of("SEEDS", String.join(",", seeds), "CHANNEL", channel), channel);
                 return measure(pod, servers);
             }
@@ -70,6 +69,13 @@ final class ClientScenario {
             publisher.shutdownNow();
             programs.forEach(program -> program.process().destroyForcibly());
             cluster.delete();
+        }
+    }
+
+    private static void publish(ClusterClient servers, String channel) {
+        // a replica accepts SPUBLISH too, so no redirection tells of the new primary before the old pod is gone
+        if (servers.call(Protocol.Command.SPUBLISH, channel, "1").isEmpty()) {
+            servers.refresh();
         }
     }
 
