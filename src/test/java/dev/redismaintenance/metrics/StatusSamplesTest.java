@@ -47,7 +47,7 @@ class StatusSamplesTest {
         status.setSince("2026-11-24T08:00:00Z");
         status.setProgressPercent(100);
         assertEquals(new TreeMap<>(Map.of("CLOSED[]", 1.0, "SINCE[]", 1795507200.0, "OVERDUE[]", 1.0, "READY[]", 1.0, "STALLED[]", 0.0, "PROGRESS[]", 100.0,
-                "PHASE[pod/cache-2, InMaintenance]", 1.0)), numbers(status));
+                "PHASE[pod/cache-2, InMaintenance]", 1.0, "STALE_CLIENTS[]", 0.0)), numbers(status));
     }
 
     @Test
@@ -57,12 +57,21 @@ class StatusSamplesTest {
         status.setGates(List.of(new GateStatus("QuorumSafe", GateAnswer.Refused, "m"), new GateStatus("RedundancyKept", GateAnswer.Refused, "m"),
                 new GateStatus("NoOtherOperation", GateAnswer.Waiting, "m"), new GateStatus("ClusterHealthy", GateAnswer.Passed, "m")));
         assertEquals(new TreeMap<>(Map.of("CLOSED[]", 0.0, "OVERDUE[]", 0.0, "READY[]", 0.0, "STALLED[]", 1.0, "PHASE[pod/cache-2, GateRefused]", 1.0,
-                "GATE_REFUSING[QuorumSafe]", 1.0, "GATE_REFUSING[RedundancyKept]", 1.0)), numbers(status));
+                "GATE_REFUSING[QuorumSafe]", 1.0, "GATE_REFUSING[RedundancyKept]", 1.0, "STALE_CLIENTS[]", 0.0)), numbers(status));
     }
 
     @Test
     void a_status_that_says_nothing_yet_has_neither_phase_nor_time_nor_progress() {
-        assertEquals(new TreeMap<>(Map.of("CLOSED[]", 0.0, "OVERDUE[]", 0.0, "READY[]", 0.0, "STALLED[]", 0.0)), numbers(new NodeMaintenanceStatus()));
+        assertEquals(new TreeMap<>(Map.of("CLOSED[]", 0.0, "OVERDUE[]", 0.0, "READY[]", 0.0, "STALLED[]", 0.0, "STALE_CLIENTS[]", 0.0)),
+                numbers(new NodeMaintenanceStatus()));
+    }
+
+    @Test
+    void stale_clients_count_only_when_they_were_found() {
+        Condition found = condition(ConditionType.StaleClients, ConditionStatus.True, "OldSlotMap");
+        Condition unchecked = condition(ConditionType.StaleClients, ConditionStatus.Unknown, "ClientsNotChecked");
+        assertEquals(1.0, numbers(status(found)).get("STALE_CLIENTS[]"));
+        assertEquals(0.0, numbers(status(unchecked)).get("STALE_CLIENTS[]"));
     }
 
     @Test

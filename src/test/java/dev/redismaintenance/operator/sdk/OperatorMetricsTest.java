@@ -98,9 +98,12 @@ class OperatorMetricsTest {
         metrics.seen(resource("patch"), status(Reason.HandingOver));
         metrics.seen(resource("other"), status(Reason.HandingOver));
         metrics.seen(resource("patch"), status(Reason.InMaintenance));
-        assertEquals(Map.of("phase[cache, patch, pod/cache-2, InMaintenance]", 1.0, "closed[cache, patch]", 0.0, "overdue[cache, patch]", 0.0,
+        Map<String, Double> expected = new TreeMap<>(Map.of("stale_clients[cache, patch]", 0.0, "stale_clients[cache, other]", 0.0));
+        expected.putAll(Map.of("phase[cache, patch, pod/cache-2, InMaintenance]", 1.0, "closed[cache, patch]", 0.0,
+                "overdue[cache, patch]", 0.0,
                 "ready[cache, patch]", 0.0, "stalled[cache, patch]", 0.0, "phase[cache, other, pod/cache-2, HandingOver]", 1.0, "closed[cache, other]", 0.0,
-                "overdue[cache, other]", 0.0, "ready[cache, other]", 0.0, "stalled[cache, other]", 0.0), shown());
+                "overdue[cache, other]", 0.0, "ready[cache, other]", 0.0, "stalled[cache, other]", 0.0));
+        assertEquals(expected, shown());
         metrics.gone("cache", "other");
         metrics.gone("cache", "patch");
         assertEquals(Map.of(), shown());
@@ -152,7 +155,7 @@ class OperatorMetricsTest {
         SdkMetrics sdk = new SdkMetrics(metrics, missingPermissions(), (namespace, name) -> { });
         metrics.seen(resource("cache-2"), status(Reason.InMaintenance));
         sdk.cleanupDone(new ResourceID("cache-2", "cache"), Map.of(Constants.CONTROLLER_NAME, "another"));
-        assertEquals(5, shown().size());
+        assertEquals(6, shown().size());
         sdk.cleanupDone(new ResourceID("cache-2", "cache"), OURS);
         assertEquals(Map.of(), shown());
     }
@@ -168,7 +171,7 @@ class OperatorMetricsTest {
         sdk.reconciliationStarted(resource("patch"), OURS);
         metrics.seen(resource("patch"), status(Reason.InMaintenance));
         sdk.reconciliationFinished(resource("patch"), null, OURS);
-        assertEquals(5, shown().size(), "a new one of the same name is shown");
+        assertEquals(6, shown().size(), "a new one of the same name is shown");
     }
 
     @Test

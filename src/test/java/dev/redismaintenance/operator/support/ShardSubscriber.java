@@ -17,7 +17,7 @@ import org.awaitility.Awaitility;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Protocol;
 
-/** Subscribes to a shard channel as go-redis does: it ignores {@code sunsubscribe}, pings, and subscribes again only on a new connection. */
+/** Subscribes to a shard channel as go-redis does: it ignores {@code sunsubscribe}, pings, and subscribes only when it connects. */
 public final class ShardSubscriber implements AutoCloseable {
     private final RedisCluster cluster;
     private final String channel;

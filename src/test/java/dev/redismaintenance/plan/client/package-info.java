@@ -1,2 +1,0 @@
-/** The decisions about clients, on the reports of servers in memory. */
-package dev.redismaintenance.plan.client;
