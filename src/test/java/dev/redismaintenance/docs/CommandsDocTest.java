@@ -102,8 +102,9 @@ class CommandsDocTest {
         return """
                 ## Optional permissions
 
-                With these, the operator [compares users and modules, restores functions](../takeover.md), [looks after clients](../clients.md), and
-                saves moved keys. It asks with `ACL DRYRUN` first, so a missing one adds nothing to the `ACL LOG`.
+                With these, the operator [compares users and modules, restores functions](../takeover.md),
+                [looks after clients](../clients.md), and saves moved keys.
+                It asks with `ACL DRYRUN` first, so a missing one adds nothing to the `ACL LOG`.
 
                 ```
                 ACL SETUSER maintenance +%s
