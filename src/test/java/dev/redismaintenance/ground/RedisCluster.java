@@ -283,4 +283,9 @@ public final class RedisCluster implements AutoCloseable {
     public boolean isReady(String pod) {
         return pod(pod).map(Readiness::isPodReady).orElse(false);
     }
+
+    /** The kubelet marks a pod as ready at its next probe, which may come after the servers are healthy again. */
+    public void awaitPodsReady(Duration bound) {
+        Waiting.until("ready pods", bound, () -> pods().stream().allMatch(this::isReady));
+    }
 }

@@ -103,6 +103,10 @@ public final class Untouched {
     /** Without the times of pings, which go on by themselves, and a setting that is compared where it is set and that the others hear of a while later. */
     private static String placement(String line) {
         List<String> words = new ArrayList<>(Arrays.asList(line.split(" ")));
+        if (words.get(2).endsWith(",fail")) {
+            // the link to a frozen server is dropped and opened again at half the node timeout (clusterCron)
+            words.remove(7);
+        }
         words.subList(4, 6).clear();
         return String.join(" ", words).replace(",nofailover", "");
     }

@@ -84,6 +84,7 @@ class DryRunInAnyStateIT {
             spec.setDryRun(false);
         });
         cluster.awaitHealthy(Duration.ofSeconds(60));
+        cluster.awaitPodsReady(Duration.ofSeconds(60));
         maintenances.awaitReady("held", Reason.InMaintenance);
     }
 

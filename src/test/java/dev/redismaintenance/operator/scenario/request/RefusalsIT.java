@@ -100,6 +100,7 @@ class RefusalsIT {
             maintenances.awaitGone(m.getMetadata().getName());
         });
         cache.awaitHealthy(Duration.ofSeconds(30));
+        cache.awaitPodsReady(Duration.ofSeconds(30));
     }
 
     private ClusterSpec cluster(String name) {
