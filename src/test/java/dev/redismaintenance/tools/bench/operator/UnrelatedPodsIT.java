@@ -3,7 +3,11 @@ package dev.redismaintenance.tools.bench.operator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.ground.ControlPlane;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.support.RedirectedClient;
+import dev.redismaintenance.server.LocalServer;
 import dev.redismaintenance.tools.bench.operator.Requests.Request;
 import dev.redismaintenance.tools.bench.operator.UnrelatedPods.Change;
 import dev.redismaintenance.tools.image.OperatorRun;
@@ -30,7 +34,9 @@ class UnrelatedPodsIT {
     private static final int NODES = 600;
     private static final int ELSEWHERE = 900;
     private static final int WITH_THE_SERVERS = 900;
-    private static final int BATCHES = 8;
+    /** The batches must outlast the first minute after a handover, in which the operator often looks for stale clients. */
+    private static final int BATCHES = 30;
+
     private static final Duration START = Duration.ofMinutes(3);
     private static final Pattern READS = Pattern.compile("cmdstat_(?:cluster|config)\\|\\w+:calls=(\\d+)");
 
@@ -116,6 +122,27 @@ class UnrelatedPodsIT {
             cluster.kubelet().revive(replica);
             cluster.servers().awaitHealthy(START);
         }
+    }
+
+    /** The informers do not hold the pods of clients, so the operator asks the API server for the client's address. */
+    @Test
+    void naming_a_stale_client_does_not_make_the_operator_read_unrelated_pods() throws Exception {
+        String address = LocalServer.freeAddress();
+        cluster.servers().awaitHealthy(START);
+        long before = cluster.listedBytes() + cluster.watchedBytes();
+        try (RedirectedClient stale = new RedirectedClient(cluster.servers(), "cache-0", address, "Lettuce", false)) {
+            cluster.enter();
+            cluster.maintenances()
+                    .await(
+                            KubernetesCluster.MAINTENANCE,
+                            "stale clients",
+                            m -> Reported.is(m, ConditionType.StaleClients));
+            assertTrue(stale.redirections() > 1);
+        } finally {
+            cluster.leave();
+        }
+        long beside = cluster.listedBytes() + cluster.watchedBytes() - before;
+        assertTrue(beside < 2 * bytesAlone, beside + " bytes beside unrelated pods, " + bytesAlone + " alone");
     }
 
     /** The operator also looks on a timer. That can spoil some batches of changes, but a reaction to the changes spoils them all. */

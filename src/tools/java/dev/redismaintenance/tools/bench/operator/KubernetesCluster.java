@@ -28,7 +28,7 @@ record KubernetesCluster(
     static final String VALUES = "nodeName: { allowed: true }, automatic: { enabled: true }";
     private static final String WITH_HEAP_OPTION =
             "{ " + VALUES + ", operator: { extraEnv: [{ name: JAVA_TOOL_OPTIONS, value: '" + Heap.OPTION + "' }] } }";
-    private static final String MAINTENANCE = "reboot";
+    static final String MAINTENANCE = "reboot";
 
     /**
      * The cost of one maintenance of a worker, including its end.
