@@ -24,9 +24,15 @@ final class SlotMap {
     private final Set<HostAndPort> known = ConcurrentHashMap.newKeySet();
     private final Supplier<List<HostAndPort>> seeds;
     private final AtomicReferenceArray<HostAndPort> owners = new AtomicReferenceArray<>(SLOTS);
+    private final boolean reloadsWhenMoved;
 
     /** @param seeds where to ask when nobody that is known answers any more, never nobody */
     SlotMap(Supplier<List<HostAndPort>> seeds, JedisClientConfig access) {
+        this(seeds, access, false);
+    }
+
+    SlotMap(Supplier<List<HostAndPort>> seeds, JedisClientConfig access, boolean reloadsWhenMoved) {
+        this.reloadsWhenMoved = reloadsWhenMoved;
         this.seeds = seeds;
         this.access = access;
         known.addAll(seeds.get());
@@ -38,6 +44,9 @@ final class SlotMap {
     }
 
     void moved(int slot, HostAndPort owner) {
+        if (reloadsWhenMoved) {
+            ask(owner);
+        }
         owners.set(slot, owner);
         known.add(owner);
     }
@@ -45,16 +54,22 @@ final class SlotMap {
     /** Asks nodes in random order until one answers. */
     boolean refresh() {
         for (int attempt = 0; attempt < 3; attempt++) {
-            HostAndPort asked = any();
-            try (Jedis jedis = new Jedis(asked, access)) {
-                take((List<?>) jedis.sendCommand(Protocol.Command.CLUSTER, "SLOTS"), asked);
+            if (ask(any())) {
                 return true;
-            } catch (JedisException e) {
-                // Unreachable now; it comes back by what others say or by being a seed.
-                known.remove(asked);
             }
         }
         return false;
+    }
+
+    private boolean ask(HostAndPort asked) {
+        try (Jedis jedis = new Jedis(asked, access)) {
+            take((List<?>) jedis.sendCommand(Protocol.Command.CLUSTER, "SLOTS"), asked);
+            return true;
+        } catch (JedisException e) {
+            // Unreachable now; it comes back by what others say or by being a seed.
+            known.remove(asked);
+            return false;
+        }
     }
 
     private void take(List<?> ranges, HostAndPort asked) {

@@ -39,7 +39,7 @@ public final class Traffic implements AutoCloseable {
 
     private Traffic(Builder wish) {
         access = DefaultJedisClientConfig.builder().from(wish.access).connectionTimeoutMillis(1000).socketTimeoutMillis(2000).build();
-        map = new SlotMap(wish.seeds, access);
+        map = new SlotMap(wish.seeds, access, wish.reloadsWhenMoved);
         if (!map.refresh()) {
             throw new IllegalStateException("no node answers: " + wish.seeds.get());
         }
@@ -235,6 +235,7 @@ public final class Traffic implements AutoCloseable {
         private int opsPerSecond = 500;
         private int keys = SlotMap.SLOTS;
         private int valueBytes = 16;
+        private boolean reloadsWhenMoved;
 
         private Builder(Supplier<List<HostAndPort>> seeds, JedisClientConfig access) {
             this.seeds = seeds;
@@ -258,11 +259,20 @@ public final class Traffic implements AutoCloseable {
             return this;
         }
 
+        /**
+         * A {@code MOVED} reloads the whole slot map, as in Jedis ({@code renewSlotCache}). Otherwise it corrects one slot, and the
+         * others lead to the old primary for up to a second.
+         */
+        public Builder reloadsWhenMoved(boolean value) {
+            reloadsWhenMoved = value;
+            return this;
+        }
+
         /** Signs in as this user; without a word as the default user of the cluster. */
         public Builder user(String user, String password) {
             return new Builder(seeds, DefaultJedisClientConfig.builder().from(access)
                     .credentials(new DefaultRedisCredentials(user, password)).build())
-                    .opsPerSecond(opsPerSecond).keys(keys).valueBytes(valueBytes);
+                    .opsPerSecond(opsPerSecond).keys(keys).valueBytes(valueBytes).reloadsWhenMoved(reloadsWhenMoved);
         }
 
         public Traffic start() {

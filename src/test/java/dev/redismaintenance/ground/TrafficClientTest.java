@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -26,6 +28,30 @@ class TrafficClientTest {
     @Test
     void a_primary_that_keeps_returning_the_old_value_has_lost_a_write() throws Exception {
         assertEquals(false, overtaken(() -> OLD_VALUE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void one_redirection_corrects_all_slots_only_if_the_map_reloads(boolean reloads) throws Exception {
+        AtomicInteger port = new AtomicInteger();
+        try (FakeServer former = FakeServer.answering(words -> "-LOADING\r\n");
+                FakeServer successor = FakeServer.answering(words -> switch (words.get(0)) {
+                    case "CLUSTER" -> "*1\r\n*3\r\n:0\r\n:16383\r\n*2\r\n$9\r\n127.0.0.1\r\n:" + port + "\r\n";
+                    case "HELLO" -> "*2\r\n$5\r\nproto\r\n:2\r\n";
+                    default -> "+OK\r\n";
+                })) {
+            port.set(successor.port());
+            HostAndPort before = new HostAndPort("127.0.0.1", former.port());
+            HostAndPort after = new HostAndPort("127.0.0.1", successor.port());
+            JedisClientConfig access = DefaultJedisClientConfig.builder().build();
+            SlotMap map = new SlotMap(() -> List.of(after), access, reloads);
+            map.moved(1, before);
+
+            map.moved(0, after);
+
+            assertEquals(after, map.owner(0));
+            assertEquals(reloads ? after : before, map.owner(1));
+        }
     }
 
     private static boolean overtaken(Supplier<String> reads) throws Exception {

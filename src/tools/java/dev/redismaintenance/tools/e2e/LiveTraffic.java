@@ -42,7 +42,8 @@ final class LiveTraffic {
         List<HostAndPort> nodes = Arrays.stream(args[0].split(",")).map(HostAndPort::from).toList();
         JedisClientConfig access = access();
         load(nodes, access, Integer.parseInt(args[2]));
-        try (Traffic traffic = Traffic.on(nodes, access).opsPerSecond(Integer.parseInt(args[1])).start()) {
+        // A drain can stop the old primary 0.4 s after the handover (measured), which is before the periodic reload of the slot map.
+        try (Traffic traffic = Traffic.on(nodes, access).reloadsWhenMoved(true).opsPerSecond(Integer.parseInt(args[1])).start()) {
             traffic.awaitWrites(1000);
             traffic.forgetFelt();
             while (!Files.exists(STOP)) {
