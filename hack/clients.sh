@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs real client libraries into the cache, runs them through maintenances on a real Kubernetes cluster, and writes docs/clients.md.
+# Installs real client libraries into the cache, runs them through maintenances on a real Kubernetes cluster, and writes
+# docs/benchmarks/clients.md.
 # It needs what hack/e2e.sh needs, and Go, Node.js and Python with its venv module.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

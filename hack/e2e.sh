@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the operator in a real Kubernetes cluster: that of KUBECONFIG, or else a temporary one (hack/cluster).
-# docs/development.md has the settings. For a temporary cluster the image is built, unless E2E_IMAGE_TAR names an existing file.
+# docs/reference/tools.md has the settings. For a temporary cluster the image is built, unless E2E_IMAGE_TAR names an existing file.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 mvn=${MVN:-mvn -B}

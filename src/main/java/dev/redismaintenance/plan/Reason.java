@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * Why a maintenance is where it is: the reasons of the {@code Ready} condition, each with the sentence that explains it. One that can delay
- * a maintenance also says what to do about it; {@code docs/troubleshooting.md} lists these.
+ * a maintenance also says what to do about it; {@code docs/reference/reasons.md} lists these.
  */
 public enum Reason {
     // starting

@@ -38,22 +38,6 @@ public final class GeneratedDocs {
         }
     }
 
-    /** The same for a part of a page, between {@code <!-- generated: NAME -->} and {@code <!-- end -->}. */
-    public static void checkPart(Path file, String name, String content) {
-        try {
-            String page = Files.readString(file);
-            String mark = "<!-- generated: " + name + " -->\n";
-            int from = page.indexOf(mark) + mark.length();
-            int to = page.indexOf("<!-- end -->", from);
-            if (from < mark.length() || to < 0) {
-                throw new AssertionError(file + " has no part " + name);
-            }
-            check(file, page.substring(0, from) + content + page.substring(to));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     /** A Markdown table of an enum's constants, from what {@link EnumSentences} finds. */
     public static String table(String firstHeading, String secondHeading, Map<String, String> rows) {
         return rows.entrySet().stream()

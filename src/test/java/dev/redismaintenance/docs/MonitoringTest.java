@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Do alerts and dashboard ask for what is told, and does each alert have its section in the docs? */
 class MonitoringTest {
     private static final Path RULES = Path.of("k8s/monitoring/prometheus-rule.yaml");
+    private static final Path RUNBOOKS = Path.of("docs/troubleshooting.md");
     private static final Path DASHBOARD = Path.of("k8s/monitoring/dashboard.json");
 
     private static JsonNode read(Path file) throws IOException {
@@ -49,10 +50,10 @@ class MonitoringTest {
         Set<String> named = new TreeSet<>();
         for (JsonNode alert : alerts()) {
             String name = alert.get("alert").asText();
-            assertEquals(TroubleshootingDocTest.PAGE + "#" + name.toLowerCase(Locale.ROOT), alert.at("/annotations/runbook").asText());
+            assertEquals(RUNBOOKS + "#" + name.toLowerCase(Locale.ROOT), alert.at("/annotations/runbook").asText());
             named.add(name);
         }
-        String page = Files.readString(TroubleshootingDocTest.PAGE);
+        String page = Files.readString(RUNBOOKS);
         String sections = page.substring(page.indexOf("\n## By alert\n") + 1).split("\n## ", 2)[0];
         assertEquals(named, sections.lines().filter(line -> line.startsWith("### ")).map(line -> line.substring(4))
                 .collect(Collectors.toCollection(TreeSet::new)));

@@ -12,8 +12,9 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -26,13 +27,13 @@ class ReasonsDocTest {
         GeneratedDocs.check(PAGE, String.join("\n",
                 "# Safety checks, conditions, reasons, events and steps",
                 "",
-                "Generated from the code; `ReasonsDocTest` fails when it is stale. *Fix* leads to the row in",
-                "[troubleshooting](../troubleshooting.md).",
+                "Generated from the code. The sentences are those of the status, which calls a worker a *machine* or a *Kubernetes node*.",
+                "[Troubleshooting](../troubleshooting.md) says where to start.",
                 "",
                 "## Gates",
                 "The safety checks. The result of each is in `status.gates`; `spec.overrideGates` takes these names.",
                 "",
-                table("gate", "passes when the answer is yes", GateName.values(), GateName::question, g -> true),
+                table("gate", "passes when the answer is yes", GateName.values(), GateName::question, g -> Optional.of(g.fix())),
                 "## Conditions",
                 "The meaning of `True` in `status.conditions`.",
                 "",
@@ -40,10 +41,10 @@ class ReasonsDocTest {
                 "## Reasons of `Ready`",
                 "`kubectl get rnm` prints them as the phase. `Stalled=True` has the same reason when manual action is required.",
                 "",
-                table("reason", "meaning", Reason.values(), Reason::sentence, r -> r.fix().isPresent()),
+                table("reason", "meaning", Reason.values(), Reason::sentence, Reason::fix),
                 "## Reasons of the other conditions",
                 "",
-                table("reason", "meaning", Finding.values(), Finding::sentence, f -> f.fix().isPresent()),
+                table("reason", "meaning", Finding.values(), Finding::sentence, Finding::fix),
                 "## Events",
                 "Each new phase is an event with the name of its reason: `Warning` if manual action is required (`Stalled=True`),",
                 "otherwise `Normal`.",
@@ -69,10 +70,12 @@ class ReasonsDocTest {
         assertEquals("Type of the condition: " + all + ".", description);
     }
 
+    /** Sorts the rows by name, because readers look a name up. */
     private static <E extends Enum<E>> String table(String first, String second, E[] all, Function<E, String> sentence,
-                                                    Predicate<E> fixed) {
-        return Arrays.stream(all).map(e -> "| `" + e.name() + "` | " + GeneratedDocs.cell(sentence.apply(e)) + " | "
-                        + (fixed.test(e) ? "[fix](../troubleshooting.md#" + TroubleshootingDocTest.anchor(e) + ")" : "") + " |\n")
-                .collect(Collectors.joining("", "| " + first + " | " + second + " | |\n|---|---|---|\n", ""));
+                                                    Function<E, Optional<String>> fix) {
+        return Arrays.stream(all).sorted(Comparator.comparing(Enum::name))
+                .map(e -> "| `" + e.name() + "` | " + GeneratedDocs.cell(sentence.apply(e)) + " | "
+                        + GeneratedDocs.cell(fix.apply(e).orElse("")) + " |\n")
+                .collect(Collectors.joining("", "| " + first + " | " + second + " | what to do |\n|---|---|---|\n", ""));
     }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * The reasons of the conditions beside Ready: what was found, each with the sentence that explains it, and what to do where somebody should
- * look; {@code docs/troubleshooting.md} lists these.
+ * look; {@code docs/reference/reasons.md} lists these.
  */
 public enum Finding {
     // QuorumVerified

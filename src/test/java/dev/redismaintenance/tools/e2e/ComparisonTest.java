@@ -42,7 +42,7 @@ class ComparisonTest {
 
     @Test
     void the_pages_describe_each_case_and_have_a_place_for_each_comparison() throws IOException {
-        String manual = Files.readString(Path.of("docs", "development.md"));
+        String manual = Files.readString(Path.of("docs", "reference", "tools.md"));
         String benchmark = Files.readString(Path.of("docs", "benchmarks", "drain.md"));
         for (DisruptionCase disruption : DisruptionCase.values()) {
             assertTrue(manual.contains("`" + disruption.text() + "`"), disruption.text());

@@ -18,7 +18,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import redis.clients.jedis.Jedis;
 
-/** Measures how long the operator's checks hold up a server with 10,000 connections, and writes the table of {@code docs/clients.md}. */
+/** Measures how long the operator's checks hold up a server with 10,000 connections, for {@code docs/benchmarks/clients.md}. */
 public final class ClientListBench {
     private static final int CONNECTIONS = 10_000;
     private static final int SUBSCRIBERS = 100;

@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The evictions, updates and deletions that {@code E2E_CASES} selects. {@code docs/development.md} describes each. */
+/** The evictions, updates and deletions that {@code E2E_CASES} selects. {@code docs/reference/tools.md} describes each. */
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state, and the set is never changed.
 enum DisruptionCase {
     DRAINS(DisruptionSteps::drainInTurn),

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What is to be tried? From the environment; {@code docs/development.md} tells of each.
+ * What is to be tried? From the environment; {@code docs/reference/tools.md} tells of each.
  *
  * @param operator     {@code E2E_OPERATOR_IMAGE}
  * @param java         {@code E2E_JAVA}, where that image has its Java

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * the README says the same.
  */
 public final class Pages {
-    public static final Path CLIENTS = Path.of("docs", "clients.md");
+    public static final Path CLIENTS = Path.of("docs", "benchmarks", "clients.md");
     private static final Path PAGE = Path.of("docs", "benchmarks", "drain.md");
     private static final String BEGIN = "<!-- e2e: written by make e2e with E2E_WRITE=true -->\n";
     private static final String ROLLING = "<!-- e2e rolling: written by make e2e with E2E_WRITE=true -->\n";

@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Writes the results of a run at the end of the page. The text above them is kept. */
+/** Writes the summary of a run at the top of the page, and its tables at the end. The text between them is kept. */
 final class MatrixPage {
-    static final Path FILE = Path.of("docs", "failure-matrix.md");
+    static final Path FILE = Path.of("docs", "benchmarks", "failure-matrix.md");
     static final String MARK = "<!-- make failure-matrix writes the rest of this page -->\n";
+    private static final String SUMMARY = "<!-- make failure-matrix writes this summary -->\n";
     private static final String HEAD =
             "| moment | way | victim | failure | operator | persistence | replicas | primaries | server | moves "
                     + "| maintenance | control | verdict |\n" + "| --- ".repeat(13) + "|\n";
@@ -22,8 +23,8 @@ final class MatrixPage {
 
     static void write(List<Comparison> results, int controls, int atOnce, Duration took) throws IOException {
         String page = Files.readString(FILE);
-        if (!page.contains(MARK)) {
-            throw new IllegalStateException(FILE + " lacks the line " + MARK);
+        if (!page.contains(SUMMARY) || !page.contains(MARK)) {
+            throw new IllegalStateException(FILE + " needs the lines " + SUMMARY + MARK);
         }
         long notWorse =
                 results.stream().filter(r -> r.passes() && r.harms().isEmpty()).count();
@@ -31,7 +32,6 @@ final class MatrixPage {
         String summary = String.format(
                 Locale.ROOT,
                 """
-
                 Of %d cells, %d are not worse than their control, %d have a cost that was announced, and %d fail.
 
                 The cells and their %d controls took %d minutes, %d at a time. The load average was %.1f at the end.
@@ -49,9 +49,11 @@ final class MatrixPage {
                 Machine.description());
         Files.writeString(
                 FILE,
-                page.substring(0, page.indexOf(MARK))
-                        + MARK
+                page.substring(0, page.indexOf(SUMMARY))
+                        + SUMMARY
                         + summary
+                        + page.substring(page.indexOf("<!-- end -->"), page.indexOf(MARK))
+                        + MARK
                         + table("Every pair of values", Cells.PAIRWISE, results)
                         + table("Chosen combinations", Cells.CHOSEN, results)
                         + table("Without a failure", Cells.WITHOUT_FAILURE, results));
