@@ -130,6 +130,24 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- make e2e: draws docs/benchmarks/writes.svg -->
+      <groupId>org.knowm.xchart</groupId>
+      <artifactId>xchart</artifactId>
+      <version>3.8.8</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- only for PDF and GIF -->
+        <exclusion>
+          <groupId>de.rototor.pdfbox</groupId>
+          <artifactId>graphics2d</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.madgag</groupId>
+          <artifactId>animated-gif-lib</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- runs the Lua that Argo CD is given -->
       <groupId>org.luaj</groupId>
       <artifactId>luaj-jse</artifactId>
