@@ -44,7 +44,7 @@ test-fast: ## the tests that need no server, with a twentieth of the seeds
 format: ## formats the Java files that are newer than the first release
 	@MVN="$(MVN)" hack/format.sh apply
 
-lint: ## shellcheck, Spotless and Error Prone on files that are newer than the first release; after make test or test-fast
+lint: ## actionlint, and shellcheck, Spotless and Error Prone on files that are newer than the first release; after make test or test-fast
 	@MVN="$(MVN)" hack/lint.sh
 
 demo: ## a maintenance to watch: cluster, live traffic, operator; ROLL=true for all machines in turn, IMAGE=redis:7.0, SAMPLE=FILE, REPLICAS=0, SPARES=1, LEAVE=FILE for another one; all settings: Demo.java
@@ -95,8 +95,20 @@ image-index: ## several images, each made on a machine of its architecture, in o
 	@exec java -cp target/test-classes:target/classes:$$(cat target/image.classpath) dev.redismaintenance.tools.image.ImageIndex \
 	  $${IMAGE_TAR:-target/image-index.tar} $${IMAGE_NAME:-redis-maintenance-operator:latest} $(TARS)
 
+dist: ## a release in target/dist: install.yaml, chart, plugin, SBOM, image, checksums; IMAGE_NAME, DIST_URL, DIST_IMAGE=false
+	@MVN="$(MVN)" hack/dist.sh
+
+push: dist ## make dist, and its image into the registry of IMAGE_NAME, with Docker or else skopeo; PUSH_WITH, PUSH_OPTIONS
+	@hack/push.sh
+
+dist-test: ## checks the files that make dist has written, in seconds; takes the same settings
+	@hack/dist-test.sh
+
+version: ## prints the version
+	@bash -c '. hack/common.sh && project_version'
+
 clean: ## removes what was built, not the caches
 	$(MVN) clean
 
 .PHONY: help servers kube-binaries promtool rest-tools test-tools test test-fast test-all format lint gitops demo bench bench-operator
-.PHONY: failure-matrix dashboard e2e clients bench-clients image image-check image-index clean
+.PHONY: failure-matrix dashboard e2e clients bench-clients image image-check image-index dist push dist-test version clean

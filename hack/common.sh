@@ -26,3 +26,6 @@ lock() {
 
 # at_least VERSION LOWEST
 at_least() { [ "$(printf '%s\n' "$1" "$2" | sort -V | head -1)" = "$2" ]; }
+
+# project_version : prints the version in pom.xml, which is the source of every other one.
+project_version() { sed -n 's|^  <version>\(.*\)</version>|\1|p' "$(dirname "${BASH_SOURCE[0]}")/../pom.xml"; }

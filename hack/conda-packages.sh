@@ -19,3 +19,13 @@ conda_unpack() {
   say "conda-forge did not give $*: $(grep . <<<"$told" | tail -2 | tr -s ' \n' ' ')"
   return 1
 }
+
+# conda_program PROGRAM PACKAGE : prints the path of the program, from the PATH or else from conda-forge, in the cache. False on failure.
+conda_program() {
+  # shellcheck disable=SC2154 # common.sh sets it.
+  local dir=$cache/$2
+  type -P "$1" && return
+  mkdir -p "$cache"
+  [ -x "$dir/bin/$1" ] || conda_unpack "$dir" "$2" || return 1
+  echo "$dir/bin/$1"
+}

@@ -1,22 +1,22 @@
 #!/usr/bin/env bash
 # Makes the container image as a tar, without a daemon and without a registry. make image-check starts it.
-#   IMAGE_NAME    name and tag (default redis-maintenance-operator:VERSION, without -SNAPSHOT: the tag that chart and kustomization ask for)
+#   IMAGE_NAME    name and tag (default redis-maintenance-operator:VERSION: the tag that chart and kustomization ask for)
 #   IMAGE_TAR     where to (default target/image.tar)
 #   IMAGE_BASE    a base image as a tar (docker save, skopeo copy … docker-archive:) with Java 17 or newer on its PATH;
 #                 without it one is made of this machine's newest JDK and a C library (rootfs.sh has its settings)
 #   IMAGE_FORMAT  OCI (default) or Docker: what docker load took before version 25
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+. hack/common.sh
 mvn=${MVN:-mvn -B}
 stage=target/image
-version=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml | head -1)
-name=${IMAGE_NAME:-redis-maintenance-operator:${version%-SNAPSHOT}}
+version=$(project_version)
+name=${IMAGE_NAME:-redis-maintenance-operator:$version}
 tar=${IMAGE_TAR:-target/image.tar}
 
 # The base comes first: where it cannot be made, no minute is spent on the rest.
 [ -n "${IMAGE_BASE:-}" ] || hack/rootfs.sh "$stage/rootfs"
-$mvn -q -DskipTests package org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeBom \
-  -DoutputFormat=json -DincludeTestScope=false -DoutputName=sbom dependency:build-classpath -Dmdep.outputFile=target/image.classpath -Dmdep.includeScope=test
+$mvn -q -DskipTests package cyclonedx:makeBom dependency:build-classpath -Dmdep.outputFile=target/image.classpath -Dmdep.includeScope=test
 
 # The cache of layers tells files apart by name and time, and all have one time here: it would give those of the last image.
 rm -rf "$stage/app" "$stage/cache"
