@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs shellcheck, Spotless and Error Prone on files that are newer than the first release.
+# Runs shellcheck, Spotless and Error Prone on files that are newer than the first release, and actionlint on the workflows.
 # Error Prone needs compiled classes (make test).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -12,6 +12,7 @@ while IFS= read -r file; do
   if [ -f "$file" ] && grep -qE '^#!.*[/ ](ba)?sh$|^# shellcheck shell=' <(head -1 "$file"); then scripts+=("$file"); fi
 done <<<"$others"
 hack/shellcheck.sh "${scripts[@]}"
+hack/actionlint.sh
 
 hack/format.sh check
 
