@@ -15,13 +15,13 @@ annotations:
   artifacthub.io/prerelease: "true"
   artifacthub.io/changes: |
     - kind: added
-      description: First chart, in cluster mode and in namespaced mode
+      description: First release; CHANGELOG.md has the details
   artifacthub.io/crds: |
     - kind: NodeMaintenance
       version: v1alpha1
       name: nodemaintenances.redis-maintenance.dev
       displayName: Maintenance of a node
-      description: Takes a node of a Redis or Valkey cluster, or all of them on a Kubernetes Node, safely out of service and puts everything back
+      description: Takes a node of a Redis or Valkey cluster, or all of them on a worker, safely out of service and puts everything back
   artifacthub.io/crdsExamples: |
     - apiVersion: redis-maintenance.dev/v1alpha1
       kind: NodeMaintenance

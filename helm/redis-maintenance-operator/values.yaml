@@ -2,20 +2,20 @@
 # A new value also goes into files/added-values.yaml.
 
 # Namespaces that the operator serves. Empty: all, with a ClusterRole. Otherwise it gets a Role in each of them and no permission in
-# others. Remove a namespace from this list when you delete it, or the operator does not start again.
+# others. If you delete one of them, the operator warns and serves the others.
 watchNamespaces: []
 
 nodeName:
-  # Whether `spec.nodeName` may be used, for the maintenance of whole workers. The operator may then get and patch Kubernetes nodes, create
+  # Whether `spec.nodeName` may be used, for the maintenance of whole workers. The operator may then get and patch Nodes, create
   # and delete NodeMaintenances, evict and delete pods, and read their volumes and the ResourceQuotas.
   allowed: false
 
 automatic:
-  # Whether maintenance begins by itself when a Kubernetes Node is drained, for clusters that ask for it with the annotation
+  # Whether maintenance begins by itself when a worker is drained, for clusters that ask for it with the annotation
   # `redis-maintenance.dev/automatic: "true"` on their StatefulSet or their pods; with the webhook and without `watchNamespaces`, also on
   # their namespace. It includes the rights of `nodeName.allowed`.
   enabled: false
-  # What tells that a Kubernetes Node is about to go: `Cordon`, and `Removal`, which is the taint of an autoscaler or the Node's deletion.
+  # What tells that a worker is about to go: `Cordon`, and `Removal`, which is the taint of an autoscaler or the deletion of its Node.
   triggers: [Cordon, Removal]
   # For how many seconds a cordon has to last.
   cordonSeconds: 5
@@ -52,7 +52,7 @@ automatic:
 drainBudgets: []
 
 nodes:
-  # Whether the operator may list Kubernetes nodes, in order to consider zones and cordons. This needs a ClusterRole even with
+  # Whether the operator may list Nodes, in order to consider zones and cordons. This needs a ClusterRole even with
   # watchNamespaces.
   list: true
 
@@ -72,8 +72,8 @@ operator:
   snapshotsKept: 0
   # After this time, another operator pod continues the work of one that was killed.
   leaseDuration: 15s
-  # How long a pod that has to move may wait for a new Kubernetes node, in automatic maintenances or with an autoscaler. `0s`: a pod is
-  # evicted only if a present node fits.
+  # How long a pod that has to move may wait for a new worker, in automatic maintenances or with an autoscaler. `0s`: a pod is
+  # evicted only if a present worker fits.
   rescheduleTimeout: 10m
   # Whether the operator deletes a pod that serves nothing if a PodDisruptionBudget keeps refusing its eviction. Automatic maintenances
   # never do. If false, the operator has no permission to delete pods.
@@ -124,7 +124,7 @@ crds:
   keep: true
 
 policies:
-  # Whether to install the ValidatingAdmissionPolicies that limit `spec.nodeName` to users who may patch that Kubernetes node, and
+  # Whether to install the ValidatingAdmissionPolicies that limit `spec.nodeName` to users who may patch that worker's Node, and
   # `spec.overrideGates` to users with the verb `override`. Only one release per cluster should.
   create: true
 
@@ -180,7 +180,7 @@ commonLabels: {}
 # Priority of the pods.
 priorityClassName: ""
 
-# Kubernetes nodes on which the pods may run.
+# Workers on which the pods may run.
 nodeSelector: {}
 
 # Taints that the pods tolerate.
