@@ -104,6 +104,9 @@ push: dist ## make dist, and its image into the registry of IMAGE_NAME, with Doc
 dist-test: ## checks the files that make dist has written, in seconds; takes the same settings
 	@hack/dist-test.sh
 
+dist-check: ## builds a release of the last commit, and installs, uses, upgrades to and removes it in a real cluster (root); DIST_CHECK_PARTS
+	@MVN="$(MVN)" hack/dist-check/run.sh
+
 version: ## prints the version
 	@bash -c '. hack/common.sh && project_version'
 
@@ -111,4 +114,4 @@ clean: ## removes what was built, not the caches
 	$(MVN) clean
 
 .PHONY: help servers kube-binaries promtool rest-tools test-tools test test-fast test-all format lint gitops demo bench bench-operator
-.PHONY: failure-matrix dashboard e2e clients bench-clients image image-check image-index dist push dist-test version clean
+.PHONY: failure-matrix dashboard e2e clients bench-clients image image-check image-index dist push dist-test dist-check version clean

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds image tars from Debian's server packages, without a registry, and prints their paths:
-#   images.sh NAME...    such as valkey/valkey:9.1, and localhost/pause:1, which every Node needs
+#   images.sh NAME...    such as valkey/valkey:9.1, localhost/curl:1, and localhost/pause:1, which every Node needs
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
 . "$here/../debian-packages.sh"
 images=$cache/cluster/images
@@ -47,6 +47,11 @@ make_image() { # NAME TAR
     valkey/valkey:9.1 | */valkey:9.1) suite=forky; set -- "$@" valkey-server --protected-mode no ;;
     redis:7.0 | */redis:7.0) suite=bookworm; set -- "$@" redis-server --protected-mode no ;;
     redis:8.0 | */redis:8.0) suite=forky; set -- "$@" redis-server --protected-mode no ;;
+    localhost/curl:1)
+      debian_unpack trixie "$work/packages" curl || { rm -rf "$work"; die "the image $1 needs Debian's curl"; }
+      tar -C "$work/packages" --exclude=./usr/share -c . | tar -C "$work/root" -x --keep-directory-symlink
+      set -- "$@" sleep infinity
+      ;;
     *) rm -rf "$work"; die "no image $1 can be made here: valkey/valkey:8.1, valkey/valkey:9.1, redis:7.0, redis:8.0" ;;
   esac
   if [ -n "${suite:-}" ]; then

@@ -1,0 +1,45 @@
+# shellcheck shell=bash
+# Takes node 2 into maintenance and back, with the plugin from its archive and with the REST API.
+
+shards_of_node_2() { typed kubectl rladmin status | tee status.log >&2 && awk '$1 == "node:2" { print $6 }' status.log; }
+
+try_plugin() {
+  local PATH=$PWD/bin:$PATH
+  local -x RLADMIN_NAMESPACE=cache
+  mkdir -p bin
+  typed tar -xzf dist/kubectl-rladmin-*.tar.gz -C bin kubectl-rladmin
+  [ "$(shards_of_node_2)" = 1/1 ] || die "node 2 does not begin with 1/1 shards"
+  typed kubectl rladmin node 2 maintenance_mode on --timeout 300
+  [ "$(shards_of_node_2)" = 0/0 ] || die "node 2 does not have 0/0 shards in maintenance"
+  typed kubectl rladmin node 2 maintenance_mode off --timeout 300
+  [ "$(shards_of_node_2)" = 1/1 ] || die "node 2 does not end with 1/1 shards"
+  servers_restored
+}
+
+# The pod logs in with its own token, and verifies the chart's certificate for the name of the Service.
+call() { # PATH CURL_OPTION...
+  # shellcheck disable=SC2016 # The shell in the pod reads the token.
+  kubectl exec -n runbook runbook -- sh -c 'curl -sS --max-time 30 --fail-with-body --cacert /tmp/tls.crt \
+    -u "any:$(cat /var/run/secrets/kubernetes.io/serviceaccount/token)" "$@"' curl "https://cache-api.redis-maintenance.svc:9443$1" "${@:2}"
+}
+
+completed() { call "/v1/nodes/2/actions/$1" | jq -e '., .status == "completed"'; }
+
+try_rest_api() {
+  local action
+  kubectl create namespace runbook
+  kubectl create serviceaccount -n runbook runbook
+  kubectl create rolebinding -n cache runbook --clusterrole=edit --serviceaccount=runbook:runbook
+  kubectl run -n runbook runbook --image=localhost/curl:1 \
+    --overrides='{"spec": {"serviceAccountName": "runbook", "terminationGracePeriodSeconds": 1}}'
+  kubectl wait -n runbook pod/runbook --for=condition=Ready --timeout=2m
+  kubectl get secrets -n redis-maintenance --field-selector=type=kubernetes.io/tls -o jsonpath='{.items[0].data.tls\.crt}' | base64 -d |
+    kubectl exec -i -n runbook runbook -- sh -c 'cat >/tmp/tls.crt'
+  for action in maintenance_on maintenance_off; do
+    typed call "/v1/nodes/2/actions/$action" -d '{}' | jq -e '., .status == "queued"'
+    await "$action is completed" completed "$action"
+    typed call /v1/nodes/2 | jq -c .
+  done
+  servers_restored
+  kubectl delete -n cache rolebinding/runbook namespace/runbook
+}
