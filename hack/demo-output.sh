@@ -10,8 +10,10 @@ for page in "${@:-${pages[@]}}"; do
     settings=${settings% -->}
     printf '%s: make demo %s\n' "$page" "$settings" >&2
     out=$(mktemp)
-    # two lines of the beginning say nothing of the option
-    env $settings make --no-print-directory -s demo </dev/null | sed 's,\x1b\[[0-9;]*m,,g' | grep -v '^Kubernetes API:\|^Operator:' >"$out"
+    # a page shows only the commands, the main phases and the result; times depend on the load of the computer
+    shown='\$ kubectl|  NAME |  # | (HandingOver|InMaintenance|RestoringShards|Restored) +(True|False)|^acknowledged|^placement'
+    env $settings make --no-print-directory -s demo </dev/null | sed 's,\x1b\[[0-9;]*m,,g' | grep -E "$shown" |
+      sed -E 's/^ *([0-9.]+ s)? +//; s/ +$//' >"$out"
     new=$(mktemp)
     awk -v marker="$line" -v out="$out" '
       function block() { print "```"; while ((getline text < out) > 0) if (text != "" || any) { print text; any = 1 }; print "```" }

@@ -95,7 +95,7 @@ class RightsTest {
     }
 
     @Test
-    void the_page_on_security_lists_what_each_value_grants_and_no_more() throws IOException {
+    void the_page_on_permissions_lists_what_each_value_grants_and_no_more() throws IOException {
         Set<String> byDefault = documented("By default");
         Set<String> wholeNodes = documented("With `nodeName.allowed` or `automatic.enabled`");
         Set<String> automatic = with(wholeNodes, documented("With `automatic.enabled` only"));
@@ -113,7 +113,7 @@ class RightsTest {
     /** From the first column of the table under a heading: {@code `resource`: verb, verb}, with semicolons between several. */
     private static Set<String> documented(String heading) throws IOException {
         Pattern permission = Pattern.compile("`([\\w/]+)`(?: named `([\\w-]+)`)?: ([\\w, ]+)");
-        return Files.readAllLines(Path.of("docs/security.md")).stream().dropWhile(line -> !line.equals("### " + heading)).skip(1)
+        return Files.readAllLines(Path.of("docs/reference/permissions.md")).stream().dropWhile(line -> !line.equals("### " + heading)).skip(1)
                 .takeWhile(line -> !line.startsWith("#")).filter(line -> line.startsWith("| `"))
                 .flatMap(row -> permission.matcher(row.split("\\|")[1].strip()).results())
                 .flatMap(found -> Stream.of(found.group(3).split(", "))

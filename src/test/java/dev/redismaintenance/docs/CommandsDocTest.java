@@ -33,7 +33,7 @@ class CommandsDocTest {
             | [Closes those connections](../clients.md#sharded-subscriptions), so that the clients subscribe again. |
             | `CLIENT KILL` | The client misses messages until it has connected again. \
             | Sends it only by ID, for a connection that has lost a shard channel. |
-            | `CLIENT LIST` | Holds up the server while it formats the list. | [Lists only when it can find something](../clients.md#cost). |
+            | `CLIENT LIST` | Holds up the server while it formats the list. | [Lists only when it can find something](../clients.md#ask-before-the-maintenance). |
             | `CLUSTER MIGRATION IMPORT` | Copies the source's function libraries, and replaces those of the same name. \
             | Migrates key by key if the code differs. Added libraries stay. |
             | `CLUSTER CANCELSLOTMIGRATIONS` | Cancels all migrations of the server. \

@@ -32,7 +32,7 @@ class MetricsDocTest {
                 table(ofMaintenances),
                 "## Of clusters after a maintenance",
                 "",
-                "[Pods that return to other workers](../placement.md) says when it appears and ends.",
+                "[Pods that return to other workers](../failures.md#pods-that-return-to-other-workers) says when it appears and ends.",
                 "",
                 table(List.of(Metric.PLACEMENT_AT_RISK)),
                 "## Of the process, since it started",

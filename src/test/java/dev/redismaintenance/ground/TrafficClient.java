@@ -87,7 +87,7 @@ final class TrafficClient implements AutoCloseable {
 
     /**
      * Was the server that gave the last answer replaced, without knowing it yet? Then it redirects soon. In a manual failover the old primary
-     * holds back writes only, and answers reads until it hears of its successor (measured, docs/slot-migration.md).
+     * holds back writes only, and answers reads until it hears of its successor (measured, docs/clients.md).
      */
     boolean wasOvertaken(CommandArguments read) {
         if (answered.isEmpty()) {

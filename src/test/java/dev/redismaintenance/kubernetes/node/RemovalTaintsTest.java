@@ -86,8 +86,8 @@ class RemovalTaintsTest {
     }
 
     @Test
-    void the_page_of_drain_tools_lists_the_same_taints() throws IOException {
-        String page = Files.readString(Path.of("docs/drain-tools.md"));
+    void the_reference_lists_the_same_taints() throws IOException {
+        String page = Files.readString(Path.of("docs/reference/other-software.md"));
         String table = page.substring(page.indexOf("| taint | set by |"));
         Set<String> listed = table.substring(0, table.indexOf("\n\n"))
                 .lines()

@@ -19,10 +19,7 @@ class GivingUpIT {
             scene.maintenances.on("firmware", "cache-3", spec -> spec.setGiveUpWhenRefused(true));
             scene.maintenances.awaitStalled("firmware", Reason.GivenUp);
             new ShownOutput("docs/usage.md", scene.ground.api, scene.ground.namespace)
-                    .check(
-                            "GivingUpIT refused",
-                            "kubectl get rnm firmware",
-                            "kubectl get rnm firmware -o jsonpath='{.status.conditions[?(@.type==\"Ready\")].message}'");
+                    .check("GivingUpIT refused", "kubectl get rnm firmware");
             scene.maintenances.delete("patch");
             scene.maintenances.awaitGone("patch");
             // others go on meanwhile

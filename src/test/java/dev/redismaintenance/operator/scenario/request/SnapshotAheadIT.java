@@ -71,7 +71,7 @@ class SnapshotAheadIT {
         assertEquals(true, map.getImmutable());
         assertEquals(Map.of("redis-maintenance.dev/snapshot", "requested", "redis-maintenance.dev/pod", "cache-1",
                 "redis-maintenance.dev/node-id", scene.cluster.nodeId("cache-1")), map.getMetadata().getLabels());
-        ShownOutput page = new ShownOutput("docs/usage.md", scene.ground.api, scene.ground.namespace);
+        ShownOutput page = new ShownOutput("docs/reference/state.md", scene.ground.api, scene.ground.namespace);
         page.check("SnapshotAheadIT snapshot", SnapshotAheadIT::firstOfEach, "kubectl get configmap one -o jsonpath='{.data.snapshot\\.yaml}'");
         gone("reference");
 

@@ -60,7 +60,6 @@ class FullCacheIT {
             maintenances.edit("cache-1-kernel-patch", spec -> spec.setAllowKeyLoss(AllowKeyLoss.Evict));
             maintenances.awaitReady("cache-1-kernel-patch", Reason.InMaintenance);
             assertTrue(cluster.placement().of(cluster.nodeId("cache-1")).slots().isEmpty());
-            shown(image, "FullCacheIT evicting");
             assertNoErrors(traffic.stop());
 
             cluster.recreatePod("cache-1");
@@ -135,7 +134,7 @@ class FullCacheIT {
 
     private void shown(String image, String what) throws Exception {
         if (image.equals("valkey:9.1")) {
-            new ShownOutput("docs/caches.md", ground.api, ground.namespace).check(what, GET);
+            new ShownOutput("docs/memory.md", ground.api, ground.namespace).check(what, GET);
         }
     }
 
