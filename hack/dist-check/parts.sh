@@ -75,6 +75,8 @@ uninstall() { # manifest|chart
 manifest() {
   typed kubectl apply -f dist/install.yaml
   operator_runs "$version"
+  # An upgrade applies the file again, which must keep the certificate that the operator has given its webhook.
+  typed kubectl apply -f dist/install.yaml
   maintain_workers
   try_plugin
   uninstall manifest

@@ -5,7 +5,7 @@ sources=$(dirname "${BASH_SOURCE[0]}")/../..
 # The volumes are local, so that every pod returns to its worker and the servers can be restored exactly.
 start_servers() {
   kubectl create namespace cache
-  sed 's/accessModes:/storageClassName: local, &/' "$sources/k8s/samples/servers/valkey-cluster.yaml" | kubectl apply -n cache -f -
+  sed 's/accessModes:/storageClassName: local, &/' "$sources/k8s/samples/servers/valkey-cluster.yaml" | kubectl create -n cache -f -
   kubectl create configmap traffic -n cache --from-file=traffic
   kubectl wait -n cache job/cache-forms --for=condition=Complete --timeout=5m
   kubectl delete -n cache job/cache-forms --cascade=foreground
