@@ -89,7 +89,8 @@ chart() {
   sed -e "s|^version: .*|version: $version|" -e "s|^appVersion: .*|appVersion: \"$version\"|" "$from/Chart.yaml" >"$to/Chart.yaml"
   # The tag stays empty where it is the version. Otherwise helm upgrade --reuse-values would keep this release's image for ever.
   [ "$tag" != "$version" ] || chart_tag=
-  sed -e "s|^  repository: .*|  repository: \"$repository\"|" -e "s|^  tag: .*|  tag: \"$chart_tag\"|" "$from/values.yaml" >"$to/values.yaml"
+  sed -e "s|^  repository: .*|  repository: \"$repository\"|" -e "s|^  tag: .*|  tag: \"$chart_tag\"|" \
+    "$from/values.yaml" >"$to/values.yaml"
   archive "$out/$project-$version.tgz" "$stage" "$project"
 }
 
