@@ -19,22 +19,23 @@ try_plugin() {
 # The pod logs in with its own token, and verifies the chart's certificate for the name of the Service.
 call() { # PATH CURL_OPTION...
   # shellcheck disable=SC2016 # The shell in the pod reads the token.
-  kubectl exec -n runbook runbook -- sh -c 'curl -sS --max-time 30 --fail-with-body --cacert /tmp/tls.crt \
-    -u "any:$(cat /var/run/secrets/kubernetes.io/serviceaccount/token)" "$@"' curl "https://cache-api.redis-maintenance.svc:9443$1" "${@:2}"
+  kubectl exec -n runbook runbook -- sh -c 'echo "$CERTIFICATE" | base64 -d >/tmp/tls.crt
+    curl -sS --max-time 30 --fail-with-body --cacert /tmp/tls.crt \
+      -u "any:$(cat /var/run/secrets/kubernetes.io/serviceaccount/token)" "$@"' \
+    curl "https://cache-api.redis-maintenance.svc:9443$1" "${@:2}"
 }
 
 completed() { call "/v1/nodes/2/actions/$1" | jq -e '., .status == "completed"'; }
 
 try_rest_api() {
-  local action
+  local action certificate
+  certificate=$(kubectl get secrets -n redis-maintenance -o json | jq -er '.items[] | select(.type == "kubernetes.io/tls").data["tls.crt"]')
   kubectl create namespace runbook
   kubectl create serviceaccount -n runbook runbook
   kubectl create rolebinding -n cache runbook --clusterrole=edit --serviceaccount=runbook:runbook
-  kubectl run -n runbook runbook --image=localhost/curl:1 \
+  kubectl run -n runbook runbook --image=localhost/curl:1 --env "CERTIFICATE=$certificate" \
     --overrides='{"spec": {"serviceAccountName": "runbook", "terminationGracePeriodSeconds": 1}}'
   kubectl wait -n runbook pod/runbook --for=condition=Ready --timeout=2m
-  kubectl get secrets -n redis-maintenance --field-selector=type=kubernetes.io/tls -o jsonpath='{.items[0].data.tls\.crt}' | base64 -d |
-    kubectl exec -i -n runbook runbook -- sh -c 'cat >/tmp/tls.crt'
   for action in maintenance_on maintenance_off; do
     typed call "/v1/nodes/2/actions/$action" -d '{}' | jq -e '., .status == "queued"'
     await "$action is completed" completed "$action"

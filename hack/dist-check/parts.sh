@@ -59,7 +59,11 @@ maintain_workers() {
   stop_traffic
 }
 
+save_log() { kubectl logs -n redis-maintenance -l app.kubernetes.io/name=$operator --prefix --tail=-1 >operator.log; }
+
 uninstall() { # manifest|chart
+  save_log
+  awk '/ (WARN|ERROR) /' operator.log
   typed kubectl annotate statefulset cache -n cache redis-maintenance.dev/automatic-
   typed kubectl delete nodemaintenances.redis-maintenance.dev --all --all-namespaces --timeout=5m
   if [ "$1" = manifest ]; then
@@ -139,7 +143,8 @@ upgrade-498532b() {
 
 explain() {
   kubectl get pods --all-namespaces -o wide
-  kubectl logs -n redis-maintenance -l app.kubernetes.io/name=$operator --prefix --tail=40
+  save_log
+  awk '/Z (INFO|WARN|ERROR) /' operator.log | sort -k2 | tail -40
   kubectl describe -n cache rnm
 }
 
