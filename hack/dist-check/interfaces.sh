@@ -42,5 +42,6 @@ try_rest_api() {
     typed call /v1/nodes/2 | jq -c .
   done
   servers_restored
-  kubectl delete -n cache rolebinding/runbook namespace/runbook
+  kubectl delete -n cache rolebinding/runbook
+  kubectl delete namespace/runbook
 }
