@@ -2,29 +2,32 @@ package dev.redismaintenance.tools.bench.operator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BenchPartTest {
-    private static final String OLD = BenchPart.UNRELATED_HEADING + "old";
-    private static final String NEW = BenchPart.UNRELATED_HEADING + "new";
-
     @Test
-    void a_part_replaces_its_own_text_and_keeps_the_other() {
-        assertEquals("second" + OLD, BenchPart.RESOURCES.replaced("first" + OLD, "second"));
-        assertEquals("first" + NEW, BenchPart.UNRELATED.replaced("first" + OLD, NEW));
-        assertEquals("first" + NEW, BenchPart.UNRELATED.replaced("first", NEW));
+    void a_part_replaces_its_own_result_and_section_and_keeps_the_others() {
+        String webhook = BenchPart.WEBHOOK.replaced("", "Quick.", "answers\n");
+        String old = BenchPart.UNRELATED.replaced(webhook, "Old.", "\n### Start\nold\n");
+        assertEquals(
+                BenchPart.UNRELATED.replaced(webhook, "New.", "new\n"),
+                BenchPart.UNRELATED.replaced(old, "New.", "new\n"));
+        assertEquals(old, BenchPart.WEBHOOK.replaced(old, "Quick.", "answers\n"));
     }
 
     @Test
-    void the_part_of_the_webhook_comes_last_and_outlasts_the_others() {
-        String webhook = BenchPart.WEBHOOK_HEADING + "answers";
+    void the_page_opens_with_the_results_in_the_order_of_the_parts() {
+        String page = BenchPart.RESOURCES.replaced(
+                BenchPart.WEBHOOK.replaced("", "Quick.", "answers\n"), "Small.", "memory\n");
         assertEquals(
-                "first" + OLD + webhook,
-                BenchPart.WEBHOOK.replaced("first" + OLD + BenchPart.WEBHOOK_HEADING, webhook));
-        assertEquals("first" + NEW + webhook, BenchPart.UNRELATED.replaced("first" + OLD + webhook, NEW));
-        assertEquals("second" + webhook, BenchPart.RESOURCES.replaced("first" + webhook, "second"));
+                List.of(
+                        "- **[Many maintenances](#many-maintenances).** Small.",
+                        "- **[The webhook](#the-webhook).** Quick."),
+                page.lines().skip(2).limit(2).toList());
+        assertTrue(page.endsWith("\n## Many maintenances\nmemory\n\n## The webhook\nanswers\n"), page);
     }
 
     @Test

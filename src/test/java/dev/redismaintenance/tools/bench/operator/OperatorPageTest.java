@@ -1,5 +1,6 @@
 package dev.redismaintenance.tools.bench.operator;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.tools.bench.operator.Findings.Load;
@@ -27,6 +28,15 @@ class OperatorPageTest {
                 | together | 8 | 8 | 9 | 1 |
                 | seconds | 0.8 | 0.9 | 1.3 | 2.0 |
                 """), page);
+    }
+
+    @Test
+    void the_result_is_that_of_a_hundred_maintenances_and_no_sentence_lists_requests_that_were_not_made() {
+        Way way = new Way("hands over", 1, Map.of(), 1, Map.of());
+        OperatorPage page = new OperatorPage(new Findings(List.of(load(1, way), load(100, way), load(1000, way)), Map.of()), "an image",
+                "an API server", Duration.ZERO);
+        assertTrue(page.result().startsWith("With 100 in maintenance, the operator is ready after 1.0 s."), page.result());
+        assertFalse(page.text().contains("requests a minute were"), page.text());
     }
 
     private static Load load(int resources, Way way) {

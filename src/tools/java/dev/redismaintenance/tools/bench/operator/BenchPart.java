@@ -2,16 +2,29 @@ package dev.redismaintenance.tools.bench.operator;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The parts of the benchmark. Each can be run alone, and then replaces only its own text on the page. */
+/** The parts of the benchmark. Each can be run alone, and then replaces only its own result and section on the page. */
 enum BenchPart {
-    RESOURCES,
-    UNRELATED,
-    WEBHOOK;
+    RESOURCES("Many maintenances"),
+    UNRELATED("Beside unrelated pods"),
+    WEBHOOK("The webhook");
 
-    static final String UNRELATED_HEADING = "\n## Beside unrelated pods\n";
-    static final String WEBHOOK_HEADING = "\n## The webhook\n";
+    private static final String TITLE = "# What the operator costs\n\n";
+    private static final String METHOD = """
+
+            The operator runs as one process, with the chart's ServiceAccount and permissions. It shares one machine with a real API
+            server and real servers. Its times mean little where the machine's load is far above the number of cores.
+            `make bench-operator` writes this page; do not edit it.
+            """;
+
+    private final String heading;
+
+    BenchPart(String heading) {
+        this.heading = heading;
+    }
 
     /** @param words as in {@code BENCH_PARTS}; none means all */
     static List<BenchPart> of(String words) {
@@ -30,14 +43,37 @@ enum BenchPart {
                         "BENCH_PARTS: \"" + word + "\" is not resources, unrelated or webhook"));
     }
 
-    /** Returns the page with this part's section replaced by the text. */
-    String replaced(String page, String text) {
-        int webhook = page.contains(WEBHOOK_HEADING) ? page.indexOf(WEBHOOK_HEADING) : page.length();
-        int unrelated = page.contains(UNRELATED_HEADING) ? page.indexOf(UNRELATED_HEADING) : webhook;
-        return switch (this) {
-            case RESOURCES -> text + page.substring(unrelated);
-            case UNRELATED -> page.substring(0, unrelated) + text + page.substring(webhook);
-            case WEBHOOK -> page.substring(0, webhook) + text;
-        };
+    /**
+     * Returns the page with this part's texts replaced.
+     *
+     * @param result one line for the top of the page
+     */
+    String replaced(String page, String result, String section) {
+        String results = Stream.of(values())
+                .flatMap(part -> (part == this ? Optional.of(resultStart() + result) : part.resultIn(page)).stream())
+                .collect(Collectors.joining("\n", "", "\n"));
+        String sections = Stream.of(values())
+                .flatMap(part -> (part == this ? Optional.of(sectionStart() + section) : part.sectionIn(page)).stream())
+                .collect(Collectors.joining());
+        return TITLE + results + METHOD + sections;
+    }
+
+    private Optional<String> resultIn(String page) {
+        return page.lines().filter(line -> line.startsWith(resultStart())).findFirst();
+    }
+
+    private Optional<String> sectionIn(String page) {
+        return Stream.of(page.split("(?=\n## )"))
+                .filter(section -> section.startsWith(sectionStart()))
+                .findFirst();
+    }
+
+    private String resultStart() {
+        return "- **[%s](#%s).** "
+                .formatted(heading, heading.toLowerCase(Locale.ROOT).replace(' ', '-'));
+    }
+
+    private String sectionStart() {
+        return "\n## " + heading + "\n";
     }
 }

@@ -41,7 +41,7 @@ public final class OperatorBench {
     static final int STARTS = 3;
     static final int NODES = 500;
     private static final String HANDOVER = "a primary hands its shard over to its replica";
-    private static final String SLOTS = "a primary keeps its role, its slots move (`demoteNode: false`; they are empty)";
+    private static final String SLOTS = "a primary keeps its role, and its empty slots move (`demoteNode: false`)";
     private static final String ALL_RESOURCES = "1 100 1000";
     static final List<Integer> RESOURCES = resources(Optional.ofNullable(System.getenv("BENCH_RESOURCES")).orElse(ALL_RESOURCES));
     private static final Path PAGE = Path.of(Optional.ofNullable(System.getenv("BENCH_DIR")).orElse("docs/benchmarks"), "operator.md");
@@ -91,19 +91,19 @@ public final class OperatorBench {
 
     private static List<Bar> unrelated() throws Exception {
         ScaleFindings findings = new ScaleBench(number("BENCH_PODS", ScaleBench.PODS), number("BENCH_ROUNDS", ScaleBench.ROUNDS)).run();
-        write(BenchPart.UNRELATED, ScalePage.text(findings));
+        write(BenchPart.UNRELATED, ScalePage.result(findings), ScalePage.text(findings));
         return findings.bars();
     }
 
     private static List<Bar> webhook() throws Exception {
         WebhookFindings findings = new WebhookBench(number("BENCH_PODS", ScaleBench.PODS), WINDOW_SECONDS).run();
-        write(BenchPart.WEBHOOK, findings.text());
+        write(BenchPart.WEBHOOK, findings.result(), findings.text());
         return findings.bars();
     }
 
-    private static void write(BenchPart part, String text) throws IOException {
+    private static void write(BenchPart part, String result, String text) throws IOException {
         Files.createDirectories(PAGE.getParent());
-        Files.writeString(PAGE, part.replaced(Files.exists(PAGE) ? Files.readString(PAGE) : "", text));
+        Files.writeString(PAGE, part.replaced(Files.exists(PAGE) ? Files.readString(PAGE) : "", result, text));
     }
 
     private static List<Bar> resources() throws Exception {
@@ -116,7 +116,8 @@ public final class OperatorBench {
             say("plans", begin);
             Findings findings = measure(operator, client, plans, grown, begin);
             Duration took = Duration.between(begin, Instant.now());
-            write(BenchPart.RESOURCES, new OperatorPage(findings, operator.description(), api.description(), took).text());
+            OperatorPage page = new OperatorPage(findings, operator.description(), api.description(), took);
+            write(BenchPart.RESOURCES, page.result(), page.text());
             return findings.bars();
         }
     }

@@ -7,9 +7,8 @@ import dev.redismaintenance.tools.bench.operator.Findings.Load;
 import dev.redismaintenance.tools.bench.operator.Findings.Start;
 import dev.redismaintenance.tools.bench.operator.Findings.Way;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
 import java.util.Collection;
 import java.util.Map;
 import java.util.SortedMap;
@@ -22,56 +21,65 @@ import java.util.stream.Stream;
 /** The findings as a page to read; generated, never edited. */
 final class OperatorPage {
     private static final String HOW = """
-            How it is measured: the operator runs as the chart installs it with no value set (all namespaces, its ServiceAccount, its rights), one process, beside a
-            real API server and real servers (%s) on the same machine. Requests are those that the API server's audit log has of that ServiceAccount;
-            a write is whatever is not get, list or watch. Resident memory and CPU time are the kernel's (`VmRSS`, `utime` + `stime`). For each number of resources it is
-            started %d times with all of them there and in their state; %d s after the last start, whatever Java has collected by then, a window of %d s is measured
-            (a machine whose load is far above its cores was not alone, and its times and CPU mean little) in which nothing happens.
+
+            - Date: %s; commit: %s
+            - Command: `%s`; took %d s
+            - Measured: %s
+            - Machine: %s; %s
+
+            The operator has the chart's default values, so it watches all namespaces. The servers run %s. The audit log of the API server
+            counts the operator's requests, and every verb but get, list and watch counts as a write. Memory and CPU time come from the
+            kernel (`VmRSS`, `utime` and `stime`). The benchmark runs with these numbers of `NodeMaintenance` resources:
+
             """;
     private static final String START = """
 
-            ## Start
+            ### Start
 
-            Seconds since the process was begun, median of %d. First reconciliation: it asks for the first resource's snapshots. First status: of one that is new, among the others.
+            The operator starts %d times with all resources in place. The table shows the median seconds since the start of the process.
+            *First status* is that of one new resource among the others.
 
-            | resources | ready | first reconciliation | first status written |
+            | resources | ready | first reconciliation | first status |
             |---|---|---|---|
             """;
     private static final String IDLE = """
 
-            ## Idle
+            ### Idle
 
-            | resources | MiB resident, median | at most | CPU, %% of one core | threads | reads a minute | writes in %d s | load of the machine |
+            Nothing changes during this measurement. It begins %d s after the last start.
+
+            | resources | MiB resident, median | at most | CPU, %% of one core | threads | reads a minute | writes in %d s | load of the \
+            machine |
             |---|---|---|---|---|---|---|---|
             """;
     private static final String WAYS = """
 
-            ## Requests of one maintenance
+            ### Requests of one maintenance
 
-            From applying the resource to `Ready=True`, and from deleting it until it is gone; one process, in a cluster of six servers of its own, in a namespace where
-            no other resource is, beside as many as the table says. Requests for objects of that namespace count; that each look asks for the Kubernetes Nodes as well, which have none, is left out.
+            One more maintenance runs beside the others, in a namespace of its own with six servers. *In* lasts from creating the resource
+            to `Ready=True`, and *back* from deleting it until it is gone. Only requests for objects of that namespace are counted.
             """;
     private static final String PLAN = """
 
-            ## Deciding, for a cluster of %d nodes
+            ### Planning for a cluster of %d nodes
 
-            %d primaries with a replica each, %d of the nodes on each Kubernetes Node, in memory; the image's Java with its options (but `%s`, since the cluster is in the same process).
-            Milliseconds of processor time; each question in a process of its own: its first call ever, then, warmed up, median and worst of %d runs, or of as
-            many as 10 s take.
+            The cluster exists only in memory. It has %d primaries with a replica each, and %d pods on each worker. Each task runs in a
+            process of its own, with the image's Java options and `%s`. The table shows milliseconds of CPU time. Median and worst are of
+            %d runs after a warm-up, or of as many as fit into 10 s.
 
-            | | first call | median | worst |
+            | task | first call | median | worst |
             |---|---|---|---|
             """;
 
     private static final String GROWN = """
 
-            ## Ten times as many pods
+            ### Ten times as many pods
 
-            The same questions for %d shards on %d pods and %d Kubernetes Nodes, and for ten times as many of each. Median milliseconds of processor time, warmed up, and
-            what one call allocates. Where the last column of a pair is above %d, it grows faster than the number of pods. What a look has to read does:
-            each server tells of all the others (`CLUSTER NODES`).
+            The same tasks run for %d shards with %d pods on %d workers, and for ten times as many of each. The table shows the median CPU
+            time and the memory that one call allocates. A factor above %d means that the cost grows faster than the number of pods. That
+            is expected for reading the cluster, because every server lists all the others in `CLUSTER NODES`.
 
-            | | %d pods, ms | %d pods, ms | times | %d pods, MB | %d pods, MB | times |
+            | task | %d pods, ms | %d pods, ms | factor | %d pods, MB | %d pods, MB | factor |
             |---|---|---|---|---|---|---|
             """;
 
@@ -87,19 +95,18 @@ final class OperatorPage {
         this.took = took;
     }
 
+    /** Returns the line for the top of the page. */
+    String result() {
+        Load load = findings.loads().stream().filter(l -> l.resources() <= Findings.OF_THE_MEMORY_BAR).reduce((a, b) -> b).orElseThrow();
+        return Text.of("With %d in maintenance, the operator is ready after %.1f s. While idle, it needs at most %d MiB"
+                + " and %.1f %% of one core, and sends %.0f requests a minute to the API server.", load.resources(),
+                load.median(Start::ready), load.worstResident(), load.cpu(), load.perMinute(load.requests().all().size()));
+    }
+
     String text() {
-        StringBuilder page = new StringBuilder("# What the operator costs\n\nWritten by `make bench-operator`; do not edit.\n\n");
-        page.append("- Date: ").append(DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'").format(ZonedDateTime.now(ZoneOffset.UTC))).append('\n');
-        page.append("- Command: `").append(OperatorBench.commandLine()).append("`; took ").append(took.toSeconds()).append(" s\n");
-        page.append("- Code: ").append(Machine.commit()).append('\n');
-        page.append("- Measured: ").append(what).append('\n');
-        page.append("- Machine: ").append(Machine.description()).append("; ").append(api).append(", servers and operator share it\n\n");
-        page.append(Text.of(HOW, Population.IMAGE, OperatorBench.STARTS, OperatorBench.SETTLE_SECONDS, OperatorBench.WINDOW_SECONDS));
-        page.append("\nThe resources:\n\n");
+        StringBuilder page = new StringBuilder(Text.of(HOW, LocalDate.now(ZoneOffset.UTC), Machine.commit(), OperatorBench.commandLine(),
+                took.toSeconds(), what, Machine.description(), api, Population.IMAGE));
         findings.loads().forEach(l -> page.append(Text.of("- %d: %s.%n", l.resources(), l.state())));
-        page.append("\n## Bars\n\n```\n");
-        findings.bars().forEach(bar -> page.append(bar).append('\n'));
-        page.append("```\n");
         start(page);
         idle(page);
         ways(page);
@@ -114,19 +121,18 @@ final class OperatorPage {
     }
 
     private void idle(StringBuilder page) {
-        page.append(Text.of(IDLE, OperatorBench.WINDOW_SECONDS));
+        page.append(Text.of(IDLE, OperatorBench.SETTLE_SECONDS, OperatorBench.WINDOW_SECONDS));
         for (Load l : findings.loads()) {
             int writes = l.requests().writes().all().size();
             page.append(Text.of("| %d | %d | %d | %.1f | %d | %.0f | %d | %.1f |%n", l.resources(), l.medianResident(), l.worstResident(), l.cpu(), l.threads(),
                     l.perMinute(l.requests().all().size() - writes), writes, l.load()));
         }
-        findings.before().ifPresent(b -> page.append(Text.of(
-                "%nAn earlier version (`%s`) in the same run, beside %d: %.1f %% of one core, %.0f lists a minute, at most %d MiB.%n",
-                OperatorBench.BEFORE.map(file -> file.getFileName().toString()).orElse(""), b.resources(), b.cpu(), b.perMinute(b.lists()),
-                b.worstResident())));
         for (Load l : findings.loads()) {
-            page.append(Text.of("%nRequests a minute with %d: %s.%n", l.resources(), l.requests().counted().entrySet().stream()
-                    .map(e -> Text.of("%s %.0f", e.getKey(), l.perMinute(e.getValue()))).collect(Collectors.joining(", "))));
+            if (!l.requests().all().isEmpty()) {
+                page.append(Text.of("%nWith %d resources, the requests a minute were: %s.%n", l.resources(),
+                        l.requests().counted().entrySet().stream().map(e -> Text.of("%s %.0f", e.getKey(), l.perMinute(e.getValue())))
+                                .collect(Collectors.joining(", "))));
+            }
         }
     }
 

@@ -88,9 +88,10 @@ final class OperatorUnderTest {
     /** Which one it is, for a person. */
     String description() throws IOException {
         String made = Files.getLastModifiedTime(image.isPresent() ? IMAGE : JAR).toInstant().toString().substring(0, 16) + " UTC";
-        return image.map(i -> Text.of("the image's contents (`%s`, made %s), as its user in its own root directory: `JDK_JAVA_OPTIONS=%s`, `%s`", IMAGE, made,
+        return image.map(i -> Text.of("the files of the image (`%s`, built %s), run as its user with "
+                        + "`JDK_JAVA_OPTIONS=%s` and `%s`", IMAGE, made,
                         Options.WITHIN_THE_CHARTS_LIMIT, String.join(" ", i.entrypoint())))
-                .orElseGet(() -> Text.of("the packaged jar (`%s`, made %s), since there is no image (`make image`, root), with its options of Java: `%s`", JAR, made,
+                .orElseGet(() -> Text.of("the packaged jar (`%s`, built %s), run with the image's Java options `%s`", JAR, made,
                         Options.WITHIN_THE_CHARTS_LIMIT));
     }
 

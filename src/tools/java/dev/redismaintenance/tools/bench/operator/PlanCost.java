@@ -33,15 +33,15 @@ public final class PlanCost {
 
     /** What can be asked. */
     enum Question {
-        ENTER("the next step into maintenance, one node (all gates)"),
-        ENTER_PLAN("dry run of one node, handover: all steps to the end"),
-        SLOTS_PLAN("dry run of one node, its slots move"),
-        STAY("a look while in maintenance"),
-        LEAVE_PLAN("all steps of the way back"),
-        MACHINE_PLAN("the plan of a whole Kubernetes Node with " + BigCluster.ON_A_MACHINE + " of the nodes, in its best order"),
-        LOOK("a whole look, but for the network: all answers read, their pods found, one view of it"),
-        VIEW("one view built from the answers of all nodes"),
-        PARSE("the CLUSTER NODES texts of all nodes read");
+        ENTER("choose the next step into maintenance, with all safety checks"),
+        ENTER_PLAN("dry run of a handover"),
+        SLOTS_PLAN("dry run of a slot migration"),
+        STAY("check a node that is in maintenance"),
+        LEAVE_PLAN("plan all steps of the way back"),
+        MACHINE_PLAN("plan a worker with " + BigCluster.ON_A_MACHINE + " pods, in the best order"),
+        LOOK("read the cluster: parse all answers, find their pods and build one view"),
+        VIEW("only build the view"),
+        PARSE("only parse `CLUSTER NODES` of all nodes");
 
         final String words;
 

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 final class ScalePage {
     private static final String METHOD = """
 
-            - Date: %s; code: %s
+            - Date: %s; commit: %s
             - Command: `BENCH_PARTS=unrelated BENCH_PODS=%d BENCH_ROUNDS=%d make bench-operator`; took %d s
             - Measured: %s
             - Machine: %s; %s
@@ -22,27 +22,23 @@ final class ScalePage {
             The operator watches all namespaces, with the chart's values `%s`.
             Its six servers (%s) have the readiness gate and the annotation for automatic maintenance.
 
-            An unrelated pod has %.1f KB of JSON, with environment, annotations, status and managed fields; a Node has %.1f KB. The
-            pods are spread over all Nodes, including the servers' workers, and there are %d in each of the other namespaces. The first
-            of each namespace is created through the API, and the others are copies of it in etcd. Each second, up to %d Nodes report
+            An unrelated pod has %.1f KB of JSON, with environment, annotations, status and managed fields; a worker has %.1f KB. The
+            pods are spread over all workers, including those of the servers. Each of the other namespaces has %d of them. The first
+            of each namespace is created through the API, and the others are copies of it in etcd. Each second, up to %d workers report
             their status, and up to %d pods get a new label or annotation, restart or are replaced.
 
-            Java is told the chart's limit of 256 MiB and sizes its heap by it. No cgroup enforces the limit, so the peak of resident
-            memory is held against it. The run fails if the process ends, runs out of heap, or fails its liveness probe after a start or
+            Java is told the chart's limit of 256 MiB and sizes its heap by it. No cgroup enforces the limit, so compare the peak of
+            resident memory with it. The run fails if the process ends, runs out of heap, or fails its liveness probe after a start or
             after the maintenances.
-
-            ```
-            %s
-            ```
             """;
     private static final String STARTS = """
 
             ### Start and heap
 
-            One start for each row. Times count from the start of the process; *first status* is that of a new `NodeMaintenance`. The other
+            Each row is one start. Times count from the start of the process; *first status* is that of a new `NodeMaintenance`. The other
             columns are read %d s later. *Heap* is what survives a full collection. *Load* is the machine's average over a minute.
 
-            | unrelated pods | Nodes | ready, s | first status, s | CPU, s | listed, MB | heap, MiB | peak resident, MiB | load |
+            | unrelated pods | workers | ready, s | first status, s | CPU, s | listed, MB | heap, MiB | peak resident, MiB | load |
             |---|---|---|---|---|---|---|---|---|
             %s
             The last row has %,d of its pods in the servers' namespace.
@@ -54,7 +50,7 @@ final class ScalePage {
 
             ### A maintenance of a worker
 
-            A `NodeMaintenance` with `nodeName` for a worker with one primary and one replica: from its creation to `Ready=True`, and from
+            A `NodeMaintenance` names a worker with one primary and one replica. The time runs from its creation to `Ready=True`, and from
             its deletion until it is gone. Nothing is drained in between. Two Kubernetes clusters, each with its own operator, take turns
             for %d rounds after one to warm up. Nothing changes during the turn of the empty one. In the other, half of the changed pods
             are in the servers' namespace, and the median rate was %.1f pods a second. The load was %.1f.
@@ -72,8 +68,16 @@ final class ScalePage {
 
     private ScalePage() {}
 
+    /** Returns the line for the top of the page. */
+    static String result(ScaleFindings f) {
+        return Text.of(
+                "With %,d pods on %,d workers, the operator is ready after %.0f s. With %,d pods, a maintenance takes %.1f times as long"
+                        + " as without them, and resident memory peaks at %d MiB.",
+                f.many().pods(), f.many().nodes(), f.many().ready(), f.most().pods(), f.ratio(), f.peakResident());
+    }
+
     static String text(ScaleFindings findings) {
-        return BenchPart.UNRELATED_HEADING + method(findings) + starts(findings) + maintenances(findings);
+        return method(findings) + starts(findings) + maintenances(findings);
     }
 
     private static String method(ScaleFindings f) {
@@ -94,8 +98,7 @@ final class ScalePage {
                 setup.nodeBytes() / 1e3,
                 UnrelatedPods.IN_A_NAMESPACE,
                 UnrelatedChanges.NODES_A_SECOND,
-                UnrelatedChanges.PODS_A_SECOND,
-                f.bars().stream().map(String::valueOf).collect(Collectors.joining("\n")));
+                UnrelatedChanges.PODS_A_SECOND);
     }
 
     private static String starts(ScaleFindings f) {

@@ -18,19 +18,15 @@ record WebhookFindings(
     private static final double MOST_MILLIS = 10;
     private static final String PAGE = """
 
-            - Date: %s; code: %s
+            - Date: %s; commit: %s
             - Command: `BENCH_PARTS=webhook BENCH_PODS=%d BENCH_WINDOW=%d make bench-operator`
             - Measured: %s
             - Machine: %s; %s; load %.1f
 
             The operator watches all namespaces, beside %,d [unrelated pods](#beside-unrelated-pods) and %,d more in the namespace of its
-            six servers. Pods and Nodes change as described there. As soon as it is ready, a client asks the webhook about unrelated pods as
-            the API server does: over one open TLS connection, here on loopback. Evictions alternate with deletions, which hold the whole
-            pod, and each answer is followed by a pause of %d ms. Every answer counts, and the times include the client's own.
-
-            ```
-            %s
-            ```
+            six servers. Pods and workers change as described there. As soon as the operator is ready, a client asks the webhook about
+            unrelated pods. Like the API server, it uses one open TLS connection. Evictions alternate with deletions, whose requests
+            contain the whole pod. A pause of %d ms follows each answer. Every answer counts, and the times include the client's own.
 
             | answers | first, ms | median, ms | 99th percentile, ms | longest, ms | peak resident, MiB |
             |---|---|---|---|---|---|
@@ -42,28 +38,31 @@ record WebhookFindings(
         return List.of(new Bar("operator", what, OptionalDouble.of(percentile(99)), MOST_MILLIS, false));
     }
 
+    /** Returns the line for the top of the page. */
+    String result() {
+        return Text.of("With %,d unrelated pods, it gives 99 %% of its answers within %.1f ms.", pods, percentile(99));
+    }
+
     String text() {
-        return BenchPart.WEBHOOK_HEADING
-                + Text.of(
-                        PAGE,
-                        LocalDate.now(ZoneOffset.UTC),
-                        Machine.commit(),
-                        pods,
-                        seconds,
-                        operator,
-                        Machine.description(),
-                        api,
-                        load,
-                        pods,
-                        pods / 6,
-                        WebhookBench.PAUSE_MILLIS,
-                        bars().get(0),
-                        millis.size(),
-                        millis.get(0),
-                        percentile(50),
-                        percentile(99),
-                        percentile(100),
-                        peakResident);
+        return Text.of(
+                PAGE,
+                LocalDate.now(ZoneOffset.UTC),
+                Machine.commit(),
+                pods,
+                seconds,
+                operator,
+                Machine.description(),
+                api,
+                load,
+                pods,
+                pods / 6,
+                WebhookBench.PAUSE_MILLIS,
+                millis.size(),
+                millis.get(0),
+                percentile(50),
+                percentile(99),
+                percentile(100),
+                peakResident);
     }
 
     /** Uses the nearest rank. */
