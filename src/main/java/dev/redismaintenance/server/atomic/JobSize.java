@@ -11,10 +11,11 @@ import java.util.PrimitiveIterator;
  *
  * <p>At the end of each job a Valkey source takes no writes until it has handed the slots over and deleted their keys on its main thread
  * (server's code, 9.1.2), which takes longer with more keys. A Redis deletes them in a thread of its own: with 110,000 keys in one task it
- * took no writes for 6 ms (measured, 8.8). Each further job costs another fork. A job that failed is tried again with half as much.
+ * took no writes for 6 ms (measured, 8.8). Each further job costs another fork, for which Valkey waits until its next timer
+ * tick of 100 ms (measured, 9.1.2). A job that failed is tried again with half as much.
  */
-final class JobSize {
-    static final long KEYS = 40_000;
+public final class JobSize {
+    public static final long KEYS = 40_000;
     /** Of what a forked process copies, and what is lost with a job that fails. */
     static final long BYTES = 256L << 20;
     static final long BYTES_OF_REDIS = 1L << 30;

@@ -17,9 +17,28 @@ class BarsTest {
     void ratios_compare_medians() {
         add("valkey91", "ours", Direction.OUT, 2.0, 2.2);
         add("valkey91", "atomic-together", Direction.OUT, 1.0, 1.1);
-        add("valkey91", "cli-best", Direction.OUT, 21);
+        add("valkey91", "cli-pipeline", Direction.OUT, 21);
         assertEquals(List.of("ratio: valkey91 ours/cli-best out 10.02", "ratio: valkey91 ours/atomic-together out 0.50"),
                 Ratio.all(options("valkey91", "slots"), results).stream().map(Ratio::toString).toList());
+    }
+
+    @Test
+    void the_ratio_is_against_the_fastest_mode_of_the_tool() {
+        add("valkey91", "ours", Direction.OUT, 2);
+        add("valkey91", "cli-pipeline", Direction.OUT, 20);
+        add("valkey91", "cli-atomic", Direction.OUT, 1);
+        assertEquals(0.5, Ratio.of(results, "valkey91", Ratio.TOOL, Direction.OUT).orElseThrow().value());
+    }
+
+    @Test
+    void on_valkey_9_the_rate_must_reach_that_of_the_tool_with_jobs_of_the_same_size() {
+        for (Direction direction : Direction.values()) {
+            add("valkey91", "ours", direction, 2);
+            add("valkey91", "cli-atomic", direction, 1);
+            add("valkey91", "cli-atomic-small", direction, direction == Direction.OUT ? 2.1 : 1.9);
+        }
+        assertEquals(List.of("ours/cli-atomic-small back"),
+                Bar.all(options("valkey91", "slots"), results).stream().filter(bar -> !bar.held()).map(Bar::what).toList());
     }
 
     @Test
@@ -41,7 +60,7 @@ class BarsTest {
     void bars_hold_when_we_are_as_fast_as_the_tool() {
         for (Direction direction : Direction.values()) {
             add("redis70", "ours", direction, 10);
-            add("redis70", "cli-best", direction, 10);
+            add("redis70", "cli-pipeline", direction, 10);
         }
         List<Bar> bars = Bar.all(options("redis70", "slots"), results);
         assertTrue(bars.stream().allMatch(Bar::held), bars::toString);

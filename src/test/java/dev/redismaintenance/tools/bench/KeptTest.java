@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.ground.Traffic;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,9 +42,15 @@ class KeptTest {
         List<Kept> all = Kept.all(directory);
         Options options = new Options(List.of("redis70", "valkey91"), 512, 2, List.of("slots", "handover"), List.of(), false, directory);
         String page = new Page(options, Results.of(all), all).text();
-        assertTrue(page.contains("| valkey91 | 2026-12-23 09:40 | 300 s | abc | `make bench` | 2 cores |"), page);
-        assertTrue(page.contains("| redis70 |  |  | 3 ms |  | 0.05 s |"), page);
-        assertTrue(page.contains("### redis70\n") && page.contains("### valkey91\n"), page);
-        assertTrue(page.contains("| redis70 | ours: handover, then SIGTERM | 0.051 s |"), page);
+        assertTrue(page.contains("| Valkey 9.1 | 2026-12-23 09:40 | 300 s | abc | `make bench` | 2 cores |"), page);
+        assertTrue(page.contains("### Redis 7.0\n") && page.contains("### Valkey 9.1\n"), page);
+        assertTrue(page.contains("| Redis 7.0 | operator | 0.051 s |"), page);
+    }
+
+    @Test
+    void the_page_links_to_the_other_pages_by_their_titles() throws IOException {
+        Files.writeString(directory.resolve("README.md"), "# Benchmarks\n");
+        Files.writeString(directory.resolve("drain.md"), "# Draining workers\n\n## Method\n");
+        assertTrue(OtherPages.in(directory).endsWith(":\n\n- [Draining workers](drain.md)\n"));
     }
 }

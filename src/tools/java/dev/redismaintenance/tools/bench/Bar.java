@@ -38,10 +38,12 @@ public record Bar(String server, String what, OptionalDouble measured, double bo
 
     /** Where a person can order the same move of the servers, jobs have to be worth what they cost in time. */
     private static void slots(Results results, String server, List<Bar> bars) {
+        // Valkey 9 trades rate for pauses, so the rate is held against the tool with jobs of the same size.
+        String tool = results.contenders(server).contains(Ratio.SMALL_JOBS) ? Ratio.SMALL_JOBS : Ratio.TOOL;
         for (Direction direction : Direction.values()) {
-            OptionalDouble ratio = Ratio.of(results, server, Ratio.TOOL, direction)
+            OptionalDouble ratio = Ratio.of(results, server, tool, direction)
                     .map(r -> OptionalDouble.of(r.value())).orElse(OptionalDouble.empty());
-            bars.add(new Bar(server, "ours/" + Ratio.TOOL + " " + direction, ratio, 1, true));
+            bars.add(new Bar(server, "ours/" + tool + " " + direction, ratio, 1, true));
         }
         OptionalDouble byHand = worst(results, server, Ratio.BY_HAND);
         if (byHand.isPresent()) {

@@ -27,6 +27,11 @@ public final class Bench {
 
     public static void main(String[] args) throws Exception {
         Options options = Options.fromEnvironment();
+        if (options.parts().equals(List.of("page"))) {
+            List<Kept> all = Kept.all(options.directory());
+            new Bench(options).write(all, Results.of(all));
+            return;
+        }
         System.exit(new Bench(options).run() ? 0 : 1);
     }
 
@@ -69,17 +74,19 @@ public final class Bench {
     }
 
     /** Those that the server knows. */
-    private static List<Contender> slotMoves(Stage stage, KubernetesClient client) {
+    private List<Contender> slotMoves(Stage stage, KubernetesClient client) {
         List<Contender> contenders = new ArrayList<>(List.of(new Idle(), new OurMove(1)));
         if (HandAtomic.knownTo(stage)) {
             contenders.add(new HandAtomic());
             contenders.add(new OurMove(2));
-            contenders.add(new CliReshard("cli-atomic", List.of("--cluster-use-atomic-slot-migration")));
+            contenders.add(CliReshard.atomic());
+            contenders.add(CliReshard.atomicInSmallJobs(options.megabytes() * 1_000_000L / Loader.VALUE_BYTES));
+        } else {
+            contenders.add(CliReshard.pipelined());
         }
         if (ManualSlotImport.isSupported(stage)) {
             contenders.add(new ManualSlotImport());
         }
-        contenders.add(new CliReshard(Ratio.TOOL, List.of("--cluster-pipeline", "1000")));
         contenders.add(new WholeMaintenance(client));
         return contenders;
     }
@@ -92,7 +99,8 @@ public final class Bench {
 
     /** Of all servers, also those that were measured some other time. */
     private void write(List<Kept> all, Results results) throws IOException {
-        Options shown = options.showing(all.stream().map(Kept::server).toList());
+        Options shown = options.showing(all.stream().map(Kept::server).toList(),
+                (int) Math.round(results.moves().stream().mapToLong(Measurement::bytes).max().orElse(0) / 1e6));
         if (!results.moves().isEmpty()) {
             Files.writeString(options.directory().resolve("moves.svg"), new MovesPlot(shown, results).text());
         }

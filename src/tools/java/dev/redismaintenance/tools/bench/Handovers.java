@@ -11,15 +11,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * What do clients feel when the pod of a primary with a replica goes: after a handover, by a plain SIGTERM as a drain sends it, by
- * SIGKILL? The node timeout is 5 s; the servers' default of 15 s makes the plain kills three times as long.
+ * What do clients feel when the pod of a primary with a replica goes: after a handover by the operator, the hook or the server itself,
+ * by a plain SIGTERM as a drain sends it, by SIGKILL?
+ * The node timeout is 5 s; the servers' default of 15 s makes the plain kills three times as long.
  */
 final class Handovers {
     private static final Duration BOUND = Duration.ofSeconds(60);
     private static final long DATA = 100_000_000;
     private static final int PRIMARIES = 3;
+    private static final String ON_SIGTERM = "shutdown-on-sigterm";
 
     private final String server;
     private final KubernetesClient client;
@@ -49,8 +52,32 @@ final class Handovers {
                     cluster.deletePod(primary.pod());
                 });
                 once(cluster, Outage.SIGTERM, round, (primary, replica) -> cluster.deletePod(primary.pod()));
+                // The slow ways stand between the quick ones, because Redis votes about one primary only once in two node timeouts.
+                once(cluster, Outage.HOOK, round, (primary, replica) -> {
+                    PrestopHook.run(Servers.tool(image), primary);
+                    cluster.deletePod(primary.pod());
+                });
                 once(cluster, Outage.SIGKILL, round, (primary, replica) -> kubelet.kill(cluster.namespace() + "/" + primary.pod()));
+                if (failsOverOnSigterm(cluster)) {
+                    once(cluster, Outage.FAILOVER, round, (primary, replica) -> {
+                        try (Jedis jedis = cluster.jedis(primary.pod())) {
+                            jedis.configSet(ON_SIGTERM, "failover");
+                        }
+                        cluster.deletePod(primary.pod());
+                    });
+                }
             }
+        }
+    }
+
+    /** Valkey 9 accepts the value. Redis 8.8 refuses it, and has no other setting for this (measured). */
+    private static boolean failsOverOnSigterm(RedisCluster cluster) {
+        try (Jedis jedis = cluster.jedis(cluster.pods().get(1))) {
+            jedis.configSet(ON_SIGTERM, "failover");
+            jedis.configSet(ON_SIGTERM, "default");
+            return true;
+        } catch (JedisDataException refused) {
+            return false;
         }
     }
 

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.stream.Stream;
 
 /** What is measured on? */
 public final class Machine {
@@ -45,15 +46,20 @@ public final class Machine {
                 first("/proc/cpuinfo", "model name", "unknown"), memory(), System.getProperty("os.version"), System.getProperty("java.version"));
     }
 
-    /** The commit that is checked out, and whether files differ from it. */
+    /** The commit that is checked out, and whether files differ from it. The results of an earlier benchmark do not count. */
     public static String commit() {
         try {
-            Process git = new ProcessBuilder("git", "describe", "--always", "--dirty", "--exclude", "*").start();
-            String text = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
-            return text.isEmpty() ? "unknown" : text;
+            String commit = git("describe", "--always", "--exclude", "*");
+            boolean dirty = !git("status", "--porcelain", "--untracked-files=no", "--", ".", ":!docs/benchmarks").isEmpty();
+            return (commit.isEmpty() ? "unknown" : commit) + (dirty ? "-dirty" : "");
         } catch (IOException noGit) {
             return "unknown";
         }
+    }
+
+    private static String git(String... arguments) throws IOException {
+        Process git = new ProcessBuilder(Stream.concat(Stream.of("git"), Stream.of(arguments)).toList()).start();
+        return new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
     }
 
     private static String memory() {

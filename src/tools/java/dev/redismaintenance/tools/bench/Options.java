@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param servers     {@code BENCH_SERVERS}, names such as {@code valkey91}
  * @param megabytes   {@code BENCH_MB}, values of the shard that moves, in millions of bytes
  * @param rounds      {@code BENCH_ROUNDS}, how often each contender has its turn
- * @param parts       {@code BENCH_PARTS}, some of {@code slots spare handover}
+ * @param parts       {@code BENCH_PARTS}, some of {@code slots spare handover}; {@code page} alone writes the page from stored results
  * @param only        {@code BENCH_ONLY}, names of contenders; empty for all
  * @param check       {@code BENCH_CHECK}, whether a bar that is missed makes the exit status 1
  * @param directory   {@code BENCH_DIR}, where the results go
@@ -30,12 +30,18 @@ record Options(List<String> servers, int megabytes, int rounds, List<String> par
     }
 
     boolean wants(Contender contender) {
-        return only.isEmpty() || only.contains(contender.name());
+        return only.isEmpty() || only.contains(contender.name())
+                || only.contains(Ratio.TOOL) && Ratio.TOOL_MODES.contains(contender.name());
     }
 
     /** The same, of these servers. */
-    Options showing(List<String> others) {
-        return new Options(others, megabytes, rounds, parts, only, check, directory);
+    Options showing(List<String> others, int measuredMegabytes) {
+        return new Options(others, measuredMegabytes, rounds, parts, only, check, directory);
+    }
+
+    /** Returns {@code Valkey 9.1} for {@code valkey91}. */
+    static String title(String server) {
+        return Character.toUpperCase(server.charAt(0)) + image(server).substring(1).replace(':', ' ');
     }
 
     /** {@code valkey91} as a container image. */

@@ -1,12 +1,16 @@
 package dev.redismaintenance.tools.bench;
 
 import dev.redismaintenance.ground.Traffic;
+import java.util.List;
 
 /** What clients felt when a primary's pod went in one way, once. */
 record Outage(String server, String way, int round, double load, Traffic.Report client) {
-    static final String OURS = "ours: handover, then SIGTERM";
+    static final String OURS = "operator";
     static final String SIGTERM = "SIGTERM";
     static final String SIGKILL = "SIGKILL";
+    static final String HOOK = "preStop hook";
+    static final String FAILOVER = "shutdown-on-sigterm failover";
+    static final List<String> WAYS = List.of(OURS, HOOK, FAILOVER, SIGTERM, SIGKILL);
 
     @Override
     public String toString() {

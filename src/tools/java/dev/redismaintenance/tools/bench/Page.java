@@ -1,39 +1,98 @@
 package dev.redismaintenance.tools.bench;
 
 import dev.redismaintenance.ground.Traffic;
+import dev.redismaintenance.server.atomic.JobSize;
+import java.io.IOException;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The results as a page to read; generated, never edited. */
 final class Page {
-    private static final String HOW = """
-            How it is measured, for all contenders alike: a cluster of three primaries; the first one's 5461 slots hold the data, random values of
-            %d bytes that do not compress; out is 2731 slots to the second and 2730 to the third primary, back is the same slots again. In each round
-            every contender goes out and back, one after the other on the same servers (A B, B A, A B …), after one round of ours that is
-            not measured. All rounds are shown; rate and latencies are medians of them. Between two measurements all nodes have to agree,
-            nothing may be being freed or saved, and servers are made to forget the migrations that have ended (Valkey 9 walks through all
-            that it remembers for each key that it deletes). During every measurement the same client works on all slots, about %d
-            operations a second, half of them writes, follows MOVED, ASK and TRYAGAIN, and checks every acknowledged write afterwards; its
-            latencies include redirections. It runs in one JVM with `ours`. "stolen" is the share of the processors' time that the host gave
-            to other virtual machines meanwhile, in the worst round: where it is more than a few percent, the figures tell of the host.
-            Settings: `save ""`, `appendonly no`, `cluster-node-timeout 15000` (5000 where a spare takes over: Redis lets a node do that
-            once in four of them), `cluster-allow-replica-migration no`, `repl-diskless-sync-delay 0` (the default of 5 s would be added to
-            each full copy, ours as well).
+    private static final String METHOD = """
 
-            - `idle`: nothing moves; what the client feels here anyway.
-            - `ours`: the operator's work on slots, one transfer at a time; counting what is there (in brackets) and the settings that are
-              changed are part of the time. `ours-2`: the same with `maxConcurrentMoves: 2`. `maintenance`: a whole maintenance, from
-              applying the resource to `Ready=True`, and from deleting it until it is gone.
-            - `cli-best`: the servers' own tool, `--cluster reshard --cluster-pipeline 1000`, a call for each target; `cli-atomic`: the same
-              with `--cluster-use-atomic-slot-migration`.
-            - `atomic-together`: `CLUSTER MIGRATESLOTS` by hand, one job for each target, both at once. `import-by-hand`: `CLUSTER MIGRATION
-              IMPORT` by hand, one task for each target, one after the other.
-            - `resync`: a full copy to an empty replica, measured one way: the bound for moving whole shards. `ours-spare`: a spare becomes
-              the replica, is in sync, takes over, and all nodes know it. In the ratios `ours/resync` is `ours-spare` against `resync`; all
-              others are `ours`.
+            ## Method
+
+            The client, the servers and the program that moves the slots share one machine. Each server version has a run of its own, so
+            compare figures only within one version. `make bench` writes this page; do not edit it.
+
+            %s
+            One client works on all slots during every measurement. It sends about %d operations a second, and half of them are writes. It
+            follows `MOVED`, `ASK` and `TRYAGAIN`, and its latencies include these redirections. At the end, it checks every acknowledged
+            write.
+
+            The servers run with `save ""`, `appendonly no` and `repl-diskless-sync-delay 0`. The default delay would add 5 seconds to
+            each full copy.
+            """;
+    private static final String MOVES = """
+
+            ## Moving a shard
+
+            The cluster has three primaries and no replicas. The first one holds the data: random values of %d bytes, which do not
+            compress. *Out* moves half of its slots to each of the other two, and *back* returns them. The contenders take turns on the
+            same servers, and their order is reversed in every second round. The operator's code has one round to warm up.
+
+            Before each measurement, all nodes agree and none is saving or freeing memory. The servers also forget their past migrations,
+            which would slow Valkey 9 down. They run with `cluster-allow-replica-migration no`. `cluster-node-timeout` is 15000, or 5000
+            where a spare takes over.
+
+            | contender | what is timed |
+            |---|---|
+            | `idle` | Nothing moves. This row shows the client's usual latency. |
+            | `ours` | The operator's code counts the keys and moves the slots, one transfer at a time. It runs in the client's process. |
+            | `ours-2` | The same with `maxConcurrentMoves: 2`. |
+            | `maintenance` | A whole maintenance: from creating the resource to `Ready=True`, and from deleting it until it is gone. |
+            | `cli-pipeline` | The servers' tool, once for each target: `--cluster reshard --cluster-pipeline 1000`. `redis-cli` 8.8 has \
+            no atomic mode. |
+            | `cli-atomic` | `valkey-cli --cluster reshard --cluster-use-atomic-slot-migration`, once for each target. |
+            | `cli-atomic-small` | The same, once for every %,d keys. That is the size of the operator's jobs. |
+            | `atomic-together` | `CLUSTER MIGRATESLOTS` by hand, with one job for each target. Both jobs start at once. |
+            | `import-by-hand` | `CLUSTER MIGRATION IMPORT` by hand, with one task for each target in turn. |
+            | `resync` | An empty replica gets a full copy. This is the lower limit for the time of `ours-spare`. |
+            | `ours-spare` | A spare node becomes a replica, gets its copy and takes over, until all nodes know that. |
+
+            ### Job size on Valkey 9
+
+            A Valkey source accepts no writes while it deletes the keys of a finished job, so a larger job means a longer pause. The tool
+            moves all slots of a target in one job. The operator limits a job to %,d keys, so its pauses do not grow with the number of
+            keys in the shard. Each job costs time, because the source forks only at the next tick of its 100 ms timer. `cli-atomic-small`
+            shows the same cost in the tool.
+
+            The operator [changes two settings](../slot-migration.md#changed-settings) of Valkey 9 during the move. The other contenders
+            run with the defaults.
+
+            ### Rates and latencies
+
+            Rates, p50 and p99 are medians of the rounds. The seconds in brackets were spent on counting keys, and are part of the time.
+            *Load* is the machine's average over a minute. *Stolen* is the share of CPU time that went to other virtual machines. Both are
+            of the worst round.
+
+            ![The rate of each contender on each server](moves.svg)
+            """;
+    private static final String HANDOVERS = """
+
+            ## Stopping a primary
+
+            The cluster has three primaries with a replica each, and 100 MB of data. `cluster-node-timeout` is 5000. The default of 15000
+            would make the outages after SIGTERM and SIGKILL longer. The servers are local processes, so a stopped server refuses
+            connections at once. [Drains on Kubernetes](drain.md) also cover replicas that are missing or not in sync.
+
+            | way | what happens |
+            |---|---|
+            | operator | The operator's code orders the failover and waits until all nodes know the new primary. SIGTERM follows at once. |
+            | preStop hook | [`prestop.sh`](../prestop-hook.md) orders the failover and waits for two more seconds. Then SIGTERM follows. |
+            | shutdown-on-sigterm failover | The server gets SIGTERM, and tells its replica to take over as it exits. Of these servers, \
+            only Valkey 9 has this setting. |
+            | SIGTERM, SIGKILL | The server stops, and the cluster elects the replica after the node timeout. |
+
+            *Without a write* is the longest time in which no write to a shard succeeded. *Errors for* is the time from the first failed
+            operation to the last. The client does not repeat a failed operation, so each connection that the stopping server closes can
+            cause an error.
+
+            ![The longest time without a write for each way](handover.svg)
+
+            | server | way | without a write | slowest successful write, ms | errors | errors for | lost writes | load |
+            |---|---|---|---|---|---|---|---|
             """;
 
     private final Options options;
@@ -46,26 +105,18 @@ final class Page {
         this.kept = kept;
     }
 
-    String text() {
-        StringBuilder page = new StringBuilder("# Benchmarks\n\nWritten by `make bench`; do not edit.\n\n");
-        summary(page);
-        page.append("Each server is measured by itself: what stands beside each other below is of the same run. The options that the text\nnames are those of the last one; each command has its own. Client, contenders and servers share the machine.\n\n");
-        page.append("| server | measured, UTC | took | code | command | machine |\n|---|---|---|---|---|---|\n");
-        kept.forEach(one -> page.append(Text.of("| %s | %s | %d s | %s | `%s` | %s |%n", one.server(), one.when(), one.seconds(), one.code(), one.command(), one.machine())));
-        page.append('\n');
-        page.append(Text.of(HOW, Loader.VALUE_BYTES, Match.CLIENT_OPS));
-        page.append("\n## Ratios\n\nRate of ours divided by the other's, in the same run.\n\n```\n");
-        Ratio.all(options, results).forEach(ratio -> page.append(ratio).append('\n'));
-        page.append("```\n\n## Bars\n\n```\n");
-        Bar.all(options, results).forEach(bar -> page.append(bar).append('\n'));
-        page.append("```\n");
+    String text() throws IOException {
+        StringBuilder page = new StringBuilder("# Benchmarks\n");
+        page.append(new Summary(options.servers(), results).text());
         if (!results.failures().isEmpty()) {
-            page.append("\nFailed, and so not measured:\n\n");
+            page.append("\nThese contenders failed, so their figures are missing or incomplete:\n\n");
             results.failures().forEach(failure -> page.append("- ").append(failure.replace('\n', ' ')).append('\n'));
         }
+        page.append(OtherPages.in(options.directory()));
+        page.append(Text.of(METHOD, runs(), Match.CLIENT_OPS));
         if (!results.moves().isEmpty()) {
-            page.append("\n## Moving a shard\n\n![rates](moves.svg)\n");
-            options.servers().forEach(server -> moves(server, page));
+            page.append(Text.of(MOVES, Loader.VALUE_BYTES, JobSize.KEYS, JobSize.KEYS));
+            options.servers().stream().filter(server -> !results.contenders(server).isEmpty()).forEach(server -> moves(server, page));
         }
         if (!results.outages().isEmpty()) {
             outages(page);
@@ -73,46 +124,19 @@ final class Page {
         return page.toString();
     }
 
-    /** What most readers come for; the rest is for those who want to check it. */
-    private void summary(StringBuilder page) {
-        page.append("""
-                ## In short
-
-                How fast slots move, how long a client waits at worst meanwhile, and how long a shard takes no write when the pod of its
-                primary goes.
-
-                | server | MB/s, operator | MB/s, servers' tool | longest wait of a client | no write: pod killed | no write: failover |
-                |---|---|---|---|---|---|
-                """);
-        for (String server : options.servers()) {
-            page.append(Text.of("| %s | %s | %s | %s | %s | %s |%n", server, rate(server, "ours"), rate(server, Ratio.TOOL),
-                    longestWait(server), withoutWrite(server, Outage.SIGTERM), withoutWrite(server, Outage.OURS)));
-        }
-        page.append("\n## How it was measured\n\n");
-    }
-
-    private String rate(String server, String contender) {
-        OptionalDouble rate = results.rate(server, contender, Direction.OUT);
-        return rate.isPresent() ? Text.of("%.0f", rate.getAsDouble()) : "";
-    }
-
-    private String longestWait(String server) {
-        OptionalDouble worst = Stream.of(Direction.values()).flatMap(direction -> results.of(server, "ours", direction).stream())
-                .mapToDouble(m -> Text.millis(m.client().felt().worst())).max();
-        return worst.isPresent() ? Text.of("%.0f ms", worst.getAsDouble()) : "";
-    }
-
-    private String withoutWrite(String server, String way) {
-        OptionalDouble longest = results.outages().stream().filter(o -> o.server().equals(server) && o.way().equals(way))
-                .mapToDouble(o -> Text.seconds(o.client().longestGap())).max();
-        return longest.isPresent() ? Text.of("%.2f s", longest.getAsDouble()) : "";
+    private String runs() {
+        return Markdown.table(List.of("server", "date, UTC", "took", "commit", "command", "machine"), kept.stream()
+                .map(one -> List.of(Options.title(one.server()), one.when(), one.seconds() + " s", one.code(), "`" + one.command() + "`",
+                        one.machine()))
+                .toList());
     }
 
     private void moves(String server, StringBuilder page) {
-        page.append("\n### ").append(server).append("""
+        page.append("\n#### ").append(Options.title(server)).append("""
 
 
-                | contender | | MB | seconds, each round | MB/s | of a resync | p50 ms | p99 ms | worst ms, each round | errors | lost | load | stolen % |
+                | contender | way | MB | seconds, each round | MB/s | rate / resync | p50 ms | p99 ms | worst ms, each round | errors | \
+                lost | load | stolen % |
                 |---|---|---|---|---|---|---|---|---|---|---|---|---|
                 """);
         for (String contender : results.contenders(server)) {
@@ -148,23 +172,11 @@ final class Page {
     }
 
     private void outages(StringBuilder page) {
-        page.append("""
-
-                ## Handover against a plain pod kill
-
-                Three primaries with a replica each, 100 MB, `cluster-node-timeout 5000` (the default of 15000 makes the kills three times as long), the
-                same client. Ours: the operator's own order to the replica, then the wait until all nodes know the new primary, then the pod is
-                deleted (driven by the benchmark, not by the operator's loop). Without a write: the longest time in which no write to the shard
-                succeeded, errors and waiting alike. Errors for: from the first failed operation to the last.
-
-                ![outages](handover.svg)
-
-                | server | the primary's pod goes by | without a write | worst write that succeeded, ms | errors | errors for | lost | load |
-                |---|---|---|---|---|---|---|---|
-                """);
+        page.append(HANDOVERS);
         for (Outage o : results.outages()) {
             Traffic.Report client = o.client();
-            page.append(Text.of("| %s | %s | %.3f s | %.1f | %d | %.3f s | %d | %.1f |%n", o.server(), o.way(), Text.seconds(client.longestGap()),
+            page.append(Text.of("| %s | %s | %.3f s | %.1f | %d | %.3f s | %d | %.1f |%n", Options.title(o.server()), o.way(),
+                    Text.seconds(client.longestGap()),
                     Text.millis(client.felt().worstWrite()), client.failed(), Text.seconds(client.felt().errorWindow()),
                     client.lost(), o.load()));
         }
