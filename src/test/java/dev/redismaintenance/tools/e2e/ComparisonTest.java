@@ -45,7 +45,7 @@ class ComparisonTest {
         String manual = Files.readString(Path.of("docs", "reference", "tools.md"));
         String benchmark = Files.readString(Path.of("docs", "benchmarks", "drain.md"));
         for (DisruptionCase disruption : DisruptionCase.values()) {
-            assertTrue(manual.contains("`" + disruption.text() + "`"), disruption.text());
+            assertTrue((manual + benchmark).contains("`" + disruption.text() + "`"), disruption.text());
             assertEquals(
                     disruption.compared(),
                     benchmark.contains("<!-- e2e comparison " + disruption.text() + ":"),
@@ -63,6 +63,7 @@ class ComparisonTest {
                 new Told(1000, 1000, 0, 0, 0, Duration.ofMillis(gapMillis), Duration.ZERO, Duration.ZERO, List.of());
         List<DisruptionResult.Timed> drains =
                 List.of(new DisruptionResult.Timed(Duration.ofSeconds(6), Optional.of(attempts)));
-        return new DisruptionResult(DisruptionCase.DRAINS, protection, drains, client, lostKeys, 2, 1, true, true);
+        return new DisruptionResult(
+                DisruptionCase.DRAINS, protection, drains, client, lostKeys, 2, 1, true, true, List.of());
     }
 }

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 
 /** The results of one {@link DisruptionCase} with several protections in the same run, and the bars that the operator has to meet. */
 record Comparison(DisruptionCase disruption, List<DisruptionResult> results) {
-    static final List<Protection> PROTECTIONS =
-            List.of(Protection.PLAIN, Protection.SIGTERM, Protection.HOOK, Protection.WEBHOOK);
+    static final List<Protection> PROTECTIONS = List.of(
+            Protection.PLAIN, Protection.TUNED_SIGTERM, Protection.HOOK, Protection.TUNED_HOOK, Protection.WEBHOOK);
     private static final Duration ABOVE_HOOK = Duration.ofMillis(50);
     private static final Duration LIMIT = Duration.ofMillis(400);
 
@@ -38,9 +38,10 @@ record Comparison(DisruptionCase disruption, List<DisruptionResult> results) {
     }
 
     String text() {
-        return DisruptionResult.table(results) + "\n"
+        return DisruptionResult.table(results)
                 + bars().stream()
-                        .map(bar -> (bar.held() ? "- Held: " : "- **Missed:** ") + bar.text() + ".\n")
+                        .filter(bar -> !bar.held())
+                        .map(bar -> "\nThe operator missed this target: " + bar.text() + ".\n")
                         .collect(Collectors.joining());
     }
 
@@ -57,7 +58,7 @@ record Comparison(DisruptionCase disruption, List<DisruptionResult> results) {
                         "the hook fails, so the operator must pause writes for less than " + Table.text(LIMIT));
     }
 
-    private Optional<DisruptionResult> with(Protection protection) {
+    Optional<DisruptionResult> with(Protection protection) {
         return results.stream()
                 .filter(result -> result.protection() == protection)
                 .findFirst();

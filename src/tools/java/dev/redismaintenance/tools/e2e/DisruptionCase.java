@@ -15,12 +15,14 @@ import static dev.redismaintenance.tools.e2e.Variation.VALKEY_8;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /** The evictions, updates and deletions that {@code E2E_CASES} selects. {@code docs/reference/tools.md} describes each. */
 @SuppressWarnings("ImmutableEnumChecker") // The steps have no state, and the set is never changed.
 enum DisruptionCase {
+    ONE_WORKER(DisruptionSteps::drainOne),
     DRAINS(DisruptionSteps::drainInTurn),
     SHARED_WORKER(DisruptionSteps::drainOne, NO_PERSISTENCE, SHARD_ON_ONE_WORKER),
     NO_REPLICAS(DisruptionSteps::drainOne, NO_PERSISTENCE, Variation.NO_REPLICAS),
@@ -62,8 +64,21 @@ enum DisruptionCase {
 
     /** Whether the benchmark has this case. */
     boolean compared() {
-        return Set.of(DRAINS, SHARED_WORKER, NO_REPLICAS, COPYING_REPLICA, RESTART, SLOW_RESTART)
-                .contains(this);
+        return benchmark().isPresent();
+    }
+
+    /** Returns the description of this case in the benchmark's overview, if the benchmark has it. */
+    Optional<String> benchmark() {
+        return switch (this) {
+            case ONE_WORKER -> Optional.of("a drain, with a replica in sync on another worker");
+            case DRAINS -> Optional.of("three workers are drained in turn");
+            case SHARED_WORKER -> Optional.of("a drain of both copies of a shard");
+            case NO_REPLICAS -> Optional.of("a drain of a shard without a replica");
+            case COPYING_REPLICA -> Optional.of("a drain while the replica is still copying");
+            case RESTART -> Optional.of("a rolling restart");
+            case SLOW_RESTART -> Optional.of("a rolling restart with slow copies");
+            default -> Optional.empty();
+        };
     }
 
     Protection protection() {
@@ -80,7 +95,8 @@ enum DisruptionCase {
 
     List<Requirement> requirements() {
         return switch (this) {
-            case DRAINS,
+            case ONE_WORKER,
+                    DRAINS,
                     SHARED_WORKER,
                     NO_REPLICAS,
                     COPYING_REPLICA,

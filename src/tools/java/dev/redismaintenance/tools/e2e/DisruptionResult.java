@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  * @param maintenances how many NodeMaintenances were created
  * @param restored whether roles and slots are as before
  * @param newEpoch whether the epoch of the cluster has risen, as it does with every failover
+ * @param writes the rate of acknowledged writes, by seconds since the first step of the case
  */
 record DisruptionResult(
         DisruptionCase disruption,
@@ -23,7 +24,8 @@ record DisruptionResult(
         int restarts,
         int maintenances,
         boolean restored,
-        boolean newEpoch) {
+        boolean newEpoch,
+        List<WriteHistory.Rate> writes) {
     private static final String HEAD = """
             | case | protection | longest time without a write | lost keys | lost writes | failed requests | \
             time of each drain or update | attempts | pod restarts | roles as before |

@@ -70,6 +70,9 @@ final class DisruptionScenario {
         TrafficPod traffic = TrafficPod.start(options, RollingCluster.client(servers, workers), megabytes);
         try (ClusterWatch watch = new ClusterWatch(client, servers)) {
             DisruptionSteps steps = new DisruptionSteps(cluster, watch, operator, installation);
+            // The picture shows the undisturbed rate first.
+            traffic.awaitWrites((long) WritesChart.SECONDS_BEFORE * options.operations() / 2);
+            Instant disrupted = Instant.now();
             disruption.run(steps);
             watch.awaitNoMaintenance();
             servers.awaitContainers();
@@ -94,7 +97,8 @@ final class DisruptionScenario {
                     watch.restarts(),
                     watch.maintenancesSeen(),
                     before.equals(after),
-                    cluster.epoch() != epoch);
+                    cluster.epoch() != epoch,
+                    traffic.history().rates(disrupted));
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 /** What each {@link DisruptionCase} does to a cluster under traffic. A step throws if Kubernetes does not behave as the case requires. */
 final class DisruptionSteps {
     private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration PROBE = Duration.ofSeconds(3);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     /** The time in which nothing may happen. It is four times the default of {@code automatic.cordonSeconds}. */
     private static final Duration QUIET = Duration.ofSeconds(20);
@@ -54,7 +55,10 @@ final class DisruptionSteps {
     void drainWhileReplicaCopies() {
         String replica = cluster.replicaOf(cluster.primaryOn(first));
         kubectl("delete", "pod", replica);
-        cluster.servers().awaitContainers();
+        // A tuned replica is not ready before it is in sync, so the drain waits only for its start and for one more
+        // probe.
+        await("the start of " + replica, () -> cluster.isRunning(replica));
+        pause(PROBE);
         require(!SampleCluster.inSync(replica), replica + " is in sync before the drain has begun");
         drain(first);
     }

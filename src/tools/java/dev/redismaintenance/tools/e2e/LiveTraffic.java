@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -46,11 +48,14 @@ final class LiveTraffic {
         try (Traffic traffic = Traffic.on(nodes, access).reloadsWhenMoved(true).opsPerSecond(Integer.parseInt(args[1])).start()) {
             traffic.awaitWrites(1000);
             traffic.forgetFelt();
+            List<WriteHistory.Sample> samples = new ArrayList<>();
             while (!Files.exists(STOP)) {
+                samples.add(new WriteHistory.Sample(Instant.now(), traffic.acknowledged()));
                 System.out.println("acknowledged " + traffic.acknowledged());
-                TimeUnit.MILLISECONDS.sleep(500);
+                TimeUnit.MILLISECONDS.sleep(WriteHistory.INTERVAL.toMillis());
             }
-            System.out.println(Told.of(traffic.stop()).lines());
+            Told told = Told.of(traffic.stop());
+            System.out.println(new WriteHistory(samples).lines() + told.lines());
         }
     }
 

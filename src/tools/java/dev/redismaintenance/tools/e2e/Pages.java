@@ -18,35 +18,32 @@ import java.util.stream.Collectors;
 public final class Pages {
     public static final Path CLIENTS = Path.of("docs", "benchmarks", "clients.md");
     private static final Path PAGE = Path.of("docs", "benchmarks", "drain.md");
-    private static final String BEGIN = "<!-- e2e: written by make e2e with E2E_WRITE=true -->\n";
+    private static final String OVERVIEW = "<!-- e2e overview: written by make e2e with E2E_WRITE=true -->\n";
     private static final String ROLLING = "<!-- e2e rolling: written by make e2e with E2E_WRITE=true -->\n";
-    private static final String UNRELATED = "<!-- e2e unrelated: written by make e2e with E2E_UNRELATED_PODS and E2E_WRITE=true -->\n";
     private static final String COMPARISON = "<!-- e2e comparison %s: written by make e2e with E2E_WRITE=true -->\n";
     private static final String END = "<!-- end -->\n";
 
     private Pages() {
     }
 
-    /** What was not tried stays as it is. A run beside unrelated pods has a place of its own. */
+    /** The page has no table for the other stories, or for a run beside unrelated pods; {@link Options#TABLE} has their results. */
     static void write(Results results, int unrelated) throws IOException {
-        if (unrelated > 0) {
-            put(PAGE, UNRELATED, Table.withFirstColumn("unrelated pods", String.valueOf(unrelated), results.text()));
-            return;
-        }
-        List<Row> rows = results.rows();
-        if (!rows.isEmpty()) {
-            put(PAGE, BEGIN, results.where() + "\n" + Table.full(rows));
-        }
-        if (!results.rolls().isEmpty()) {
+        if (unrelated == 0 && !results.rolls().isEmpty()) {
             put(PAGE, ROLLING, results.where() + "\n" + RollingTable.of(results.rolls()));
         }
     }
 
     /** Each case has a place of its own, which only a run with all protections fills. A missed bar is written too. */
     static void write(String where, List<Comparison> comparisons) throws IOException {
-        for (Comparison comparison : comparisons) {
-            if (comparison.complete()) {
-                put(PAGE, COMPARISON.formatted(comparison.disruption().text()), where + comparison.text());
+        List<Comparison> complete = comparisons.stream().filter(Comparison::complete).toList();
+        for (Comparison comparison : complete) {
+            put(PAGE, COMPARISON.formatted(comparison.disruption().text()), where + comparison.text());
+            put(PAGE, OVERVIEW, Overview.of(Files.readString(PAGE)));
+        }
+        // The picture comes last, so that a machine without fonts keeps the tables.
+        for (Comparison comparison : complete) {
+            if (comparison.disruption() == DisruptionCase.ONE_WORKER) {
+                Files.writeString(PAGE.resolveSibling("writes.svg"), WritesChart.svg(comparison));
             }
         }
     }

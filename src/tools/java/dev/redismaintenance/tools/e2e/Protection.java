@@ -4,7 +4,9 @@ package dev.redismaintenance.tools.e2e;
 enum Protection {
     PLAIN("nothing"),
     SIGTERM("`shutdown-on-sigterm failover`"),
+    TUNED_SIGTERM("`shutdown-on-sigterm failover`, tuned"),
     HOOK("`preStop` hook"),
+    TUNED_HOOK("`preStop` hook, tuned"),
     WEBHOOK("operator"),
     HOOK_AND_WEBHOOK("operator and `preStop` hook");
 
@@ -14,8 +16,17 @@ enum Protection {
         this.text = text;
     }
 
+    boolean sigterm() {
+        return this == SIGTERM || this == TUNED_SIGTERM;
+    }
+
     boolean hook() {
-        return this == HOOK || this == HOOK_AND_WEBHOOK;
+        return this == HOOK || this == TUNED_HOOK || this == HOOK_AND_WEBHOOK;
+    }
+
+    /** Whether a replica is ready only when it is in sync, and the budget allows only one missing pod. */
+    boolean tuned() {
+        return this == TUNED_SIGTERM || this == TUNED_HOOK;
     }
 
     /** Whether the StatefulSet has the annotation. The operator runs in every case, and ignores other clusters. */

@@ -34,7 +34,7 @@ final class RollingScenario {
                 cache.enableAutomaticMaintenance();
             }
             RollingResult row = serviceAll();
-            Cli.say("# %s", RollingTable.line(row, Optional.empty()));
+            Cli.say("# %s", RollingTable.line(row));
             row.client().errors().forEach(error -> Cli.say("#   %s", error));
             return row;
         } finally {

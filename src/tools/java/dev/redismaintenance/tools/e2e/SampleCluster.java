@@ -3,6 +3,7 @@ package dev.redismaintenance.tools.e2e;
 import dev.redismaintenance.ground.Waiting;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LifecycleBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -10,6 +11,7 @@ import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +27,11 @@ final class SampleCluster {
     static final String STATEFUL_SET = "statefulset/cache";
     static final String LAST_POD = "cache-5";
     private static final String HOOK = "prestop";
+    /** A restarted primary calls itself a primary until it hears of its successor, and its cluster state is not ok before that. */
+    private static final String READY_WHEN_IN_SYNC = """
+            valkey-cli cluster info | grep -q -e cluster_state:ok -e cluster_slots_assigned:0
+            valkey-cli info replication | grep -q -e role:master -e master_link_status:up
+            """;
 
     private final KubernetesClient client;
     private final Set<Variation> variations;
@@ -52,6 +59,9 @@ final class SampleCluster {
         for (HasMetadata object : sample()) {
             if (object instanceof StatefulSet statefulSet) {
                 adapt(statefulSet, protection);
+            }
+            if (object instanceof PodDisruptionBudget budget && protection.tuned()) {
+                budget.getSpec().setMaxUnavailable(new IntOrString(1));
             }
             if (formedByJob || !(object instanceof Job)) {
                 client.resource(object).inNamespace(Kube.NAMESPACE).create();
@@ -127,6 +137,13 @@ final class SampleCluster {
                         pod, "config set maxmemory " + (number(cli(pod, "info memory"), "used_memory") + 4_000_000)));
     }
 
+    boolean isRunning(String pod) {
+        return servers.pods().stream()
+                .filter(one -> one.getMetadata().getName().equals(pod))
+                .flatMap(one -> one.getStatus().getContainerStatuses().stream())
+                .anyMatch(container -> container.getState().getRunning() != null);
+    }
+
     static boolean inSync(String replica) {
         return cli(replica, "info replication").contains("master_link_status:up");
     }
@@ -157,8 +174,13 @@ final class SampleCluster {
         if (variations.contains(Variation.SLOW_COPY)) {
             server.getArgs().addAll(List.of("--repl-diskless-sync-delay", "15"));
         }
-        if (protection == Protection.SIGTERM) {
-            server.getArgs().addAll(List.of("--shutdown-on-sigterm", "failover"));
+        if (protection.sigterm()) {
+            // Valkey would otherwise hold back writes until it has saved an RDB file, which the append-only file makes
+            // needless.
+            server.getArgs().addAll(List.of("--shutdown-on-sigterm", "nosave", "failover"));
+        }
+        if (protection.tuned()) {
+            server.getReadinessProbe().getExec().setCommand(List.of("sh", "-ec", READY_WHEN_IN_SYNC));
         }
         if (protection.hook()) {
             pod.getVolumes()

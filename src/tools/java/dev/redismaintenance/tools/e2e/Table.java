@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /** The rows as Markdown. */
 final class Table {
     private static final String FULL = """
-            | server | cluster | path | the Node goes by | time to Ready | drain | back in | longest time without a write | slowest write | errors | for | writes | lost | restored exactly |
+            | server | cluster | path | protection | time to Ready | drain | back in | longest time without a write | slowest write | errors | for | writes | lost | restored exactly |
             |---|---|---|---|---|---|---|---|---|---|---|---|---|---|
             """;
 
@@ -18,12 +18,6 @@ final class Table {
 
     static String full(List<Row> rows) {
         return FULL + rows.stream().map(row -> line(row) + "\n").collect(Collectors.joining());
-    }
-
-    /** The text with one more column in each of its tables, which has this value in every row. */
-    static String withFirstColumn(String heading, String value, String text) {
-        return text.replaceAll("(?m)^\\| (?!.*\\n\\|---)", "| " + value + " | ")
-                .replaceAll("(?m)^(\\| .*\\n)\\|---", "| " + heading + " $1|---|---");
     }
 
     static String line(Row row) {

@@ -118,6 +118,11 @@ final class TrafficPod {
         return Told.parse(Kube.in("logs", name));
     }
 
+    /** The history is complete only after {@link #stop}. */
+    WriteHistory history() {
+        return WriteHistory.parse(Kube.in("logs", name));
+    }
+
     private Optional<Long> acknowledged() {
         String last = Kube.in("logs", name, "--tail=1").strip();
         return last.startsWith("acknowledged ") ? Optional.of(Long.valueOf(last.substring(last.indexOf(' ') + 1))) : Optional.empty();

@@ -8,7 +8,7 @@ enum Way {
      * {@code kubectl drain} and {@code kubectl uncordon}; the cluster asks for automatic maintenance, and a PodDisruptionBudget lets pods
      * go that serve nothing.
      */
-    AUTOMATIC("drain, automatic maintenance"),
+    AUTOMATIC("closed budget"),
     /** {@code kubectl drain} and {@code kubectl uncordon}, and nothing else. */
     PLAIN_DRAIN("plain drain");
 
