@@ -10,11 +10,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.List;
@@ -85,6 +87,12 @@ final class Api {
             context.<Set<String>>get(ALLOWED_METHODS).add(method.name());
             context.next();
         });
+    }
+
+    /** Returns whether the answer shows that the token is valid. An error can come before the API server has seen it. */
+    static boolean provesLogin(HttpServerRequest answered) {
+        return answered.response().getStatusCode() == HttpURLConnection.HTTP_OK
+                && !answered.path().startsWith(OPENAPI_PATH);
     }
 
     private static void requireToken(RoutingContext context) {

@@ -6,6 +6,7 @@ import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.client.Config;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -19,19 +20,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Serves the REST API over HTTPS on its own port. Limits what an unauthenticated client can occupy: connections, the size of a request,
- * the time to send its body, and worker threads.
+ * the time to send it, and worker threads.
  */
 public final class RestServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestServer.class);
@@ -42,7 +44,6 @@ public final class RestServer implements AutoCloseable {
     private static final int WORKER_THREADS = 4;
     private static final int MAX_QUEUED_REQUESTS = 16;
     private static final int IDLE_SECONDS = 60;
-    private static final long BODY_TIMEOUT_MILLIS = 10_000;
     private static final long CERTIFICATE_CHECK_MILLIS = 60_000;
     private static final String CERTIFICATE = "tls.crt";
     private static final String KEY = "tls.key";
@@ -51,7 +52,7 @@ public final class RestServer implements AutoCloseable {
     private final Path directory;
     private final HttpServer server;
     private final long certificateTimer;
-    private final AtomicInteger connections = new AtomicInteger();
+    private final Map<HttpConnection, RequestDeadline> connections = new ConcurrentHashMap<>();
     private final ExecutorService workers = workers();
     private volatile Optional<Buffer> servedCertificate;
 
@@ -100,12 +101,7 @@ public final class RestServer implements AutoCloseable {
         Router router = router(api);
         this.server = vertx.createHttpServer(options)
                 .requestHandler(request -> receive(request, router))
-                .connectionHandler(connection -> {
-                    connection.closeHandler(closed -> connections.decrementAndGet());
-                    if (connections.incrementAndGet() > MAX_CONNECTIONS) {
-                        connection.close();
-                    }
-                });
+                .connectionHandler(this::opened);
         server.listen().toCompletionStage().toCompletableFuture().join();
         this.certificateTimer = vertx.setPeriodic(CERTIFICATE_CHECK_MILLIS, tick -> renewCertificate());
         LOG.info("the REST API is served at port {}", port());
@@ -166,10 +162,25 @@ public final class RestServer implements AutoCloseable {
         return router.errorHandler(RestException.BAD_REQUEST, RestServer::sendMalformed);
     }
 
+    private void opened(HttpConnection connection) {
+        RequestDeadline deadline = new RequestDeadline(vertx, connection);
+        connections.put(connection, deadline);
+        connection.closeHandler(closed -> {
+            connections.remove(connection);
+            deadline.closed();
+        });
+        deadline.start();
+        if (connections.size() > MAX_CONNECTIONS) {
+            connection.close();
+        }
+    }
+
     private void receive(HttpServerRequest request, Router router) {
-        long deadline =
-                vertx.setTimer(BODY_TIMEOUT_MILLIS, id -> request.connection().close());
-        request.end().onComplete(received -> vertx.cancelTimer(deadline));
+        Optional.ofNullable(connections.get(request.connection())).ifPresent(deadline -> {
+            deadline.start();
+            request.end().onComplete(whole -> deadline.received());
+            request.response().bodyEndHandler(sent -> deadline.answered(Api.provesLogin(request)));
+        });
         // Every body is JSON, but curl -d sends a form content type, which BodyHandler would decode.
         // The server has already answered Expect, and BodyHandler would answer it again.
         request.headers().remove(HttpHeaders.CONTENT_TYPE).remove(HttpHeaders.EXPECT);

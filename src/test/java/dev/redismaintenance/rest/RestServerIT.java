@@ -1,6 +1,7 @@
 package dev.redismaintenance.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -177,6 +178,43 @@ class RestServerIT {
             assertThrows(EOFException.class, incomplete::receive);
             complete.send(request);
             assertEquals(200, complete.receive().status());
+        }
+    }
+
+    /** The idle timeout would close these too, but only after {@link RawConnection} has given up. */
+    @Test
+    void a_connection_without_a_valid_token_is_closed_whenever_its_next_request_is_late() throws IOException {
+        try (RawConnection silent = rest.connect();
+                RawConnection slowHeader = rest.connect();
+                RawConnection wrongToken = rest.connect();
+                RawConnection publicPath = rest.connect();
+                RawConnection malformed = rest.connect()) {
+            silent.certificate();
+            slowHeader.send("GET /v1/nodes HTTP/1.1\r\nHost: local");
+            wrongToken.send(RestFixture.request("GET /v1/nodes", "", "Authorization: Bearer wrong"));
+            assertEquals(401, wrongToken.receive().status());
+            publicPath.send(RestFixture.request("GET /v1/openapi.json", ""));
+            assertEquals(200, publicPath.receive().status());
+            malformed.send(RestFixture.request("GET /v1/nodes/%zz", ""));
+            assertNotEquals(200, malformed.receive().status());
+            for (RawConnection connection : List.of(silent, slowHeader, wrongToken, publicPath, malformed)) {
+                assertThrows(EOFException.class, connection::receive);
+            }
+        }
+    }
+
+    @Test
+    void a_complete_request_is_answered_even_if_that_takes_longer_than_the_time_to_send_it() throws IOException {
+        try (RawConnection waiting = rest.connect()) {
+            // The fake's methods are synchronized, so its monitor blocks the worker until the later connection has
+            // expired.
+            synchronized (rest.kubernetes) {
+                waiting.send(RestFixture.request("GET /v1/actions", "", LOGIN));
+                try (RawConnection later = rest.connect()) {
+                    assertThrows(EOFException.class, later::receive);
+                }
+            }
+            assertEquals(200, waiting.receive().status());
         }
     }
 

@@ -1,0 +1,56 @@
+package dev.redismaintenance.rest;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
+import java.util.OptionalLong;
+
+/**
+ * Closes a connection whose next request does not arrive in time. The idle timeout of the server is not enough, because every byte resets
+ * it. The event loop and the worker threads both call an instance.
+ */
+final class RequestDeadline {
+    private static final long MILLIS = 10_000;
+
+    private final Vertx vertx;
+    private final HttpConnection connection;
+    private OptionalLong timer = OptionalLong.empty();
+    /** The requests that have arrived whole, less those that are answered. An answer can come first, as for a missing Host header. */
+    private int unanswered;
+
+    private boolean closed;
+
+    RequestDeadline(Vertx vertx, HttpConnection connection) {
+        this.vertx = vertx;
+        this.connection = connection;
+    }
+
+    /** Starts the time, unless it runs already. */
+    synchronized void start() {
+        if (timer.isEmpty() && !closed) {
+            timer = OptionalLong.of(vertx.setTimer(MILLIS, id -> connection.close()));
+        }
+    }
+
+    synchronized void received() {
+        if (++unanswered > 0) {
+            stop();
+        }
+    }
+
+    /** @param loggedIn whether the API server has accepted the caller's token; only such a caller may keep the connection idle */
+    synchronized void answered(boolean loggedIn) {
+        if (--unanswered <= 0 && !loggedIn) {
+            start();
+        }
+    }
+
+    synchronized void closed() {
+        closed = true;
+        stop();
+    }
+
+    private void stop() {
+        timer.ifPresent(vertx::cancelTimer);
+        timer = OptionalLong.empty();
+    }
+}
