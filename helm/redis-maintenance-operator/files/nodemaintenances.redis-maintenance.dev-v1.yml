@@ -263,6 +263,13 @@ spec:
                   \ none."
                 maxLength: 1024
                 type: "string"
+              reportCluster:
+                description: "true: this resource starts no maintenance. The operator\
+                  \ reads the cluster of the pod every three seconds, and keeps the\
+                  \ roles and slots of all its nodes in status.cluster, where kubectl\
+                  \ rladmin status reads them. It needs podName and mode \"Off\",\
+                  \ and cannot be changed. Default: false."
+                type: "boolean"
               skipShardsRestore:
                 default: false
                 description: "At the end: false (the default) restores the roles and\
@@ -338,11 +345,75 @@ spec:
                 \ is cordoned, and a maintenance with podName cordons none; set nodeName\
                 \ instead of podName, or remove evictPods"
               rule: "!has(self.evictPods) || self.evictPods == 'Never' || has(self.nodeName)"
+            - message: "reportCluster starts no maintenance: it needs podName and\
+                \ mode \"Off\", and no dryRun, takeSnapshot or connection; the annotation\
+                \ of the pods or their StatefulSet says how to connect"
+              rule: "!has(self.reportCluster) || !self.reportCluster || has(self.podName)\
+                \ && self.mode in ['Off', 'Leave'] && !(has(self.dryRun) && self.dryRun)\
+                \ && !(has(self.takeSnapshot) && self.takeSnapshot != '') && !has(self.connection)"
+            - fieldPath: ".reportCluster"
+              message: "reportCluster cannot be changed: create another NodeMaintenance"
+              rule: "(has(self.reportCluster) && self.reportCluster) == (has(oldSelf.reportCluster)\
+                \ && oldSelf.reportCluster)"
           status:
             default:
               observedGeneration: -1
             description: "What a fresh look at the cluster said last."
             properties:
+              cluster:
+                description: "With reportCluster: the whole cluster. Absent while\
+                  \ no server answers."
+                properties:
+                  healthy:
+                    description: "Whether every slot has a primary that answers, and\
+                      \ all nodes agree on the owners."
+                    type: "boolean"
+                  members:
+                    description: "The nodes of the cluster."
+                    items:
+                      properties:
+                        closed:
+                          description: "Whether its pod is marked for maintenance."
+                          type: "boolean"
+                        host:
+                          description: "The address by which the other nodes know\
+                            \ it."
+                          type: "string"
+                        nodeId:
+                          description: "Node ID in the cluster."
+                          type: "string"
+                        podName:
+                          description: "Pod of the node. Absent if no pod is known\
+                            \ to run it."
+                          type: "string"
+                        podUid:
+                          description: "UID of that pod. Another UID means that the\
+                            \ pod was recreated since."
+                          type: "string"
+                        primaryId:
+                          description: "Node ID of the primary that a replica follows."
+                          type: "string"
+                        released:
+                          description: "Whether a maintenance of its pod is Ready."
+                          type: "boolean"
+                        role:
+                          description: "primary or replica."
+                          enum:
+                          - "primary"
+                          - "replica"
+                          - "unknown"
+                          type: "string"
+                        slots:
+                          description: "The slots that it owns, for example 0-5460,5470.\
+                            \ Absent if it owns none."
+                          type: "string"
+                        up:
+                          description: "Whether it answers, and no other node suspects\
+                            \ that it has failed."
+                          type: "boolean"
+                      type: "object"
+                    type: "array"
+                type: "object"
               conditions:
                 description: "Ready=True means that the node is in maintenance and\
                   \ the machine can be serviced safely (with mode \"Off\": that everything\

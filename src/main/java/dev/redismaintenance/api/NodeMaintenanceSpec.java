@@ -31,6 +31,13 @@ import java.util.List;
 @ValidationRule(value = "!has(self.evictPods) || self.evictPods == 'Never' || has(self.nodeName)", fieldPath = ".evictPods",
         message = "evictPods WhenNeeded and Always need nodeName: an evicted pod is only recreated on another machine when its Kubernetes "
                 + "Node is cordoned, and a maintenance with podName cordons none; set nodeName instead of podName, or remove evictPods")
+@ValidationRule(
+        value = "!has(self.reportCluster) || !self.reportCluster || has(self.podName) && self.mode in ['Off', 'Leave'] "
+                + "&& !(has(self.dryRun) && self.dryRun) && !(has(self.takeSnapshot) && self.takeSnapshot != '') && !has(self.connection)",
+        message = "reportCluster starts no maintenance: it needs podName and mode \"Off\", and no dryRun, takeSnapshot or connection; "
+                + "the annotation of the pods or their StatefulSet says how to connect")
+@ValidationRule(value = "(has(self.reportCluster) && self.reportCluster) == (has(oldSelf.reportCluster) && oldSelf.reportCluster)",
+        fieldPath = ".reportCluster", message = "reportCluster cannot be changed: create another NodeMaintenance")
 public class NodeMaintenanceSpec {
     static final String SAME_POD =
             "has(self.podName) == has(oldSelf.podName) && (!has(self.podName) || self.podName == oldSelf.podName)";
@@ -130,6 +137,13 @@ public class NodeMaintenanceSpec {
     private boolean giveUpWhenRefused;
 
     /** It has no default for the API server, for the same reason as {@link #giveUpWhenRefused}. */
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    @JsonPropertyDescription("true: this resource starts no maintenance. The operator reads the cluster of the pod every three "
+            + "seconds, and keeps the roles and slots of all its nodes in status.cluster, where kubectl rladmin status reads them. It "
+            + "needs podName and mode \"Off\", and cannot be changed. Default: false.")
+    private boolean reportCluster;
+
+    /** It has no default for the API server, for the same reason as {@link #giveUpWhenRefused}. */
     @Min(0)
     @Max(3600)
     @JsonPropertyDescription("At the start: how long each pod is held back while clients still send commands to it, counted from when "
@@ -214,6 +228,10 @@ public class NodeMaintenanceSpec {
     public boolean isGiveUpWhenRefused() { return giveUpWhenRefused; }
 
     public void setGiveUpWhenRefused(boolean giveUpWhenRefused) { this.giveUpWhenRefused = giveUpWhenRefused; }
+
+    public boolean isReportCluster() { return reportCluster; }
+
+    public void setReportCluster(boolean reportCluster) { this.reportCluster = reportCluster; }
 
     /** Null where nothing is said: the setting of the operator applies. */
     public Integer getWaitForClientsSeconds() { return waitForClientsSeconds; }

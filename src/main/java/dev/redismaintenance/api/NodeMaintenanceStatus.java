@@ -59,6 +59,9 @@ public class NodeMaintenanceStatus {
     @JsonPropertyDescription("With dryRun: the steps in order.")
     private List<PlanStep> plan = new ArrayList<>();
 
+    @JsonPropertyDescription("With reportCluster: the whole cluster. Absent while no server answers.")
+    private ClusterStatus cluster;
+
     public Long getObservedGeneration() { return observedGeneration; }
 
     public void setObservedGeneration(Long observedGeneration) { this.observedGeneration = observedGeneration; }
@@ -111,6 +114,10 @@ public class NodeMaintenanceStatus {
 
     public void setPlan(List<PlanStep> plan) { this.plan = Lists.orEmpty(plan); }
 
+    public ClusterStatus getCluster() { return cluster; }
+
+    public void setCluster(ClusterStatus cluster) { this.cluster = cluster; }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof NodeMaintenanceStatus that
@@ -126,12 +133,14 @@ public class NodeMaintenanceStatus {
                 && Objects.equals(since, that.since)
                 && Objects.equals(move, that.move)
                 && Objects.equals(failureTolerance, that.failureTolerance)
-                && Objects.equals(plan, that.plan);
+                && Objects.equals(plan, that.plan)
+                && Objects.equals(cluster, that.cluster);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(observedGeneration, conditions, gates, nodes, target, shards, progress, progressPercent, snapshot, since, move, failureTolerance, plan);
+        return Objects.hash(observedGeneration, conditions, gates, nodes, target, shards, progress, progressPercent, snapshot, since, move, failureTolerance, plan,
+                cluster);
     }
 
     @Override
@@ -139,6 +148,7 @@ public class NodeMaintenanceStatus {
         return "NodeMaintenanceStatus[observedGeneration=" + observedGeneration + ", conditions=" + conditions + ", gates=" + gates
                 + ", nodes=" + nodes + ", target=" + target + ", shards=" + shards
                 + ", progress=" + progress + ", progressPercent=" + progressPercent + ", snapshot=" + snapshot
-                + ", since=" + since + ", move=" + move + ", failureTolerance=" + failureTolerance + ", plan=" + plan + "]";
+                + ", since=" + since + ", move=" + move + ", failureTolerance=" + failureTolerance + ", plan=" + plan
+                + ", cluster=" + cluster + "]";
     }
 }

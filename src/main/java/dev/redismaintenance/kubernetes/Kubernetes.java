@@ -66,7 +66,7 @@ public interface Kubernetes extends Machines {
     /** One pod, without what only its Kubernetes Node tells. */
     Optional<PodFacts> pod(String namespace, String name) throws KubernetesException;
 
-    /** All NodeMaintenances of the namespace. */
+    /** All NodeMaintenances of the namespace, except those with {@code reportCluster}: no decision may depend on them. */
     List<NodeMaintenance> maintenances(String namespace) throws KubernetesException;
 
     void mark(String namespace, String podName, Mark mark) throws KubernetesException;

@@ -21,7 +21,7 @@ public enum Reason {
     MovingReplicaDuty("A spare node becomes a replica in place of this node. It is in sync before this node stops replicating.",
             Fix.OF_A_STEP),
     PreparingReturn("No step has this reason. A status that an earlier version wrote can still show it."),
-    InMaintenance("The node is in maintenance: it owns no slot, every shard has an in-sync copy elsewhere, and the machine may be "
+    InMaintenance("The node is in maintenance: it owns no slot, every shard is served elsewhere, and the machine may be "
             + "serviced."),
     // starting and ending with nodeName
     Cordoning("The Kubernetes node is being cordoned."),
@@ -41,6 +41,7 @@ public enum Reason {
     RemovingOldSnapshots("The oldest snapshots that were created in advance for this pod are being deleted: there are more than "
             + "operator.snapshotsKept allows."),
     SnapshotRecorded("The snapshot that takeSnapshot asks for exists. Nothing else was done."),
+    ClusterReported("status.cluster has the roles and slots that reportCluster asks for. Nothing else is done."),
     // dry run
     Planned("This is a dry run: status.plan lists every step, and nothing was changed.", "To carry out the plan, set dryRun: false."),
     // ending

@@ -43,15 +43,7 @@ final class ClusterCalls {
         }
     }
 
-    private record ClusterState(List<NodeView> nodes, ClusterOverview.Seen overview) {
-        boolean healthy() {
-            // A failed primary without a replica keeps its slots, so covered slots alone prove nothing.
-            return overview.problem().isEmpty()
-                    && overview.view().agreed()
-                    && overview.view().uncovered().isEmpty()
-                    && overview.view().voters().allMatch(m -> m.reachable() && !m.failing());
-        }
-    }
+    private record ClusterState(List<NodeView> nodes, ClusterOverview.Seen overview) {}
 
     ClusterCalls(ClusterReader reader) {
         this.reader = reader;
@@ -169,7 +161,7 @@ final class ClusterCalls {
                 cluster.nodes().stream().map(ClusterCalls::checkJson).toList();
         boolean allUp = !nodes.isEmpty() && cluster.nodes().stream().allMatch(NodeView::up);
         return Json.object()
-                .put("cluster_test_result", cluster.healthy() && allUp)
+                .put("cluster_test_result", cluster.overview().healthy() && allUp)
                 .set("nodes", Json.list(nodes));
     }
 
@@ -219,7 +211,7 @@ final class ClusterCalls {
                 .put("uid", DATABASE_UID)
                 .put("name", call.cluster().database())
                 .put("type", "redis")
-                .put("status", cluster.healthy() ? "active" : "recovery")
+                .put("status", cluster.overview().healthy() ? "active" : "recovery")
                 .put("shards_count", shards)
                 .put("sharding", true)
                 .put("replication", replicated);

@@ -126,10 +126,11 @@ record NodeAction(
         return Optional.ofNullable(m.getMetadata().getAnnotations()).orElse(Map.of());
     }
 
-    /** Returns whether the resource is about the maintenance of a pod, and not a dry run or a snapshot request. */
+    /** Returns whether the resource is about the maintenance of a pod, and not a dry run, a snapshot request or a report. */
     static boolean isPodMaintenance(NodeMaintenance m) {
         return !m.getSpec().isDryRun()
                 && m.getSpec().getTakeSnapshot().isEmpty()
+                && !m.getSpec().isReportCluster()
                 && m.getSpec().getPodName() != null;
     }
 

@@ -206,7 +206,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public List<NodeMaintenance> maintenances(String namespace) throws KubernetesException {
         return reads.of(Informers.Kind.MAINTENANCES, "nodemaintenances", namespace,
-                () -> PagedList.list("nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace), Optional::of));
+                () -> PagedList.list("nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace),
+                        m -> Optional.of(m).filter(one -> !one.getSpec().isReportCluster())));
     }
 
     @Override

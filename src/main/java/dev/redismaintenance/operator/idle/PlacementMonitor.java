@@ -42,7 +42,8 @@ public record PlacementMonitor(
                 ClusterOverview.Seen seen =
                         overview.look(namespace, p -> p.name().equals(pod));
                 seen.problem()
-                        .ifPresent(why -> LOG.debug("the placement of pod {}/{} is unknown: {}", namespace, pod, why));
+                        .ifPresent(why ->
+                                LOG.debug("the placement of pod {}/{} is unknown: {}", namespace, pod, why.message()));
                 seen.view().all().forEach(m -> checked.add(m.name()));
                 if (!inMaintenance(seen.view())) {
                     new AtRiskPods(kubernetes, namespace).refresh(seen.view());

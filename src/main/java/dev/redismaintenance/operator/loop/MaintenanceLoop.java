@@ -9,6 +9,7 @@ import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.observe.Census;
+import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.observe.MachineObserver;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
@@ -49,6 +50,7 @@ public final class MaintenanceLoop {
     private final OperatorMemory memory;
     private final PodLoop pods;
     private final MachineLoop machines;
+    private final ClusterReportLoop reports;
     private final LeaseGuard leases;
     private final ReadyMonitor readyMonitor;
     private final ErrorReporter errors;
@@ -84,6 +86,12 @@ public final class MaintenanceLoop {
                         settings.evictions()),
                 new MachineStepRunner(kubernetes, new PodEvictor(kubernetes, observer, settings.evictions()), runner),
                 leases, listener, pace, settings);
+        this.reports = new ClusterReportLoop(kubernetes, new ClusterOverview(kubernetes, servers, questions), clock);
+    }
+
+    /** Reconciles a resource with {@code reportCluster}, which is no maintenance. */
+    public ReconcileResult report(NodeMaintenance resource) throws KubernetesException {
+        return reports.reconcile(resource);
     }
 
     /** @throws KubernetesException when the API server could not be asked; to be tried again */

@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.ViewBuilder;
 import dev.redismaintenance.kubernetes.Kubernetes;
@@ -11,6 +12,8 @@ import dev.redismaintenance.operator.connect.Connections;
 import dev.redismaintenance.operator.connect.FoundPasswords;
 import dev.redismaintenance.operator.connect.InvalidConnection;
 import dev.redismaintenance.operator.connect.PasswordFinder;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Servers;
 import java.util.List;
@@ -33,7 +36,15 @@ public final class ClusterOverview {
      * @param pods    the selected pods, sorted by name
      * @param problem why the servers could not be queried
      */
-    public record Seen(List<PodFacts> pods, ClusterView view, Optional<String> problem) {}
+    public record Seen(List<PodFacts> pods, ClusterView view, Optional<Trouble> problem) {
+        /** A failed primary without a replica keeps its slots, so covered slots alone prove nothing. */
+        public boolean healthy() {
+            return problem.isEmpty()
+                    && view.agreed()
+                    && view.uncovered().isEmpty()
+                    && view.voters().allMatch(m -> m.reachable() && !m.failing());
+        }
+    }
 
     /** @param executor runs the queries to the servers in parallel */
     public ClusterOverview(Kubernetes kubernetes, Servers servers, Executor executor) {
@@ -46,10 +57,15 @@ public final class ClusterOverview {
 
     /** @param nodes selects pods of the cluster; the other members are discovered from them */
     public Seen look(String namespace, Predicate<PodFacts> nodes) throws KubernetesException {
+        return look(namespace, nodes, PodQuery.ALL);
+    }
+
+    /** @param uncached the pods to read if the cache has none of the cluster */
+    public Seen look(String namespace, Predicate<PodFacts> nodes, PodQuery uncached) throws KubernetesException {
         List<PodFacts> cached = kubernetes.pods(namespace);
         // pods that do not look like servers are cached only after they have been requested
         boolean cacheMiss = kubernetes.selectsPods() && cached.stream().noneMatch(nodes);
-        List<PodFacts> selected = (cacheMiss ? kubernetes.pods(namespace, PodQuery.ALL) : cached)
+        List<PodFacts> selected = (cacheMiss ? kubernetes.pods(namespace, uncached) : cached)
                 .stream().filter(nodes).toList();
         try {
             ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, Optional.empty(), selected);
@@ -74,9 +90,33 @@ public final class ClusterOverview {
                 survey.follow();
                 found.requireSecretsRead();
             } while (search.widen(survey.leads()));
-            return new Seen(selected, ViewBuilder.build(survey.probes(), Map.of()), Optional.empty());
+            ClusterView view = ViewBuilder.build(survey.probes(), Map.of());
+            return new Seen(
+                    selected, view, view.blind() ? Optional.of(whyBlind(selected, survey, chosen)) : Optional.empty());
         } catch (InvalidConnection e) {
-            return new Seen(selected, new ClusterView(Map.of(), List.of(), List.of()), Optional.of(e.getMessage()));
+            return new Seen(
+                    selected,
+                    new ClusterView(Map.of(), List.of(), List.of()),
+                    Optional.of(new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage())));
         }
+    }
+
+    private static Trouble whyBlind(List<PodFacts> selected, Survey survey, ConnectionChoice chosen) {
+        if (selected.isEmpty()) {
+            return new Trouble(Reason.PodNotFound, "the namespace has no pod of this cluster");
+        }
+        for (PodFacts pod : selected) {
+            Optional<Trouble> error = survey.error(pod.name()).map(chosen::trouble);
+            if (error.isPresent()) {
+                return new Trouble(
+                        error.get().reason(),
+                        PodText.about(pod.name(), error.get().message()));
+            }
+        }
+        return selected.stream().anyMatch(pod -> survey.report(pod.name()).isPresent())
+                ? new Trouble(
+                        Reason.NotAClusterMember,
+                        "no server in these pods knows another node: create the cluster first")
+                : new Trouble(Reason.PodNotRunning, "no pod of this cluster is running");
     }
 }

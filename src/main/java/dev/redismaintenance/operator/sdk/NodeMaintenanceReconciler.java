@@ -101,6 +101,9 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     }
 
     private ReconcileResult turn(NodeMaintenance resource) throws KubernetesException {
+        if (resource.getSpec().isReportCluster()) {
+            return loop.report(resource);
+        }
         loop.memory().of(resource.getMetadata().getNamespace()).find(resource.getMetadata().getName())
                 .ifPresent(known -> known.idle().wakeIfChanged(resource));
         return loop.reconcile(resource.getMetadata().getNamespace(), resource.getMetadata().getName());

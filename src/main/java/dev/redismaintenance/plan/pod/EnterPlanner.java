@@ -268,7 +268,7 @@ public final class EnterPlanner {
                 + v.message()).collect(Collectors.joining("; "));
         return new Decision.Done(Reason.InMaintenance, overridden.isEmpty()
                 ? "pod " + request.podName() + (DownMember.still(s) ? " is down," : "")
-                        + " owns no slot and every shard has an in-sync copy elsewhere; " + machine() + " may be serviced" + serving(node)
+                        + " owns no slot and every shard is served elsewhere; " + machine() + " may be serviced" + serving(node)
                 + s.target().filter(EnterPlanner::diskSeemsFull).map(EnterPlanner::cannotWrite).orElse("")
                 : "pod " + request.podName() + " owns no slot, but not all safety checks passed. Whoever overrode them decided that the "
                         + "machine may be serviced: "

@@ -1,0 +1,83 @@
+package dev.redismaintenance.operator.report;
+
+import dev.redismaintenance.api.ClusterStatus;
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.MemberStatus;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.api.NodeRole;
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.operator.observe.ClusterOverview;
+import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Trouble;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Computes the status of a resource with {@code reportCluster}. It holds no value that changes while the cluster is at rest. */
+public record ClusterReport(NodeMaintenance resource, String now) {
+
+    /** @param released the pods whose maintenance was Ready before the servers were asked */
+    public NodeMaintenanceStatus of(ClusterOverview.Seen seen, Set<String> released) {
+        if (seen.problem().isPresent()) {
+            return failed(seen.problem().get());
+        }
+        ConditionList conditions = conditions();
+        String message = "status.cluster lists the nodes of the cluster. This resource starts no maintenance";
+        conditions.add(ConditionType.Ready, ConditionStatus.True, Reason.ClusterReported, message);
+        List<MemberStatus> members = seen.view().all().stream()
+                .sorted(Comparator.comparing(Member::name))
+                .map(member -> member(member, released))
+                .toList();
+        NodeMaintenanceStatus status = status(conditions);
+        status.setCluster(new ClusterStatus(seen.healthy(), members));
+        return status;
+    }
+
+    /** Returns a status without members, because the earlier ones may be outdated. */
+    public NodeMaintenanceStatus failed(Trouble trouble) {
+        ConditionList conditions = conditions();
+        conditions.add(ConditionType.Ready, ConditionStatus.False, trouble.reason(), trouble.message());
+        conditions.add(ConditionType.Stalled, ConditionStatus.True, trouble.reason(), trouble.message());
+        return status(conditions);
+    }
+
+    private ConditionList conditions() {
+        return new ConditionList(
+                Optional.ofNullable(resource.getStatus())
+                        .map(NodeMaintenanceStatus::getConditions)
+                        .orElse(List.of()),
+                resource.getMetadata().getGeneration(),
+                now);
+    }
+
+    private NodeMaintenanceStatus status(ConditionList conditions) {
+        NodeMaintenanceStatus status = new NodeMaintenanceStatus();
+        status.setObservedGeneration(resource.getMetadata().getGeneration());
+        status.setTarget("pod/" + resource.getSpec().getPodName());
+        status.setConditions(conditions.list());
+        return status;
+    }
+
+    /** An empty text becomes null, because it is not stored: the status that is read back would differ at every look. */
+    private static MemberStatus member(Member member, Set<String> released) {
+        Optional<PodFacts> pod = member.pod();
+        return new MemberStatus(
+                member.id().value(),
+                pod.map(PodFacts::name).orElse(null),
+                pod.map(PodFacts::uid).orElse(null),
+                member.address().host().isEmpty() ? null : member.address().host(),
+                member.role() == Role.PRIMARY ? NodeRole.PRIMARY : NodeRole.REPLICA,
+                member.primary().map(NodeId::value).orElse(null),
+                member.slots().isEmpty() ? null : member.slots().toString().replace(' ', ','),
+                member.reachable() && !member.failing(),
+                pod.filter(PodFacts::closed).isPresent(),
+                pod.map(PodFacts::name).filter(released::contains).isPresent());
+    }
+}
