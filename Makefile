@@ -29,7 +29,7 @@ test-all: ## every test, every seed and every server; SEED=NUMBER starts the pro
 	@echo "test-all: property tests start at $(if $(SEED),seed $(SEED),their fixed seeds)"
 	@MVN="$(MVN)" hack/test.sh $(if $(SEED),-Dproperties.first=$(SEED)) verify
 
-failure-matrix: servers kube-binaries ## failures during a maintenance against the same ones without it, into docs/failure-matrix.md (root); CELLS=REGEX, AT_ONCE=4
+failure-matrix: servers kube-binaries ## failures during a maintenance against the same ones without it, into docs/benchmarks/failure-matrix.md (root); CELLS=REGEX, AT_ONCE=4
 	@$(MVN) -q test-compile dependency:build-classpath -Dmdep.outputFile=target/matrix.classpath -Dmdep.includeScope=test
 	@exec java -XX:TieredStopAtLevel=1 -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
 	  -cp target/test-classes:target/classes:$$(cat target/matrix.classpath) dev.redismaintenance.operator.scenario.matrix.FailureMatrix
@@ -71,10 +71,10 @@ dashboard: servers kube-binaries promtool ## the dashboard's panels as docs/dash
 e2e: ## the operator in a real Kubernetes cluster that it starts (root, Linux), or that of KUBECONFIG=FILE: Nodes drained for real under traffic; docs/development.md
 	@MVN="$(MVN)" hack/e2e.sh
 
-clients: ## real client libraries through maintenances on a real Kubernetes cluster (root, Go, Node.js, Python), into docs/clients.md
+clients: ## real client libraries through maintenances on a real Kubernetes cluster (root, Go, Node.js, Python), into docs/benchmarks/clients.md
 	@MVN="$(MVN)" hack/clients.sh
 
-bench-clients: servers ## how long the checks of clients hold up a server with 10,000 connections, into docs/clients.md
+bench-clients: servers ## how long the checks of clients hold up a server with 10,000 connections, into docs/benchmarks/clients.md
 	@$(MVN) -q test-compile dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=test
 	@exec java -cp target/test-classes:target/classes:$$(cat target/bench.classpath) dev.redismaintenance.tools.bench.ClientListBench
 

@@ -85,7 +85,8 @@ class ArchitectureTest {
                     "operator.underway", "operator.memory", "operator.report", "snapshot", "threads"),
             entry("operator.sdk", "api", "cluster..", "gate", "kubernetes..", "metrics", "snapshot", "plan", "plan.pod",
                     "operator.resource", "operator.memory", "operator.report", "operator.loop", "operator.drains", "threads"),
-            entry("rest", "api", "cluster..", "kubernetes", "snapshot", "plan", "operator.resource", "operator.observe", "threads"),
+            entry("rest", "api", "cluster..", "kubernetes", "kubernetes.pod", "snapshot", "plan", "operator.resource",
+                    "operator.observe", "threads"),
             entry("webhook", "kubernetes.pod", "metrics", "operator.drains", "threads"),
             entry("app", "kubernetes..", "server.client", "operator..", "rest", "webhook", "threads"));
 

@@ -25,8 +25,10 @@ final class ActionCalls {
         Action action = Action.parse(call.parameter("action"));
         Node node = Node.fromPath(call);
         Cluster cluster = call.cluster();
-        ObjectNode spec =
-                ActionOptions.toSpec(action, call.body(), List.of("1", "db:1", cluster.name(), cluster.database()));
+        ObjectNode spec = ActionOptions.toSpec(
+                action,
+                call.body(),
+                List.of("1", "db:1", cluster.name(), cluster.database(), "db:" + cluster.database()));
         JsonNode snapshot = call.body().path(ActionOptions.SNAPSHOT_NAME);
         if (snapshot.isTextual()) {
             spec.put(
@@ -37,10 +39,8 @@ final class ActionCalls {
                             .configMap());
         }
         if (action == Action.MAINTENANCE_OFF
-                && node.own().filter(NodeAction::holds).isEmpty()
-                && node.otherName().isPresent()) {
-            // The action would have nothing to do, and the other maintenance would still hold the node.
-            throw heldByOther(node, node.otherName().get());
+                && node.own().filter(NodeAction::holds).isEmpty()) {
+            requireSomethingToEnd(call, node, snapshot.isTextual());
         }
         Instant now = clock.instant();
         String id = UUID.randomUUID().toString();
@@ -53,6 +53,32 @@ final class ActionCalls {
             update(call, node, action, annotations, spec);
         }
         return Json.object().put("status", "queued").put("task_id", id).put("action_uid", id);
+    }
+
+    /** Refuses a maintenance_off that would complete without the effect that the caller expects. */
+    private static void requireSomethingToEnd(Call call, Node node, boolean namesSnapshot) throws RestException {
+        if (node.otherName().isPresent()) {
+            throw heldByOther(node, node.otherName().get());
+        }
+        if (node.stalledEnd().isPresent()) {
+            throw RestException.conflict(
+                    "the NodeMaintenance " + node.stalledEnd().get() + " cannot restore node " + node.uid()
+                            + ": fix what its status says, or set its spec.skipShardsRestore and remove its spec.snapshotName");
+        }
+        if (namesSnapshot && !inMaintenance(call, node)) {
+            throw RestException.conflict("node " + node.uid() + " is not in maintenance, so no snapshot is restored: "
+                    + "ask for maintenance_on first");
+        }
+    }
+
+    /** A node whose NodeMaintenance was removed by force is still in maintenance. Its label or its snapshot shows that. */
+    private static boolean inMaintenance(Call call, Node node) throws RestException {
+        boolean underWay = node.own()
+                .filter(m -> !Reported.givenUp(m) && !Reported.settled(m))
+                .isPresent();
+        return underWay
+                || SnapshotCalls.all(call, node).stream().anyMatch(SnapshotCalls.Snapshot::ofMaintenance)
+                || call.client().isClosed(node.pod());
     }
 
     private static void update(Call call, Node node, Action action, ObjectNode annotations, ObjectNode spec)

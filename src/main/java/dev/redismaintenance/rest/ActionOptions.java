@@ -13,7 +13,9 @@ import java.util.TreeSet;
  */
 final class ActionOptions {
     static final String SNAPSHOT_NAME = "snapshot_name";
-    private static final int MAX_MOVES = 1000;
+    /** The rladmin plugin takes numbers of up to six digits. */
+    private static final int MAX_MOVES = 999_999;
+
     private static final int MAX_ECHOED_LENGTH = 60;
     private static final Set<String> ON_FIELDS = Set.of(
             "overwrite_snapshot",
@@ -69,6 +71,7 @@ final class ActionOptions {
         return commonSpec(Action.MAINTENANCE_ON)
                 .put("overwriteSnapshot", flag(body, "overwrite_snapshot", false))
                 .put("evictHaReplica", evicts)
+                .put("maxConcurrentMoves", 1)
                 .put("skipShardsRestore", false)
                 .put("giveUpWhenRefused", true);
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
@@ -71,6 +72,10 @@ final class CallerClient {
             }
             throw e;
         }
+    }
+
+    boolean isClosed(String pod) throws RestException {
+        return get(corePath("pods") + "/" + pod).path("metadata").path("labels").has(MarkText.LABEL);
     }
 
     /** Throws a 403 unless the caller may list the pods, which the operator then reads with its own permissions. */

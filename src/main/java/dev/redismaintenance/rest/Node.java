@@ -1,7 +1,10 @@
 package dev.redismaintenance.rest;
 
+import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.Reported;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -12,13 +15,15 @@ import java.util.Optional;
  * @param own       the one that this API creates and changes, shared with the rladmin plugin
  * @param shown     the one whose actions the API reports: {@code own}, or else the first that another client created
  * @param otherName the name of one that another client created and that holds the pod; for a whole worker, the name of the parent
+ * @param stalledEnd the name of one that another client created, and that cannot end
  */
 record Node(
         int uid,
         String pod,
         Optional<NodeMaintenance> own,
         Optional<NodeMaintenance> shown,
-        Optional<String> otherName) {
+        Optional<String> otherName,
+        Optional<String> stalledEnd) {
 
     static Node of(int uid, String pod, List<NodeMaintenance> all) {
         List<NodeMaintenance> ofPod = all.stream()
@@ -32,7 +37,12 @@ record Node(
                 .filter(m -> NodeAction.holds(m) && !m.getMetadata().getName().equals(resourceName(pod)))
                 .findFirst()
                 .map(m -> Children.owner(m, all).orElse(m).getMetadata().getName());
-        return new Node(uid, pod, own, own.or(() -> ofPod.stream().findFirst()), otherName);
+        Optional<String> stalledEnd = ofPod.stream()
+                .filter(m -> !Intent.wants(m) && Reported.answered(m) && Reported.is(m, ConditionType.Stalled))
+                .map(m -> m.getMetadata().getName())
+                .filter(name -> !name.equals(resourceName(pod)))
+                .findFirst();
+        return new Node(uid, pod, own, own.or(() -> ofPod.stream().findFirst()), otherName, stalledEnd);
     }
 
     /** Returns the node that the path names. Its pod must exist or have a NodeMaintenance. */

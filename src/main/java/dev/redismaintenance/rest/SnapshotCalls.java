@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
  * and has no underscore. So nightly_1 of pod cache-0 is stored as cache-0.nightly.1, as the rladmin plugin does too.
  */
 final class SnapshotCalls {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9_-]{0,98}[A-Za-z0-9])?");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?");
+    private static final int MAX_CONFIG_MAP_NAME = 253;
     private static final Pattern DNS_NAME =
             Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -40,9 +41,12 @@ final class SnapshotCalls {
         Node node = Node.fromPath(call);
         String name = call.parameter("name");
         String configMap = configMapName(node, name);
-        if (!NAME.matcher(name).matches() || !DNS_NAME.matcher(configMap).matches()) {
+        if (configMap.length() > MAX_CONFIG_MAP_NAME
+                || !NAME.matcher(name).matches()
+                || !DNS_NAME.matcher(configMap).matches()) {
             throw RestException.badRequest(
-                    "a snapshot's name has letters, digits, _ and -, with a letter or digit at both ends");
+                    "a snapshot's name has letters, digits, _ and -, with a letter or digit at both ends, and at most "
+                            + (MAX_CONFIG_MAP_NAME - node.pod().length() - 1) + " characters");
         }
         if (find(call, node, name).isPresent()) {
             throw new RestException(
@@ -110,7 +114,7 @@ final class SnapshotCalls {
         return node.pod() + "." + name.toLowerCase(Locale.ROOT).replace('_', '.');
     }
 
-    private static List<Snapshot> all(Call call, Node node) throws RestException {
+    static List<Snapshot> all(Call call, Node node) throws RestException {
         return call.client().snapshots(node.pod()).stream()
                 .map(item -> parse(node, item.path("metadata")))
                 .toList();

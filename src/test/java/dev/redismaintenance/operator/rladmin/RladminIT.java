@@ -219,7 +219,7 @@ class RladminIT {
     void status_is_read_by_the_patterns_of_public_scripts() throws Exception {
         Rladmin.Result status = ok("status");
         assertEquals(
-                List.of("CLUSTER NODES:", "DATABASES:", "ENDPOINTS:", "SHARDS:", "MACHINES:"),
+                List.of("CLUSTER NODES:", "DATABASES:", "ENDPOINTS:", "SHARDS:"),
                 status.lines().stream().filter(line -> line.matches("[A-Z ]+:")).toList());
         List<MatchResult> nodes = found(NODE, status);
         assertEquals(
@@ -270,7 +270,7 @@ class RladminIT {
                 .split("\\s+");
         assertEquals(List.of("db:1", "cache"), List.of(database).subList(0, 2));
         new ShownOutput("docs/rladmin.md", scene.ground.api, scene.ground.namespace)
-                .check("RladminIT status", "k8s/rladmin/kubectl-rladmin status");
+                .check("RladminIT status", "k8s/rladmin/kubectl-rladmin status shards");
     }
 
     @Test
@@ -355,6 +355,7 @@ class RladminIT {
         assertEquals(0, status.status(), status::err);
         assertEquals(6, found(NODE, status).size());
         assertTrue(status.err().startsWith("note: only what the pods tell is shown"), status::err);
+        assertTrue(status.err().contains("{podName: cache-0, mode: \"Off\", reportCluster: true}"), status::err);
         assertEquals(1, viewer.run("status", "shards").status(), "no line would mean that there is no shard");
         Rladmin.Result on = viewer.run("node", "2", "maintenance_mode", "on");
         assertEquals(1, on.status());

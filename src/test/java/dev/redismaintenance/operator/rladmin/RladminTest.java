@@ -30,7 +30,8 @@ class RladminTest {
             cd "${0%/*}"
             echo "$*" | head -n 1 >> asked
             case " $* " in
-            *" create "*) [ ! -e late ] || { touch there; echo 'Error (AlreadyExists)' >&2; exit 1; }
+            *" create "*) [ ! -e denied ] || { cat denied >&2; exit 1; }
+                [ ! -e late ] || { touch there; echo 'Error (AlreadyExists)' >&2; exit 1; }
                 cat > created; touch there; echo created ;;
             *" patch "*) touch there; printf '%s' "${!#}" > patched; [ ! -e after ] || mv after one ;;
             *" delete "*) rm -f there ;;
@@ -74,9 +75,23 @@ class RladminTest {
     private static String pods(String set, int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> """
-                P %s-%d here StatefulSet worker-%d 10.0.0.%d %s closed= ready=True
+                P %s-%d here StatefulSet worker-%d 10.0.0.%d %s closed= ready=True uid
                 K 500m 2Gi "registry:5000/valkey:8.1" "--port" "6379"
                 """.formatted(set, i, i % 3, i, set))
+                .collect(Collectors.joining());
+    }
+
+    /** Returns a report in which each pod is a primary with 100 slots. */
+    private static String report(String set, int count) {
+        return "M report u-9 1 1 Off real there %s-0 - (report) 0 - - -\nH report true\n".formatted(set)
+                + members(set, count);
+    }
+
+    private static String members(String set, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i ->
+                        "R report %1$s-%2$d uid false false true primary %2$d00-%2$d99 id-%1$s-%2$d - 10.0.0.%2$d\n"
+                                .formatted(set, i))
                 .collect(Collectors.joining());
     }
 
@@ -148,7 +163,13 @@ class RladminTest {
                 "node 2 remove | put the node into maintenance",
                 "node 2 enslave | hands its shard over",
                 "cluster master set 2 | there is no cluster manager",
-                "tune node 2 max_listeners 100 | is changed where it is declared",
+                "tune db cache max_connections 100 | is changed where it is declared",
+                "tune node 2 max_redis_servers 100 | has only quorum_only and max_listeners",
+                "tune node quorum_only disabled | tune node needs an ID",
+                "tune node 2 max_listeners many | needs a number",
+                "tune node 2 quorum_only disabled max_listeners | needs a number",
+                "tune node 2 quorum_only enabled | node 2 maintenance_mode on",
+                "--cluster a++b status | is no name of a StatefulSet",
                 "migrate node 2 all_shards | node ID maintenance_mode on",
                 "status nodes please | does not know please",
                 "nonsense | there is no command nonsense",
@@ -296,6 +317,7 @@ class RladminTest {
                 read("patched"));
         assertFalse(Files.exists(directory.resolve("there")));
 
+        write("configmaps", "cache-1.nightly.1 requested 2026-01-02T03:04:05Z\n");
         assertEquals(
                 List.of("node:2 is not in maintenance: nothing to restore", "OK"),
                 rladmin.run("node", "2", "maintenance_mode", "off").lines());
@@ -345,21 +367,94 @@ class RladminTest {
         write("pods", pods("cache", 3));
         write(
                 "all",
-                IntStream.range(0, 3)
-                        .mapToObj(i -> """
+                report("cache", 3)
+                        + IntStream.range(0, 3)
+                                .mapToObj(i -> """
                 M r-%1$d u-%1$d 1 1 On dry there - worker-%1$d - 0 - - -
                 C r-%1$d Ready False Planned 1 "dry run: nothing was touched%2$s"
-                N r-%1$d cache-%1$d primary 5461 -
                 """.formatted(
-                                        i,
-                                        i == 0
-                                                ? ". The next steps for pod cache-0 depend on the result: cache-4 does not answer"
-                                                : ""))
-                        .collect(Collectors.joining()));
+                                                i,
+                                                i == 0
+                                                        ? ". The next steps for pod cache-0 depend on the result: cache-4 does not answer"
+                                                        : ""))
+                                .collect(Collectors.joining()));
         List<String> rows = rladmin.run("status", "machines").lines();
         assertEquals(
                 "worker-0 cache-0 OK - - cache-4 does not answer", rows.get(2).replaceAll(" +", " "));
         assertEquals("worker-1 cache-1 OK - - best next", rows.get(3).replaceAll(" +", " "));
+    }
+
+    @Test
+    void status_only_reads_where_the_cluster_has_a_report() throws Exception {
+        write("all", report("cache", 6));
+        Rladmin.Result status = rladmin.run("status");
+        assertEquals("", status.err());
+        assertTrue(status.out().matches("(?s).*redis:2 +node:2 +master +100-199 .*"), status::out);
+        assertEquals(
+                List.of("get", "get", "top"),
+                read("asked").lines().map(line -> line.split(" ")[0]).sorted().toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cache-1 uid false, cache-1 earlier false",
+        "cache-1 uid false, cache-1 uid true",
+        "1 uid false false, 1 uid false true"
+    })
+    void a_report_from_before_a_pod_was_recreated_opened_or_restored_is_not_shown(String now, String reported)
+            throws Exception {
+        write("all", report("cache", 6).replace(now, reported));
+        Rladmin.Result shards = rladmin.run("--timeout", "1", "status", "shards");
+        assertEquals(1, shards.status(), shards::out);
+        assertTrue(shards.err().contains("redis-maintenance-operator does not answer"), shards::err);
+        assertEquals("", read("created"));
+    }
+
+    @Test
+    void the_nodes_of_a_list_of_stateful_sets_have_the_numbers_of_the_rest_api() throws Exception {
+        write("pods", pods("leader", 2) + pods("follower", 2));
+        write("all", report("leader", 2) + members("follower", 2));
+        assertEquals(
+                List.of("node:1 leader-0", "node:2 leader-1", "node:1001 follower-0", "node:1002 follower-1"),
+                rladmin.run("--cluster", "leader+follower", "status", "nodes").lines().stream()
+                        .skip(2)
+                        .map(line -> line.split(" +")[0] + " " + line.split(" +")[4])
+                        .toList());
+        assertEquals(
+                1,
+                rladmin.run("--cluster", "leader+follower", "node", "2001", "maintenance_mode", "on")
+                        .status());
+        assertEquals(
+                0,
+                rladmin.run("--cluster", "leader+follower", "node", "1002", "maintenance_mode", "on")
+                        .status());
+        assertEquals("follower-1", created().get("podName"));
+    }
+
+    @Test
+    void status_of_a_namespace_with_two_clusters_needs_a_choice_even_if_one_has_a_report() throws Exception {
+        write("pods", pods("cache", 3) + pods("session", 3));
+        write("all", report("cache", 3));
+        assertEquals(2, rladmin.run("status").status());
+        assertEquals(
+                5, rladmin.run("--cluster", "cache", "status", "nodes").lines().size());
+    }
+
+    /** The messages are those of Kubernetes 1.34. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "true | User \"anna\" cannot create resource \"nodemaintenances\" in API group \"redis-maintenance.dev\"",
+                "false | ValidatingAdmissionPolicy 'redis-maintenance-node' with binding 'redis-maintenance-node' denied request",
+                "false | exceeded quota: objects"
+            })
+    void a_role_is_advised_only_where_it_would_help(boolean advised, String cause) throws Exception {
+        write("denied", "Error from server (Forbidden): nodemaintenances.redis-maintenance.dev is forbidden: " + cause);
+        Rladmin.Result result = rladmin.run("machine", "worker-1", "maintenance_mode", "on");
+        assertEquals(1, result.status());
+        assertTrue(result.err().contains(cause), result::err);
+        assertEquals(advised, result.err().contains("the role edit"), result::err);
     }
 
     @Test
@@ -442,11 +537,12 @@ class RladminTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', node|machine|status|info|cluster|completion",
+        "'', node|machine|status|tune|info|cluster|completion",
         "sta, status",
         "node, node",
         "'node ', 1|2|3|4|5|6",
         "node 2 m, maintenance_mode",
+        "'tune node 2 ', quorum_only|max_listeners",
         "'-n there node 2 maintenance_mode ', on|off",
         "node 2 maintenance_mode on over, overwrite_snapshot",
         "'node 2 maintenance_mode on evict_ha_replica ', enabled|disabled"

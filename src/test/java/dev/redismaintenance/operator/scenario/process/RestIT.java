@@ -5,28 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.redismaintenance.ground.ControlPlane;
-import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
-import dev.redismaintenance.operator.observe.ClusterOverview;
+import dev.redismaintenance.operator.support.Accounts;
 import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.RunningRestApi;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.rest.Curl;
-import dev.redismaintenance.rest.KeyPairFiles;
-import dev.redismaintenance.rest.RestServer;
-import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
-import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
-import io.fabric8.kubernetes.api.model.authentication.TokenRequestBuilder;
-import io.fabric8.kubernetes.api.model.rbac.PolicyRuleBuilder;
-import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
-import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.vertx.core.Vertx;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,51 +24,24 @@ class RestIT {
     private static final String ON = "/v1/nodes/1/actions/maintenance_on";
     private static final String OFF = "/v1/nodes/1/actions/maintenance_off";
 
-    /** The REST API together with a running operator. */
-    private static final class Served implements AutoCloseable {
-        private final Vertx vertx = Vertx.vertx();
-        private final ExecutorService questions = Executors.newCachedThreadPool();
-        private final RestServer server;
-
-        Served(KubernetesClient operator, String namespace, Path files) {
-            ClusterOverview overview =
-                    new ClusterOverview(new Fabric8Kubernetes(operator), new JedisServers(), questions);
-            server = new RestServer(
-                    vertx,
-                    operator.getConfiguration(),
-                    overview,
-                    new RestServer.Settings("cache=" + namespace + "/cache", KeyPairFiles.in(files), "127.0.0.1", 0));
-        }
-
-        Curl as(String token) {
-            return new Curl(server.port(), token);
-        }
-
-        @Override
-        public void close() {
-            server.close();
-            questions.shutdownNow();
-            vertx.close().toCompletionStage().toCompletableFuture().join();
-        }
-    }
-
     @Core
     @Test
     void a_node_goes_into_maintenance_and_comes_back_by_the_documented_calls(@TempDir Path files) {
         try (Scene scene = new Scene("valkey:9.1").withLedger();
-                Served served = new Served(scene.ground.account(), scene.ground.namespace, files)) {
+                RunningRestApi served = new RunningRestApi(scene.ground.account(), scene.ground.namespace, files)) {
             KubernetesClient admin = scene.ground.client;
             String namespace = scene.ground.namespace;
-            Curl editor = served.as(token(admin, namespace, "editor", "get", "list", "create", "patch", "delete"));
-            Curl viewer = served.as(token(admin, namespace, "viewer", "get", "list"));
+            Curl editor =
+                    served.as(Accounts.token(admin, namespace, "editor", "get", "list", "create", "patch", "delete"));
+            Curl viewer = served.as(Accounts.token(admin, namespace, "viewer", "get", "list"));
             admin.resource(new NamespaceBuilder()
                             .withNewMetadata()
                             .withName(namespace + "-b")
                             .endMetadata()
                             .build())
                     .create();
-            Curl elsewhere =
-                    served.as(token(admin, namespace + "-b", "editor", "get", "list", "create", "patch", "delete"));
+            Curl elsewhere = served.as(
+                    Accounts.token(admin, namespace + "-b", "editor", "get", "list", "create", "patch", "delete"));
 
             assertEquals(
                     List.of(403, 403, 401),
@@ -162,8 +124,8 @@ class RestIT {
                             .endSpec()
                             .build())
                     .create();
-            String token = token(admin, "default", "anna", "get", "list", "create", "patch");
-            try (Served served = new Served(admin, "default", files)) {
+            String token = Accounts.token(admin, "default", "anna", "get", "list", "create", "patch");
+            try (RunningRestApi served = new RunningRestApi(admin, "default", files)) {
                 assertEquals(200, served.as(token).post(ON, "{}").status());
             }
             List<String> writes = Files.readAllLines(plane.auditLog()).stream()
@@ -177,57 +139,5 @@ class RestIT {
                                             line.contains("\"username\":\"system:serviceaccount:default:anna\"")),
                     writes::toString);
         }
-    }
-
-    /** Returns the token of an account with the role view and these verbs on NodeMaintenances. */
-    private static String token(KubernetesClient admin, String namespace, String name, String... verbs) {
-        admin.resource(new ServiceAccountBuilder()
-                        .withNewMetadata()
-                        .withNamespace(namespace)
-                        .withName(name)
-                        .endMetadata()
-                        .build())
-                .create();
-        admin.resource(new RoleBuilder()
-                        .withNewMetadata()
-                        .withNamespace(namespace)
-                        .withName(name)
-                        .endMetadata()
-                        .withRules(
-                                new PolicyRuleBuilder()
-                                        .withApiGroups("redis-maintenance.dev")
-                                        .withResources("nodemaintenances")
-                                        .withVerbs(verbs)
-                                        .build(),
-                                new PolicyRuleBuilder()
-                                        .withApiGroups("")
-                                        .withResources("pods", "configmaps")
-                                        .withVerbs("get", "list")
-                                        .build())
-                        .build())
-                .create();
-        admin.resource(new RoleBindingBuilder()
-                        .withNewMetadata()
-                        .withNamespace(namespace)
-                        .withName(name)
-                        .endMetadata()
-                        .withNewRoleRef("rbac.authorization.k8s.io", "Role", name)
-                        .addNewSubject()
-                        .withKind("ServiceAccount")
-                        .withName(name)
-                        .withNamespace(namespace)
-                        .endSubject()
-                        .build())
-                .create();
-        return admin.serviceAccounts()
-                .inNamespace(namespace)
-                .withName(name)
-                .tokenRequest(new TokenRequestBuilder()
-                        .withNewSpec()
-                        .withExpirationSeconds(3600L)
-                        .endSpec()
-                        .build())
-                .getStatus()
-                .getToken();
     }
 }
