@@ -38,7 +38,7 @@ enum Action {
     }
 
     static Action of(Mode mode) {
-        return mode == Mode.On ? MAINTENANCE_ON : MAINTENANCE_OFF;
+        return mode.enters() ? MAINTENANCE_ON : MAINTENANCE_OFF;
     }
 
     String apiName() {

@@ -116,7 +116,9 @@ class OriginalDocumentIT {
     /** The document names this case: "If the snapshot cannot be restored, deactivation is cancelled". */
     private void resetAfterFailedDeactivation() throws Exception {
         enter("node 5 maintenance_mode on", "cache-4");
-        scene.maintenances.snapshots().forEach(map -> scene.ground.client.resource(map).delete());
+        scene.maintenances
+                .snapshots()
+                .forEach(map -> scene.ground.client.resource(map).delete());
         assertEquals(3, rladmin.run("node", "5", "maintenance_mode", "off").status());
         assertTrue(scene.closed("cache-4"));
         assertEquals("OK", ok("tune node 5 quorum_only disabled").lastLine());
