@@ -1,5 +1,6 @@
 # This workflow has not run on GitHub yet; only actionlint has checked it.
-# A tag vVERSION publishes the image for amd64 and arm64 in the owner's container registry, and target/dist as a release.
+# A tag vVERSION publishes the image for amd64 and arm64, and target/dist as a release.
+# The repository variable IMAGE_REPOSITORY names the image as REGISTRY/NAME. The secrets REGISTRY_USER and REGISTRY_PASSWORD log in.
 name: release
 
 on:
@@ -7,6 +8,9 @@ on:
     tags: ["v*"]
 
 permissions: {}
+
+env:
+  IMAGE_REPOSITORY: ${{ vars.IMAGE_REPOSITORY }}
 
 jobs:
   tag:
@@ -22,6 +26,9 @@ jobs:
         run: |
           version=$(make -s version)
           [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "The tag is $GITHUB_REF_NAME, but pom.xml has the version $version."; exit 1; }
+      - name: Check that the image has a name
+        run: |
+          [[ $IMAGE_REPOSITORY == */* ]] || { echo "Set the repository variable IMAGE_REPOSITORY to REGISTRY/NAME."; exit 1; }
 
   test:
     needs: tag
@@ -35,7 +42,6 @@ jobs:
     timeout-minutes: 30
     permissions:
       contents: write
-      packages: write
     steps:
       - uses: actions/checkout@v5
         with:
@@ -44,10 +50,10 @@ jobs:
         with:
           distribution: temurin
           java-version: "17"
-      - name: Derive the addresses from the repository
+      - name: Set the addresses
         run: |
           {
-            echo "IMAGE_NAME=ghcr.io/${GITHUB_REPOSITORY,,}:$(make -s version)"
+            echo "IMAGE_NAME=$IMAGE_REPOSITORY:$(make -s version)"
             echo "DIST_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
           } >>"$GITHUB_ENV"
       # The release has no image.tar, because that would be another image than the published one.
@@ -55,9 +61,10 @@ jobs:
       # The Dockerfile runs no command, so the other architecture needs no emulation.
       - name: Publish the image
         env:
-          GH_TOKEN: ${{ github.token }}
+          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
         run: |
-          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          docker login "${IMAGE_REPOSITORY%%/*}" --username "$REGISTRY_USER" --password-stdin <<<"$REGISTRY_PASSWORD"
           docker buildx create --use
           docker buildx build --platform linux/amd64,linux/arm64 --file src/main/docker/Dockerfile --tag "$IMAGE_NAME" --push \
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
