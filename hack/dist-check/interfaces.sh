@@ -14,6 +14,36 @@ try_plugin() {
   typed kubectl rladmin node 2 maintenance_mode off --timeout 300
   [ "$(shards_of_node_2)" = 1/1 ] || die "node 2 does not end with 1/1 shards"
   servers_restored
+  try_roles
+}
+
+milliseconds() { # COMMAND... : the median of 11 runs
+  local began
+  for _ in {1..11}; do
+    began=$(date +%s%N)
+    "$@" >/dev/null
+    echo $((($(date +%s%N) - began) / 1000000))
+  done | sort -n | sed -n 6p
+}
+
+try_roles() {
+  local without refusal
+  kubectl create rolebinding -n cache viewer --clusterrole=view --user=viewer
+  kubectl create rolebinding -n cache editor --clusterrole=edit --user=editor
+  without=$(milliseconds kubectl rladmin --as editor status)
+  kubectl create --as editor -f - <<END
+apiVersion: redis-maintenance.dev/v1alpha1
+kind: NodeMaintenance
+metadata: { name: cache-report, namespace: cache }
+spec: { podName: cache-0, mode: "Off", reportCluster: true }
+END
+  [ "$(typed kubectl rladmin --as viewer status shards | grep -c ' master ')" = 3 ] || die "the role view does not see three primaries"
+  say "status takes $(milliseconds kubectl rladmin --as viewer status) ms with a report and $without ms without;" \
+    "kubectl get pods takes $(milliseconds kubectl get pods -n cache --as viewer) ms"
+  typed kubectl rladmin --as editor status machines | grep 'best next' || die "an editor is told of no worker that can be serviced"
+  if refusal=$(kubectl rladmin --as editor machine worker-1 maintenance_mode on 2>&1); then die "an editor had a worker cordoned"; fi
+  [[ $refusal == *'verb patch on that Node'* && $refusal != *'role edit'* ]] || die "the refusal has the wrong advice: $refusal"
+  kubectl delete -n cache rnm/cache-report rolebinding/viewer rolebinding/editor
 }
 
 # The pod logs in with its own token, and verifies the chart's certificate for the name of the Service.
