@@ -17,7 +17,7 @@ class EstimateTest {
         List<Double> rates = new ArrayList<>();
         String server = "";
         for (String line : Files.readAllLines(PAGE)) {
-            server = line.startsWith("### ") ? line.substring(4) : line.startsWith("## ") ? "" : server;
+            server = line.startsWith("#") ? line.replaceFirst("#+ ", "") : server;
             if (servers.contains(server) && line.startsWith("| " + contender + " |")) {
                 rates.add(Double.parseDouble(line.split("\\|")[5].strip()) * Estimate.MB);
             }
@@ -27,9 +27,9 @@ class EstimateTest {
 
     @Test
     void nothing_is_promised_that_was_not_measured() throws IOException {
-        assertAtMost(Estimate.KEY_BY_KEY, measured(List.of("redis70", "redis80", "valkey81"), "ours"), 6);
-        assertAtMost(Estimate.ATOMIC, measured(List.of("valkey91"), "ours"), 2);
-        assertAtMost(Estimate.FULL_COPY, measured(List.of("redis70", "redis80", "valkey81", "valkey91"), "resync"), 4);
+        assertAtMost(Estimate.KEY_BY_KEY, measured(List.of("Redis 7.0", "Redis 8.0", "Valkey 8.1"), "ours"), 6);
+        assertAtMost(Estimate.ATOMIC, measured(List.of("Valkey 9.1"), "ours"), 2);
+        assertAtMost(Estimate.FULL_COPY, measured(List.of("Redis 7.0", "Redis 8.0", "Valkey 8.1", "Valkey 9.1"), "resync"), 4);
     }
 
     private static void assertAtMost(long rate, List<Double> measured, int figures) {
