@@ -7,6 +7,7 @@ import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.ReconcileResult;
 import dev.redismaintenance.threads.SharedTimer;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -22,6 +23,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -93,7 +95,14 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
         List<String> others = fresh.getMetadata().getFinalizers().stream().filter(f -> !f.equals(FINALIZER)).toList();
         // the version makes it fail, and be tried again, when somebody has changed the list since
         String patch = Serialization.asJson(Map.of("metadata", Map.of("resourceVersion", fresh.getMetadata().getResourceVersion(), "finalizers", others)));
-        client.resource(fresh).patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+        try {
+            client.resource(fresh).patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+        } catch (KubernetesClientException e) {
+            // Every operator pod removes the finalizer, and the resource is gone after the first.
+            if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+                throw e;
+            }
+        }
     }
 
     private static Duration again(NodeMaintenance resource, ReconcileResult turn) {

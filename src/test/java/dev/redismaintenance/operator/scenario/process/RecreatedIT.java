@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.LogTape;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tools.demo.OperatorProcess;
@@ -33,6 +34,24 @@ class RecreatedIT {
                 maintenances.delete("patch");
                 awaitGoneWithoutAPause(ground.client, ground.namespace);
             }
+        }
+    }
+
+    @Test
+    void two_operators_that_release_the_same_resource_log_no_error() {
+        try (Ground ground = new Ground();
+                LogTape log = new LogTape();
+                RunningOperator first = new RunningOperator(ground.account(), ground.namespace);
+                RunningOperator second = new RunningOperator(ground.account(), ground.namespace)) {
+            Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
+            for (int i = 0; i < TIMES; i++) {
+                maintenances.on("patch-" + i, "no-such-pod");
+                maintenances.awaitStalled("patch-" + i, Reason.PodNotFound);
+                maintenances.delete("patch-" + i);
+                maintenances.awaitGone("patch-" + i);
+            }
+            assertEquals(List.of(), log.with("NodeMaintenanceReconciler.release").stream()
+                    .filter(l -> l.text().contains("code=404")).toList());
         }
     }
 
