@@ -139,8 +139,8 @@ public class NodeMaintenanceStatus {
 
     @Override
     public int hashCode() {
-        return Objects.hash(observedGeneration, conditions, gates, nodes, target, shards, progress, progressPercent, snapshot, since, move, failureTolerance, plan,
-                cluster);
+        return Objects.hash(observedGeneration, conditions, gates, nodes, target, shards, progress, progressPercent, snapshot, since, move,
+                failureTolerance, plan, cluster);
     }
 
     @Override

@@ -71,14 +71,12 @@ final class ActionCalls {
         }
     }
 
-    /** A node whose NodeMaintenance was removed by force is still in maintenance. Its label or its snapshot shows that. */
+    /** A node whose NodeMaintenance was removed by force is still in maintenance. The mark on its pod shows that. */
     private static boolean inMaintenance(Call call, Node node) throws RestException {
         boolean underWay = node.own()
                 .filter(m -> !Reported.givenUp(m) && !Reported.settled(m))
                 .isPresent();
-        return underWay
-                || SnapshotCalls.all(call, node).stream().anyMatch(SnapshotCalls.Snapshot::ofMaintenance)
-                || call.client().isClosed(node.pod());
+        return underWay || call.client().isMarked(node.pod());
     }
 
     private static void update(Call call, Node node, Action action, ObjectNode annotations, ObjectNode spec)

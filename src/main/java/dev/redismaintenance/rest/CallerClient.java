@@ -74,8 +74,10 @@ final class CallerClient {
         }
     }
 
-    boolean isClosed(String pod) throws RestException {
-        return get(corePath("pods") + "/" + pod).path("metadata").path("labels").has(MarkText.LABEL);
+    boolean isMarked(String pod) throws RestException {
+        JsonNode metadata = get(corePath("pods") + "/" + pod).path("metadata");
+        return metadata.path("labels").has(MarkText.LABEL)
+                || metadata.path("annotations").has(MarkText.ANNOTATION);
     }
 
     /** Throws a 403 unless the caller may list the pods, which the operator then reads with its own permissions. */

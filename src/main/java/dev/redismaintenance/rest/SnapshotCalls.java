@@ -114,7 +114,7 @@ final class SnapshotCalls {
         return node.pod() + "." + name.toLowerCase(Locale.ROOT).replace('_', '.');
     }
 
-    static List<Snapshot> all(Call call, Node node) throws RestException {
+    private static List<Snapshot> all(Call call, Node node) throws RestException {
         return call.client().snapshots(node.pod()).stream()
                 .map(item -> parse(node, item.path("metadata")))
                 .toList();

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.operator.support.RunningRestApi;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
@@ -51,6 +52,7 @@ class PluginAndRestIT {
             2 snapshot create a; ! 2 off snapshot_name a; 2 on; 2 off; ! 2 off snapshot_name a; 2 snapshot delete a
             held; shows 2 cache-1 slave maintenance; ! 2 off; ! 2 off skip_shards_restore; 2 on; ! 2 off; let-go
             held; torn-out; shows 2 cache-1 slave; 2 off; shows 2 cache-1 master
+            held; torn-out; unlabelled; shows 2 cache-1 slave; 2 off; shows 2 cache-1 master
             2 snapshot create a; held; torn-out; 2 off skip_shards_restore; opened; 2 on; 2 off snapshot_name a; 2 snapshot delete a
             held; stuck; ! 2 off; ! 2 off skip_shards_restore; repaired; shows 2 cache-1 master
             """;
@@ -131,6 +133,16 @@ class PluginAndRestIT {
                 scene.tearOut(OTHER);
                 scene.startOperator();
             }
+            case "unlabelled" ->
+                scene.ground
+                        .client
+                        .pods()
+                        .inNamespace(scene.ground.namespace)
+                        .withName("cache-1")
+                        .edit(pod -> {
+                            pod.getMetadata().getLabels().remove(MarkText.LABEL);
+                            return pod;
+                        });
             case "stuck" -> {
                 scene.edit(OTHER, spec -> spec.setSnapshotName("missing"));
                 scene.maintenances.delete(OTHER);

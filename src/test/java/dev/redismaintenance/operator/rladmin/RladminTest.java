@@ -317,7 +317,6 @@ class RladminTest {
                 read("patched"));
         assertFalse(Files.exists(directory.resolve("there")));
 
-        write("configmaps", "cache-1.nightly.1 requested 2026-01-02T03:04:05Z\n");
         assertEquals(
                 List.of("node:2 is not in maintenance: nothing to restore", "OK"),
                 rladmin.run("node", "2", "maintenance_mode", "off").lines());
