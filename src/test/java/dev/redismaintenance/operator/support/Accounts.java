@@ -51,6 +51,11 @@ public final class Accounts {
                         .endSubject()
                         .build())
                 .create();
+        return requestToken(admin, namespace, name);
+    }
+
+    /** Returns a token of an existing account, valid for an hour. */
+    public static String requestToken(KubernetesClient admin, String namespace, String name) {
         return admin.serviceAccounts()
                 .inNamespace(namespace)
                 .withName(name)

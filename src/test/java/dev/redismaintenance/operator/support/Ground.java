@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
-import io.fabric8.kubernetes.api.model.authentication.TokenRequestBuilder;
 import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReviewBuilder;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRuleBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
@@ -89,8 +88,7 @@ public final class Ground implements AutoCloseable {
 
     /** As {@link #accountKubeconfig()}, for the operator's ServiceAccount of another namespace, which has to be there. */
     public String kubeconfig(String home) {
-        String token = client.serviceAccounts().inNamespace(home).withName(Chart.NAME)
-                .tokenRequest(new TokenRequestBuilder().withNewSpec().withExpirationSeconds(3600L).endSpec().build()).getStatus().getToken();
+        String token = Accounts.requestToken(client, home, Chart.NAME);
         String kubeconfig = api.kubeconfig().replaceFirst("token: \"[^\"]*\"", "token: \"" + token + "\"");
         if (!kubeconfig.contains(token)) {
             throw new IllegalStateException("the administrator's kubeconfig has no token that could be replaced");
