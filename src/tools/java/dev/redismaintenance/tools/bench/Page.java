@@ -107,7 +107,7 @@ final class Page {
 
     String text() throws IOException {
         StringBuilder page = new StringBuilder("# Benchmarks\n");
-        page.append(new Summary(options.servers(), results).text());
+        page.append(new ServerBenchResult(options.servers(), results).text());
         if (!results.failures().isEmpty()) {
             page.append("\nThese contenders failed, so their figures are missing or incomplete:\n\n");
             results.failures().forEach(failure -> page.append("- ").append(failure.replace('\n', ' ')).append('\n'));

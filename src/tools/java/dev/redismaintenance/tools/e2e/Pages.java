@@ -38,7 +38,7 @@ public final class Pages {
         List<Comparison> complete = comparisons.stream().filter(Comparison::complete).toList();
         for (Comparison comparison : complete) {
             put(PAGE, COMPARISON.formatted(comparison.disruption().text()), where + comparison.text());
-            put(PAGE, OVERVIEW, Overview.of(Files.readString(PAGE)));
+            put(PAGE, OVERVIEW, DrainOverview.of(Files.readString(PAGE)));
         }
         // The picture comes last, so that a machine without fonts keeps the tables.
         for (Comparison comparison : complete) {

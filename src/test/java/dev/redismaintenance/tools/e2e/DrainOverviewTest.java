@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class OverviewTest {
+class DrainOverviewTest {
     @Test
     void each_case_of_an_alternative_is_as_good_or_slower_or_loses_data() {
         String overview = overview(
@@ -43,11 +43,11 @@ class OverviewTest {
     @Test
     void the_overview_on_the_page_is_that_of_its_tables() throws IOException {
         String page = Files.readString(Path.of("docs", "benchmarks", "drain.md"));
-        assertTrue(page.contains(Overview.of(page)), Overview.of(page));
+        assertTrue(page.contains(DrainOverview.of(page)), DrainOverview.of(page));
     }
 
     private static String overview(DisruptionResult... results) {
-        return Overview.of(DisruptionResult.table(List.of(results)));
+        return DrainOverview.of(DisruptionResult.table(List.of(results)));
     }
 
     private static DisruptionResult result(

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class SummaryTest {
+class ServerBenchResultTest {
     private final Results results = new Results();
 
     @Test
@@ -50,7 +50,7 @@ class SummaryTest {
     }
 
     private String text() {
-        return new Summary(List.of("redis70", "valkey91"), results).text();
+        return new ServerBenchResult(List.of("redis70", "valkey91"), results).text();
     }
 
     private void move(String server, String contender, double seconds, long pauseMillis) {

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Computes the result with which the page of {@code make bench} opens. It names each alternative that is as good or better. */
-final class Summary {
+final class ServerBenchResult {
     private static final String OURS = "ours";
     /** A handover waits for a timer of 100 ms in the servers, so smaller differences between pauses are chance. */
     private static final double CHANCE_MILLIS = 100;
@@ -17,7 +17,7 @@ final class Summary {
     private final List<String> servers;
     private final Results results;
 
-    Summary(List<String> servers, Results results) {
+    ServerBenchResult(List<String> servers, Results results) {
         this.servers = servers;
         this.results = results;
     }

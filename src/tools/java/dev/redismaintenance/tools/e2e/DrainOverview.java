@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Computes the result with which the page of drains opens. It reads the page's own tables, because each case can be measured alone. */
-final class Overview {
+final class DrainOverview {
     /** A handover waits for a timer of 100 ms in the servers, so smaller differences between pauses are chance. */
     private static final Duration CHANCE = Duration.ofMillis(100);
 
@@ -40,7 +40,7 @@ final class Overview {
         }
     }
 
-    private Overview(List<Run> runs) {
+    private DrainOverview(List<Run> runs) {
         this.runs = runs;
     }
 
@@ -54,7 +54,7 @@ final class Overview {
                         .forEach(row -> runs.add(Run.of(disruption, protection, row)));
             }
         }
-        return new Overview(runs).text();
+        return new DrainOverview(runs).text();
     }
 
     private String text() {
