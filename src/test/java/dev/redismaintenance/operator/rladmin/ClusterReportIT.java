@@ -15,6 +15,8 @@ import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +36,7 @@ class ClusterReportIT {
     @Test
     void the_role_view_sees_roles_and_slots_and_never_those_from_before_a_maintenance() throws Exception {
         try (Scene scene = new Scene("valkey:9.1", spec -> spec.pods(Scene::gated))) {
-            Rladmin viewer = Caller.viewer(scene.ground, files).plugin();
+            Rladmin viewer = PluginAccount.viewer(scene.ground, files).plugin();
             report(scene, REPORT, "cache-0");
             assertEquals("node:1 master 0-5460 OK", shard(viewer, 1));
 
@@ -76,7 +78,7 @@ class ClusterReportIT {
     @Test
     void a_cluster_is_reported_while_the_named_pod_is_gone_and_a_shard_is_down() throws Exception {
         try (Scene scene = new Scene("valkey:9.1", spec -> spec.replicasPerPrimary(0))) {
-            Rladmin viewer = Caller.viewer(scene.ground, files).plugin();
+            Rladmin viewer = PluginAccount.viewer(scene.ground, files).plugin();
             String lost = scene.cluster.nodeId("cache-0").substring(0, 8);
             scene.cluster.deletePod("cache-0");
             report(scene, REPORT, "cache-0");
@@ -86,6 +88,32 @@ class ClusterReportIT {
             assertTrue(
                     status.contains("node:" + lost + " master 0-5460 - DOWN") && status.contains(" redis recovery "),
                     status);
+        }
+    }
+
+    @Test
+    void a_report_uses_tls_and_follows_the_failover_of_a_frozen_primary() {
+        try (Scene scene = new Scene("valkey:9.1", spec -> spec.tls())) {
+            String connection = "{tls: {caSecretName: cache-tls, certSecretName: cache-tls, serverName: cache.test}}";
+            scene.ground
+                    .client
+                    .pods()
+                    .inNamespace(scene.ground.namespace)
+                    .withName("cache-0")
+                    .patch(
+                            PatchContext.of(PatchType.JSON_MERGE),
+                            "{\"metadata\":{\"annotations\":{\"redis-maintenance.dev/connection\":\"" + connection
+                                    + "\"}}}");
+            report(scene, REPORT, "cache-0");
+            awaitMember(scene, m -> "cache-0".equals(m.podName()) && m.up());
+            scene.ground.kubelet.freeze(scene.ground.namespace + "/cache-0");
+            try {
+                awaitMember(scene, m -> "cache-0".equals(m.podName()) && !m.up());
+                awaitMember(scene, m -> "cache-3".equals(m.podName()) && "0-5460".equals(m.slots()));
+            } finally {
+                scene.ground.kubelet.thaw(scene.ground.namespace + "/cache-0");
+            }
+            awaitMember(scene, m -> "cache-0".equals(m.podName()) && m.up());
         }
     }
 
@@ -105,7 +133,8 @@ class ClusterReportIT {
                     .awaitStalled(REPORT, Reason.AuthenticationFailed)
                     .getStatus()
                     .getCluster());
-            Rladmin.Result shards = Caller.viewer(scene.ground, files).plugin().run("status", "shards");
+            Rladmin.Result shards =
+                    PluginAccount.viewer(scene.ground, files).plugin().run("status", "shards");
             assertEquals(1, shards.status());
             assertTrue(shards.err().contains("password"), shards::err);
         }

@@ -29,7 +29,7 @@ class OriginalDocumentIT {
         try (Scene started = new Scene("valkey:9.1").withLedger();
                 RunningRestApi api = new RunningRestApi(started.ground.account(), started.ground.namespace, files)) {
             scene = started;
-            Caller editor = Caller.editor(scene.ground, files);
+            PluginAccount editor = PluginAccount.editor(scene.ground, files);
             rladmin = editor.plugin();
             clusterStatusExample();
             for (String options : List.of(

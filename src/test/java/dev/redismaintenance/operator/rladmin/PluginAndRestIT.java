@@ -71,7 +71,7 @@ class PluginAndRestIT {
     void start() throws IOException {
         scene = new Scene("valkey:9.1");
         api = new RunningRestApi(scene.ground.account(), scene.ground.namespace, directory);
-        Caller editor = Caller.editor(scene.ground, directory);
+        PluginAccount editor = PluginAccount.editor(scene.ground, directory);
         frontEnds = List.of(new FrontEnd.Plugin(editor.plugin()), new FrontEnd.Rest(api.as(editor.token())));
     }
 

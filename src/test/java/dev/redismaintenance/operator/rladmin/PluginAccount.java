@@ -9,23 +9,23 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** A ServiceAccount that uses the plugin with the same token as the REST API. */
-record Caller(String token, Rladmin plugin) {
+record PluginAccount(String token, Rladmin plugin) {
     /** Returns an account that may change NodeMaintenances and snapshots, and read pods. */
-    static Caller editor(Ground ground, Path directory) throws IOException {
+    static PluginAccount editor(Ground ground, Path directory) throws IOException {
         return of(ground, directory, "editor", "get", "list", "watch", "create", "patch", "delete", "deletecollection");
     }
 
-    static Caller viewer(Ground ground, Path directory) throws IOException {
+    static PluginAccount viewer(Ground ground, Path directory) throws IOException {
         return of(ground, directory, "viewer", "get", "list", "watch");
     }
 
-    private static Caller of(Ground ground, Path directory, String name, String... verbs) throws IOException {
+    private static PluginAccount of(Ground ground, Path directory, String name, String... verbs) throws IOException {
         String token = Accounts.token(ground.client, ground.namespace, name, verbs);
         String kubeconfig = ground.api
                 .kubeconfig()
                 .replace("namespace: default", "namespace: " + ground.namespace)
                 .replaceFirst("user: \\{token: [^}]*}", "user: {token: " + token + "}");
         Path file = Files.writeString(directory.resolve(name), kubeconfig);
-        return new Caller(token, new Rladmin(Path.of(Kubectl.program()), Map.of("KUBECONFIG", file.toString())));
+        return new PluginAccount(token, new Rladmin(Path.of(Kubectl.program()), Map.of("KUBECONFIG", file.toString())));
     }
 }
