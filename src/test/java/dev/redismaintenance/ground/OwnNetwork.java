@@ -52,7 +52,7 @@ public final class OwnNetwork {
         return lacking;
     }
 
-    private static boolean onPath(String tool) {
+    public static boolean onPath(String tool) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(":")).filter(dir -> !dir.isEmpty()).map(dir -> Path.of(dir, tool)).anyMatch(Files::isExecutable);
     }
 

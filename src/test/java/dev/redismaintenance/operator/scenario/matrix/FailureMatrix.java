@@ -42,7 +42,10 @@ public final class FailureMatrix {
     }
 
     private static int runInOwnNetwork() throws IOException, InterruptedException {
-        List<String> lacking = OwnNetwork.lacking();
+        List<String> lacking = new ArrayList<>(OwnNetwork.lacking());
+        if (!OwnNetwork.onPath("iptables")) {
+            lacking.add("iptables");
+        }
         if (!lacking.isEmpty()) {
             System.err.println("Cells that cut a server off need a network of their own, and this is missing: "
                     + lacking + ". CELLS='^(?!.*(cut-off|replicas-behind))' runs the others.");
