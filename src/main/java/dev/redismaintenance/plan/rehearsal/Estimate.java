@@ -23,7 +23,7 @@ record Estimate(long bytes, long seconds) {
     static final long MB = 1_000_000;
     /** Bytes a second, as the next ones. */
     static final long KEY_BY_KEY = 19 * MB;
-    static final long ATOMIC = 110 * MB;
+    static final long ATOMIC = 100 * MB;
     static final long FULL_COPY = 50 * MB;
 
     static Estimate of(Step step, Situation s) {
