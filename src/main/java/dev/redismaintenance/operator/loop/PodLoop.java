@@ -180,6 +180,7 @@ record PodLoop(
             return ReconcileResult.after(pace.waiting());
         }
         r.memory().forcedOpening().progress(act.step(), r.now());
+        r.memory().reverted().expect(act.step());
         LOG.info("{}: {} ({})", act.reason(), act.message(), act.step());
         Observation seen = plan.seen().orElseThrow();
         Failure failure;

@@ -14,6 +14,7 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Remembered.Reverted;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Counts how often another program reverts what one maintenance has done. The operator of a cluster may apply its settings and labels every
@@ -67,6 +69,7 @@ public final class RevertedChanges {
         private final Counter attached = new Counter();
         private SlotRanges owned;
         private SlotRanges movedAway = SlotRanges.NONE;
+        private SlotRanges expected = SlotRanges.NONE;
 
         Roles(List<Object> key, NodeMaintenance resource, Situation s, Instant now) {
             this.key = key;
@@ -82,9 +85,10 @@ public final class RevertedChanges {
             SlotRanges given = target.slots().minus(owned).plus(target.slots().common(movedAway));
             owned = target.slots();
             movedAway = movedAway.minus(given);
-            if (!given.isEmpty()) {
+            if (!given.minus(expected).isEmpty()) {
                 refilled.count(now);
             }
+            expected = expected.minus(given);
             boolean replica = target.role() == Role.REPLICA;
             attached.observe(!replica && !target.isolated(), replica, now);
         }
@@ -123,6 +127,25 @@ public final class RevertedChanges {
         known.setting().observe(set, !set, now);
         known.label().observe(pod.closed(), !pod.closed(), now);
         return known;
+    }
+
+    /**
+     * Records slots that this process is about to give to the node. A source that restarts from an older file imports each slot of which it
+     * still has keys ({@code verifyClusterConfigWithData}), and the operator completes that migration before it moves the slot away again.
+     */
+    public void expect(Step step) {
+        List<Transfer> transfers = List.of();
+        if (step instanceof Step.MoveSlots move) {
+            transfers = move.transfers();
+        } else if (step instanceof Step.Adopt adopt) {
+            transfers = adopt.transfers().stream()
+                    .flatMap(t -> Stream.of(t, new Transfer(t.to(), t.from(), t.slots())))
+                    .toList();
+        }
+        for (Transfer transfer : transfers) {
+            roles.filter(r -> r.node.equals(Optional.of(transfer.to())))
+                    .ifPresent(r -> r.expected = r.expected.plus(transfer.slots()));
+        }
     }
 
     /** Records slots that this process has moved, because they may come back before the next observation. */

@@ -53,6 +53,23 @@ class RevertedChangesTest {
     }
 
     @Test
+    void slots_that_the_operator_itself_gives_to_the_node_are_blamed_on_nobody() {
+        World world = new World(Topology.of(3, 0, 0));
+        MaintenanceLoop operator = world.operator();
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        for (int slot : List.of(6000, 6001)) {
+            String owner = world.cluster.slots("cache-0").contains(slot) ? "cache-0" : "cache-2";
+            world.cluster.openSlot(
+                    "cache-1", "[" + slot + "-<-" + world.cluster.id(owner).value() + "]");
+            world.until(
+                    operator, "imported", () -> world.cluster.slots("cache-1").contains(slot));
+            world.untilReady(operator, "patch", Reason.InMaintenance);
+        }
+        assertTrue(world.cluster.slots("cache-1").isEmpty());
+    }
+
+    @Test
     void a_setting_that_is_changed_back_each_time_is_left_alone_and_told() {
         World world = new World(Topology.of(3, 1, 0));
         int[] seconds = {0};
