@@ -1,4 +1,5 @@
 import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import java.util.ArrayList;
@@ -27,6 +28,11 @@ public class LettuceClient {
         }
         var template = SpringApplication.run(LettuceClient.class, settings.toArray(String[]::new)).getBean(StringRedisTemplate.class);
         var client = (RedisClusterClient) ((LettuceConnectionFactory) template.getConnectionFactory()).getNativeClient();
+        if (Workload.RECOMMENDED) {
+            // Applications use a LettuceClientOptionsBuilderCustomizer, but its package differs between Spring Boot 3 and 4.
+            var options = (ClusterClientOptions) client.getOptions();
+            client.setOptions(options.mutate().validateClusterNodeMembership(false).build());
+        }
 
         Workload.repeat("write", n -> template.opsForList().rightPush(Workload.KEY, n));
 

@@ -21,7 +21,7 @@ final class Workload {
                     request.accept(String.valueOf(n));
                     report(workload, "ok", String.valueOf(n));
                 } catch (RuntimeException e) {
-                    report(workload, "error", e.toString());
+                    report(workload, "error", e + (e.getCause() == null ? "" : ": " + e.getCause()));
                 }
             }
         }).start();
