@@ -21,6 +21,7 @@ import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.NodesText;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
+import dev.redismaintenance.server.reply.ClusterNodesText;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,11 +37,14 @@ import java.util.Map;
 final class LargeClusterObservation {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private final Map<String, Answer> answers = new HashMap<>();
+    /** One parser reads all answers, as in {@code Exchange}. It gives equal lines the same row, and the view relies on that for speed. */
+    private final ClusterNodesText parser = new ClusterNodesText();
+
     private final NodeMaintenance resource;
     private final Observer observer;
 
     private record Answer(NodeReport report, String nodes) {
-        NodeReport read() {
+        NodeReport read(ClusterNodesText parser) {
             return new NodeReport(
                     report.flavour(),
                     report.version(),
@@ -52,7 +56,7 @@ final class LargeClusterObservation {
                     report.replication(),
                     report.memory(),
                     report.settings(),
-                    NodesText.parse(List.of(nodes)).get(0),
+                    parser.parse(nodes),
                     report.way(),
                     report.jobs());
         }
@@ -106,7 +110,7 @@ final class LargeClusterObservation {
                     if (!method.getName().equals("report")) {
                         throw new UnsupportedOperationException(method.getName());
                     }
-                    return answers.get(((Endpoint) args[0]).host()).read();
+                    return answers.get(((Endpoint) args[0]).host()).read(parser);
                 });
     }
 

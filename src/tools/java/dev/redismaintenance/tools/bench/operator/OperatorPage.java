@@ -46,7 +46,8 @@ final class OperatorPage {
 
             ### Idle
 
-            Nothing changes during this measurement. It begins %d s after the last start.
+            Nothing changes during this measurement. It begins %d s after the last start. The operator still looks for
+            [stale clients](../clients.md#stale-clients) often then, so it needs less CPU time later.
 
             | resources | MiB resident, median | at most | CPU, %% of one core | threads | reads a minute | writes in %d s | load of the \
             machine |
