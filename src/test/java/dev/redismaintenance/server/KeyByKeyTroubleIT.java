@@ -234,6 +234,9 @@ class KeyByKeyTroubleIT {
         try (ThreePrimaries cluster = new ThreePrimaries(flavour)) {
             LocalServer heir = cluster.addReplica(flavour, cluster.source, "--cluster-allow-replica-migration", "no");
             SlotRanges slots = halfMoved(cluster);
+            // The source can learn of the failover in two parts, first from the target, which leaves out the slots that it imports. With
+            // "no" it then stays a primary and deletes keys while paused, and Redis 8.8 crashes (clusterUpdateSlotsConfigWith).
+            cluster.tell(cluster.source, "CONFIG", "SET", "cluster-allow-replica-migration", "yes");
             failOver(cluster, heir);
             ThreePrimaries.eventually("the target has heard", () -> cluster.slots(cluster.target, heir).count() > 8000);
 
