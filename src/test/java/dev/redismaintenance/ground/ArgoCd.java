@@ -101,9 +101,9 @@ public final class ArgoCd implements AutoCloseable {
 
     private void startServers() {
         Path directory = sandbox.directory();
-        String cachePort = String.valueOf(FreePort.at(LOOPBACK));
+        int cachePort = FreePort.at(LOOPBACK, port);
         sandbox.start(
-                List.of(cacheServer.toString(), "--bind", LOOPBACK, "--port", cachePort, "--save", ""),
+                List.of(cacheServer.toString(), "--bind", LOOPBACK, "--port", String.valueOf(cachePort), "--save", ""),
                 directory,
                 directory.resolve("cache.log"));
         sandbox.start(
@@ -120,7 +120,7 @@ public final class ArgoCd implements AutoCloseable {
                         "--metrics-address",
                         LOOPBACK,
                         "--metrics-port",
-                        String.valueOf(FreePort.at(LOOPBACK)),
+                        String.valueOf(FreePort.at(LOOPBACK, port, cachePort)),
                         "--redis",
                         LOOPBACK + ":" + cachePort),
                 directory,

@@ -32,7 +32,7 @@ public final class ControlPlane implements ApiServer {
     private final KubeBinaries binaries;
     private final String token = UUID.randomUUID().toString();
     private final int port = FreePort.at("127.0.0.1");
-    private final String etcd = "http://127.0.0.1:" + FreePort.at("127.0.0.1");
+    private final String etcd = "http://127.0.0.1:" + FreePort.at("127.0.0.1", port);
     private final Path certificates = sandbox.directory("certificates");
 
     private final boolean audited;
@@ -129,7 +129,7 @@ public final class ControlPlane implements ApiServer {
     private void launch() {
         Path etcdLog = sandbox.directory().resolve("etcd.log");
         Path log = sandbox.directory().resolve("kube-apiserver.log");
-        String peer = "http://127.0.0.1:" + FreePort.at("127.0.0.1");
+        String peer = "http://127.0.0.1:" + FreePort.at("127.0.0.1", port, etcd().getPort());
         Process store = sandbox.start(List.of(binaries.program("etcd"),
                 "--data-dir", sandbox.directory().resolve("etcd").toString(), "--unsafe-no-fsync", "--log-level", "warn",
                 "--listen-client-urls", etcd, "--advertise-client-urls", etcd,

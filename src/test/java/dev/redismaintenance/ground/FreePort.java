@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
 /**
  * Finds a free port for a program that needs one before it starts. It avoids the ports of outgoing connections (from 32768, {@code
@@ -16,11 +17,14 @@ public final class FreePort {
 
     private FreePort() {}
 
-    /** @param address a local address */
-    public static int at(String address) {
+    /**
+     * @param address a local address
+     * @param chosen earlier results, which look free until their programs listen
+     */
+    public static int at(String address, int... chosen) {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, END);
-            if (isFree(address, port)) {
+            if (IntStream.of(chosen).noneMatch(taken -> taken == port) && isFree(address, port)) {
                 return port;
             }
         }

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FreePortTest {
@@ -20,6 +21,11 @@ class FreePortTest {
                     FreePort.at("127.0.0.1") < firstOfOutgoing,
                     () -> "outgoing connections get ports from " + firstOfOutgoing);
         }
+    }
+
+    @Test
+    void aPortThatIsChosenAlreadyIsNotChosenAgain() {
+        assertTrue(FreePort.at("127.0.0.1", IntStream.range(0, 31_900).toArray()) >= 31_900);
     }
 
     @Test

@@ -56,7 +56,7 @@ public final class LocalServer implements AutoCloseable {
     static LocalServer startOnIpv6(Flavour flavour) {
         int bus = FreePort.at("::1");
         List<String> arguments = List.of("--cluster-port", String.valueOf(bus));
-        return started(new LocalServer(flavour, "::1", FreePort.at("::1"), bus, arguments), ConnectionSettings.PLAIN);
+        return started(new LocalServer(flavour, "::1", FreePort.at("::1", bus), bus, arguments), ConnectionSettings.PLAIN);
     }
 
     private static LocalServer started(LocalServer server, ConnectionSettings settings) {
