@@ -70,6 +70,8 @@ public final class RevertedChanges {
         private SlotRanges owned;
         private SlotRanges movedAway = SlotRanges.NONE;
         private SlotRanges expected = SlotRanges.NONE;
+        /** A refill can last for several observations. It ends when slots leave the node again. */
+        private boolean refilling;
 
         Roles(List<Object> key, NodeMaintenance resource, Situation s, Instant now) {
             this.key = key;
@@ -83,10 +85,12 @@ public final class RevertedChanges {
 
         void observe(Member target, Instant now) {
             SlotRanges given = target.slots().minus(owned).plus(target.slots().common(movedAway));
+            refilling &= owned.minus(target.slots()).isEmpty();
             owned = target.slots();
             movedAway = movedAway.minus(given);
-            if (!given.minus(expected).isEmpty()) {
+            if (!refilling && !given.minus(expected).isEmpty()) {
                 refilled.count(now);
+                refilling = true;
             }
             expected = expected.minus(given);
             boolean replica = target.role() == Role.REPLICA;
@@ -150,7 +154,9 @@ public final class RevertedChanges {
 
     /** Records slots that this process has moved, because they may come back before the next observation. */
     public void moved(Transfer transfer) {
-        roles.filter(r -> r.node.equals(Optional.of(transfer.from())))
-                .ifPresent(r -> r.movedAway = r.movedAway.plus(transfer.slots()));
+        roles.filter(r -> r.node.equals(Optional.of(transfer.from()))).ifPresent(r -> {
+            r.movedAway = r.movedAway.plus(transfer.slots());
+            r.refilling = false;
+        });
     }
 }

@@ -53,6 +53,25 @@ class RevertedChangesTest {
     }
 
     @Test
+    void one_refill_that_lasts_for_several_observations_is_undone() {
+        World world = new World(Topology.of(3, 0, 0));
+        world.foreignHands();
+        MaintenanceLoop operator = world.operator();
+        world.kubernetes.apply("patch", "cache-1", spec -> {});
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        // An open slot of another program keeps the operator from moving slots meanwhile.
+        world.cluster.openSlot("cache-1", "[20-<-" + world.cluster.id("cache-0").value() + "]");
+        for (int slot = 0; slot < 3; slot++) {
+            world.cluster.personMovesSlots("cache-0", "cache-1", SlotRanges.of(slot, slot));
+            world.turn(operator);
+            assertTrue(world.cluster.slots("cache-1").contains(0), "the operator has not waited");
+        }
+        world.cluster.closeSlot("cache-1", 20);
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        assertTrue(world.cluster.slots("cache-1").isEmpty());
+    }
+
+    @Test
     void slots_that_the_operator_itself_gives_to_the_node_are_blamed_on_nobody() {
         World world = new World(Topology.of(3, 0, 0));
         MaintenanceLoop operator = world.operator();
