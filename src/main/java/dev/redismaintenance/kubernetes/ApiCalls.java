@@ -79,6 +79,9 @@ public final class ApiCalls {
                             + advice,
                     e);
         }
+        if (e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
+            return KubernetesException.ofConflict("could not " + call + ": " + sentence, e);
+        }
         Optional<String> forbidden = ForbiddenText.of(e, verb, resource);
         return new KubernetesException(
                 forbidden.orElse("could not " + call + ": " + sentence), forbidden.isPresent(), e);

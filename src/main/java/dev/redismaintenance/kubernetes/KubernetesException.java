@@ -4,7 +4,7 @@ package dev.redismaintenance.kubernetes;
 public final class KubernetesException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private enum Kind { FORBIDDEN, NAMESPACE_ENDS, REFUSED, OTHER }
+    private enum Kind { FORBIDDEN, NAMESPACE_ENDS, REFUSED, CONFLICT, OTHER }
 
     private final Kind kind;
 
@@ -28,6 +28,16 @@ public final class KubernetesException extends Exception {
         return new KubernetesException(message, Kind.REFUSED, cause);
     }
 
+    /** The object was changed between the read and the write. */
+    public static KubernetesException ofConflict(String message, Throwable cause) {
+        return new KubernetesException(message, Kind.CONFLICT, cause);
+    }
+
+    /** Another writer came first, so a new observation is all that is needed. */
+    public boolean conflict() {
+        return kind == Kind.CONFLICT;
+    }
+
     /** It is forbidden to everybody, since the namespace is being deleted; no permission would help. */
     public boolean namespaceEnds() {
         return kind == Kind.NAMESPACE_ENDS;
@@ -35,7 +45,7 @@ public final class KubernetesException extends Exception {
 
     /** The API server does not allow the call until something changes: for lack of a permission, or for another cause. */
     public boolean forbidden() {
-        return kind != Kind.OTHER;
+        return kind != Kind.OTHER && kind != Kind.CONFLICT;
     }
 
     /** For who can go on without the permission. */

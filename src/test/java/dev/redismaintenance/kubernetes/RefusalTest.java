@@ -48,6 +48,7 @@ class RefusalTest {
         KubernetesException e = failure("patch", code, sentence);
 
         assertFalse(e.forbidden());
+        assertEquals(code == 409, e.conflict());
         assertEquals("could not patch configmaps: " + sentence, e.getMessage());
     }
 

@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.sdk;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
@@ -28,6 +29,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The door through which Kubernetes calls the loop. It decides nothing: every turn reads the resource afresh, and status and
@@ -42,6 +45,8 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     /** Deletion waits until the node has left maintenance. */
     public static final String FINALIZER = "redis-maintenance.dev/restore";
     private static final Duration SWEEP = Duration.ofMinutes(10);
+    private static final Duration AFTER_CONFLICT = Duration.ofMillis(500);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenanceReconciler.class);
 
     private final MaintenanceLoop loop;
     private final InformerSource informers;
@@ -78,7 +83,11 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
         if (!turn.released()) {
             return DeleteControl.noFinalizerRemoval().rescheduleAfter(again(resource, turn));
         }
-        release(resource, context.getClient());
+        try {
+            release(resource, context.getClient());
+        } catch (KubernetesException e) {
+            return DeleteControl.noFinalizerRemoval().rescheduleAfter(afterConflict(e));
+        }
         // without a time: what is gone needs no call, and what others still hold has nothing of ours any more
         return DeleteControl.noFinalizerRemoval();
     }
@@ -87,7 +96,7 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
      * Not left to the SDK: it would note under the resource's name that the deletion was processed, and when one of the same
      * name has been created in that very moment, ignore the new one's timers for ever (5.3.2, {@code RecreatedIT}).
      */
-    private static void release(NodeMaintenance resource, KubernetesClient client) {
+    private static void release(NodeMaintenance resource, KubernetesClient client) throws KubernetesException {
         NodeMaintenance fresh = client.resource(resource).get();
         if (fresh == null || !fresh.getMetadata().getUid().equals(resource.getMetadata().getUid())) {
             return;
@@ -100,9 +109,18 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
         } catch (KubernetesClientException e) {
             // Every operator pod removes the finalizer, and the resource is gone after the first.
             if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
-                throw e;
+                throw ApiCalls.failure("patch", "nodemaintenances", e);
             }
         }
+    }
+
+    /** A conflict is normal beside a second operator pod or a user. The SDK would log it as an uncaught error, with a stack trace. */
+    private static Duration afterConflict(KubernetesException e) throws KubernetesException {
+        if (!e.conflict()) {
+            throw e;
+        }
+        LOG.info("another writer came first, so the operator observes again: {}", e.getMessage());
+        return AFTER_CONFLICT;
     }
 
     private static Duration again(NodeMaintenance resource, ReconcileResult turn) {
@@ -110,6 +128,14 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     }
 
     private ReconcileResult turn(NodeMaintenance resource) throws KubernetesException {
+        try {
+            return callLoop(resource);
+        } catch (KubernetesException e) {
+            return new ReconcileResult(afterConflict(e), false);
+        }
+    }
+
+    private ReconcileResult callLoop(NodeMaintenance resource) throws KubernetesException {
         if (resource.getSpec().isReportCluster()) {
             return loop.report(resource);
         }

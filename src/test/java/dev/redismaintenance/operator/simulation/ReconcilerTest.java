@@ -2,19 +2,26 @@ package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.ground.EmbeddedApiServer;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
 import dev.redismaintenance.operator.sdk.InformerSource;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
+import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
+import dev.redismaintenance.operator.simulation.world.FaultyKubernetes.Fault;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.LogTape;
@@ -28,6 +35,8 @@ import io.javaoperatorsdk.operator.api.reconciler.Context;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** The reconciler under the SDK against fabric8's mock of the API: finalizer, status, mark and snapshot, with servers in memory. */
@@ -73,9 +82,7 @@ class ReconcilerTest {
             maintenances.delete("patch");
             maintenances.awaitGone("patch");
             // as the loop sees it there is none at all
-            NodeMaintenanceReconciler reconciler = new NodeMaintenanceReconciler(new World(Topology.of(3, 1, 0)).operator(),
-                    new InformerSource(new Informers(client, List.of(), false), new InServiceKeeper(new Fabric8Kubernetes(client))),
-                    new SharedTimer());
+            NodeMaintenanceReconciler reconciler = reconciler(new World(Topology.of(3, 1, 0)).operator(), client);
             reconciler.cleanup(old, context(client));
             maintenances.on("patch", "cache-1");
             client.resource(maintenances.get("patch").orElseThrow()).edit(m -> {
@@ -87,6 +94,30 @@ class ReconcilerTest {
             reconciler.cleanup(maintenances.get("patch").orElseThrow(), context(client));
             assertEquals(List.of(), maintenances.get("patch").orElseThrow().getMetadata().getFinalizers());
         }
+    }
+
+    @Test
+    void a_conflict_leads_to_a_new_observation_and_only_other_failures_reach_the_sdk() throws Exception {
+        World world = new World(Topology.of(3, 1, 0));
+        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        NodeMaintenance resource = world.kubernetes.get("patch").orElseThrow();
+        AtomicReference<Fault> fault = new AtomicReference<>(Fault.CONFLICT);
+        Kubernetes faulty = FaultyKubernetes.of(world.kubernetes, call -> call.equals("writeStatus") ? fault.get() : Fault.NONE);
+        try (EmbeddedApiServer api = EmbeddedApiServer.start(); KubernetesClient client = api.client()) {
+            NodeMaintenanceReconciler reconciler = reconciler(world.operator(new CallCounter(0), faulty), client);
+
+            assertEquals(Optional.of(500L), reconciler.reconcile(resource, context(client)).getScheduleDelay());
+            assertEquals(Optional.of(500L), reconciler.cleanup(resource, context(client)).getScheduleDelay());
+
+            fault.set(Fault.REFUSED);
+            assertThrows(KubernetesException.class, () -> reconciler.reconcile(resource, context(client)));
+        }
+    }
+
+    private static NodeMaintenanceReconciler reconciler(MaintenanceLoop loop, KubernetesClient client) {
+        return new NodeMaintenanceReconciler(loop,
+                new InformerSource(new Informers(client, List.of(), false), new InServiceKeeper(new Fabric8Kubernetes(client))),
+                new SharedTimer());
     }
 
     @SuppressWarnings("unchecked")

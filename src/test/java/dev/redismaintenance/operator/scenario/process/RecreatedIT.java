@@ -50,8 +50,7 @@ class RecreatedIT {
                 maintenances.delete("patch-" + i);
                 maintenances.awaitGone("patch-" + i);
             }
-            assertEquals(List.of(), log.with("NodeMaintenanceReconciler.release").stream()
-                    .filter(l -> l.text().contains("code=404")).toList());
+            assertEquals(List.of(), log.with("NodeMaintenanceReconciler.release"));
         }
     }
 

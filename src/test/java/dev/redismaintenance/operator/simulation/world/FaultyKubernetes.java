@@ -8,7 +8,7 @@ import java.util.function.Function;
 
 /** Kubernetes some of whose calls fail: before they were performed, or after, when only the answer is lost. */
 public final class FaultyKubernetes {
-    public enum Fault { NONE, REFUSED, ANSWER_LOST, FORBIDDEN, INVALID }
+    public enum Fault { NONE, REFUSED, ANSWER_LOST, FORBIDDEN, INVALID, CONFLICT }
 
     private FaultyKubernetes() {
     }
@@ -23,6 +23,9 @@ public final class FaultyKubernetes {
             }
             if (fault == Fault.INVALID) {
                 throw KubernetesException.ofRefusal("invalid: " + method.getName(), new IllegalStateException(fault.name()));
+            }
+            if (fault == Fault.CONFLICT) {
+                throw KubernetesException.ofConflict("modified: " + method.getName(), new IllegalStateException(fault.name()));
             }
             try {
                 Object answer = method.invoke(kubernetes, args);
