@@ -16,7 +16,7 @@ hack/cluster/cluster.sh check
 out=$cache/clients
 lock "$out"
 
-# java_client FOLDER CLASS GROUP ARTIFACT VERSION
+# java_client FOLDER CLASS GROUP ARTIFACT VERSION [SED_SCRIPT]
 java_client() {
   local dir=$out/$1
   rm -rf "$dir" && mkdir -p "$dir"
@@ -27,7 +27,8 @@ java_client() {
 </project>
 END
   "${mvn[@]}" -q -f "$dir/pom.xml" dependency:copy-dependencies -DoutputDirectory=lib
-  javac -proc:none -cp "$dir/lib/*" -d "$dir" "$programs/Workload.java" "$programs/$2.java"
+  sed "${6:-}" "$programs/$2.java" >"$dir/$2.java"
+  javac -proc:none -cp "$dir/lib/*" -d "$dir" "$programs/Workload.java" "$dir/$2.java"
 }
 
 # library NAME COMMAND... : adds a line to the list that ClientScenario reads.
@@ -43,7 +44,9 @@ lettuce_version() { find "$out/$1/lib" -name 'lettuce-core-*' | sed -E 's/.*lett
 
 say "clients: installing the libraries into $out"
 java_client boot3 LettuceClient org.springframework.boot spring-boot-starter-data-redis "$boot3"
-java_client boot4 LettuceClient org.springframework.boot spring-boot-starter-data-redis "$boot4"
+# Spring Boot 4 has the customizer in another package.
+java_client boot4 LettuceClient org.springframework.boot spring-boot-starter-data-redis "$boot4" \
+  's/boot\.autoconfigure\.data\.redis/boot.data.redis.autoconfigure/'
 java_client jedis JedisClient redis.clients jedis "$jedis"
 [ -x "$out/python/bin/pip" ] || python3 -m venv "$out/python"
 "$out/python/bin/pip" install -q --disable-pip-version-check "redis==$redis_py"

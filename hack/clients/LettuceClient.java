@@ -6,6 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.data.redis.LettuceClientOptionsBuilderCustomizer;
+import org.springframework.context.annotation.Bean;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.data.redis.core.script.RedisScript;
@@ -19,6 +22,12 @@ public class LettuceClient {
             "--spring.data.redis.timeout=5s",
             "--spring.data.redis.connect-timeout=1s");
 
+    @Bean
+    @ConditionalOnProperty("recommended") // the environment variable RECOMMENDED
+    LettuceClientOptionsBuilderCustomizer followRedirections() {
+        return options -> ((ClusterClientOptions.Builder) options).validateClusterNodeMembership(false);
+    }
+
     public static void main(String[] args) {
         List<String> settings = new ArrayList<>(List.of("--spring.main.banner-mode=off", "--logging.level.root=error",
                 "--spring.data.redis.cluster.nodes=" + String.join(":6379,", Workload.SEEDS) + ":6379",
@@ -28,10 +37,8 @@ public class LettuceClient {
         }
         var template = SpringApplication.run(LettuceClient.class, settings.toArray(String[]::new)).getBean(StringRedisTemplate.class);
         var client = (RedisClusterClient) ((LettuceConnectionFactory) template.getConnectionFactory()).getNativeClient();
-        if (Workload.RECOMMENDED) {
-            // Applications use a LettuceClientOptionsBuilderCustomizer, but its package differs between Spring Boot 3 and 4.
-            var options = (ClusterClientOptions) client.getOptions();
-            client.setOptions(options.mutate().validateClusterNodeMembership(false).build());
+        if (((ClusterClientOptions) client.getOptions()).isValidateClusterNodeMembership() == Workload.RECOMMENDED) {
+            throw new IllegalStateException("the bean followRedirections must take effect with the recommended settings, and only then");
         }
 
         Workload.repeat("write", n -> template.opsForList().rightPush(Workload.KEY, n));

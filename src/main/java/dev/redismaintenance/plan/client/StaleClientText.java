@@ -17,7 +17,8 @@ public final class StaleClientText {
     private static final int MOST_NAMED = 5;
     private static final String OF_LETTUCE =
             "For Lettuce, enable adaptive and periodic topology refresh; in Spring Boot, set "
-                    + "spring.data.redis.lettuce.cluster.refresh.adaptive=true and spring.data.redis.lettuce.cluster.refresh.period=5s";
+                    + "spring.data.redis.lettuce.cluster.refresh.adaptive=true and spring.data.redis.lettuce.cluster.refresh.period=5s"
+                    + ". With Lettuce 6, also set validateClusterNodeMembership(false) in ClusterClientOptions";
     private static final String OF_OTHERS =
             "Make the client refresh its slot map after a redirection, or restart it before the pod stops";
 

@@ -137,6 +137,7 @@ class StaleClientSearchTest {
         assertTrue(
                 message.substring(0, 1000).contains("spring.data.redis.lettuce.cluster.refresh.adaptive=true"),
                 message);
+        assertTrue(message.substring(0, 1000).contains("validateClusterNodeMembership(false)"), message);
     }
 
     @Test
