@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.support.RedirectedClient;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.LocalServer;
 import dev.redismaintenance.tools.bench.operator.Requests.Request;
 import dev.redismaintenance.tools.bench.operator.UnrelatedPods.Change;
@@ -143,6 +145,36 @@ class UnrelatedPodsIT {
         }
         long beside = cluster.listedBytes() + cluster.watchedBytes() - before;
         assertTrue(beside < 2 * bytesAlone, beside + " bytes beside unrelated pods, " + bytesAlone + " alone");
+    }
+
+    /** A report is refreshed for ever. A dead server and an unknown pod name both make the operator look for further pods. */
+    @Test
+    void reports_do_not_make_the_operator_read_unrelated_pods() throws Exception {
+        String replica = KubernetesCluster.NAMESPACE + "/cache-5";
+        Map<String, String> reports = Map.of("report", "cache-0", "typo", "cahce-0");
+        cluster.servers().awaitHealthy(START);
+        long before = cluster.listedBytes() + cluster.watchedBytes();
+        try {
+            reports.forEach((name, pod) -> cluster.maintenances().on(name, pod, spec -> {
+                spec.setMode(Mode.Off);
+                spec.setReportCluster(true);
+            }));
+            cluster.maintenances().awaitStalled("typo", Reason.PodNotFound);
+            cluster.maintenances().awaitReady("report", Reason.ClusterReported);
+            cluster.kubelet().kill(replica);
+            cluster.maintenances()
+                    .await(
+                            "report",
+                            "the dead replica",
+                            m -> m.getStatus().getCluster().members().stream().anyMatch(member -> !member.up()));
+            long beside = cluster.listedBytes() + cluster.watchedBytes() - before;
+            assertTrue(beside < bytesAlone, beside + " bytes for reports, " + bytesAlone + " for a maintenance alone");
+        } finally {
+            reports.keySet().forEach(cluster.maintenances()::delete);
+            reports.keySet().forEach(cluster.maintenances()::awaitGone);
+            cluster.kubelet().revive(replica);
+            cluster.servers().awaitHealthy(START);
+        }
     }
 
     /** The operator also looks on a timer. That can spoil some batches of changes, but a reaction to the changes spoils them all. */
