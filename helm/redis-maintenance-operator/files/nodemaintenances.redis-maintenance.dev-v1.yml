@@ -48,7 +48,7 @@ spec:
       openAPIV3Schema:
         description: "Takes the cluster node in one pod, or all cluster nodes on one\
           \ Kubernetes Node, out of service for maintenance and brings everything\
-          \ back exactly. Apply it, wait for the condition Ready, service the machine,\
+          \ back exactly. Apply it, wait for the condition Ready, service the worker,\
           \ then delete it or set mode to \"Off\"."
         properties:
           spec:
@@ -173,11 +173,11 @@ spec:
                 type: "boolean"
               evictPods:
                 description: "With nodeName: whether pods are evicted, so that their\
-                  \ controller recreates them on other machines. WhenNeeded (the default\
+                  \ controller recreates them on other workers. WhenNeeded (the default\
                   \ with nodeName): only if otherwise no copy of a shard, or no majority,\
-                  \ would remain outside the machine. Always: in addition, each pod\
+                  \ would remain outside the worker. Always: in addition, each pod\
                   \ is evicted as soon as it is in maintenance. When the maintenance\
-                  \ is Ready, no pod of the cluster is left on the machine, and kubectl\
+                  \ is Ready, no pod of the cluster is left on the worker, and kubectl\
                   \ drain returns at once. Never: no pod is evicted. With podName,\
                   \ no pod is evicted, and only Never is allowed."
                 enum:
@@ -341,7 +341,7 @@ spec:
                 \ && self.mode in ['Off', 'Leave'] && !(has(self.dryRun) && self.dryRun)"
             - fieldPath: ".evictPods"
               message: "evictPods WhenNeeded and Always need nodeName: an evicted\
-                \ pod is only recreated on another machine when its Kubernetes Node\
+                \ pod is only recreated on another worker when its Kubernetes Node\
                 \ is cordoned, and a maintenance with podName cordons none; set nodeName\
                 \ instead of podName, or remove evictPods"
               rule: "!has(self.evictPods) || self.evictPods == 'Never' || has(self.nodeName)"
@@ -416,7 +416,7 @@ spec:
                 type: "object"
               conditions:
                 description: "Ready=True means that the node is in maintenance and\
-                  \ the machine can be serviced safely (with mode \"Off\": that everything\
+                  \ the worker can be serviced safely (with mode \"Off\": that everything\
                   \ is restored). Reconciling=True: the operator is working. Stalled=True:\
                   \ a person must act. The other conditions report single steps."
                 items:
@@ -472,16 +472,16 @@ spec:
               failureTolerance:
                 description: "How many more failures of voting primaries the cluster\
                   \ survives: before the maintenance, now, and while the target's\
-                  \ machine is down."
+                  \ worker is down."
                 properties:
                   before:
                     description: "Before this maintenance."
                     type: "integer"
                   inMaintenance:
-                    description: "While the target's machine is down."
+                    description: "While the target's worker is down."
                     type: "integer"
                   now:
-                    description: "At present, if no other machine goes down."
+                    description: "At present, if no other worker goes down."
                     type: "integer"
                 type: "object"
               gates:

@@ -10,10 +10,10 @@ public class FailureTolerance {
     @JsonPropertyDescription("Before this maintenance.")
     private Integer before;
 
-    @JsonPropertyDescription("At present, if no other machine goes down.")
+    @JsonPropertyDescription("At present, if no other worker goes down.")
     private Integer now;
 
-    @JsonPropertyDescription("While the target's machine is down.")
+    @JsonPropertyDescription("While the target's worker is down.")
     private Integer inMaintenance;
 
     public Integer getBefore() { return before; }

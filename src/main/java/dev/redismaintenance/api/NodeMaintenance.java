@@ -32,7 +32,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
 public class NodeMaintenance extends CustomResource<NodeMaintenanceSpec, NodeMaintenanceStatus> implements Namespaced {
     public static final String GROUP = "redis-maintenance.dev";
     static final String DESCRIPTION = "Takes the cluster node in one pod, or all cluster nodes on one Kubernetes Node, out of service for "
-            + "maintenance and brings everything back exactly. Apply it, wait for the condition Ready, service the machine, then "
+            + "maintenance and brings everything back exactly. Apply it, wait for the condition Ready, service the worker, then "
             + "delete it or set mode to \"Off\".";
 
     @Override

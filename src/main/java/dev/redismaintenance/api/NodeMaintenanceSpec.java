@@ -29,7 +29,7 @@ import java.util.List;
         message = "takeSnapshot records a snapshot ahead, of a pod's node that is not to go into maintenance now: it needs podName and mode \"Off\", and "
                 + "no dryRun; to enter maintenance, remove it")
 @ValidationRule(value = "!has(self.evictPods) || self.evictPods == 'Never' || has(self.nodeName)", fieldPath = ".evictPods",
-        message = "evictPods WhenNeeded and Always need nodeName: an evicted pod is only recreated on another machine when its Kubernetes "
+        message = "evictPods WhenNeeded and Always need nodeName: an evicted pod is only recreated on another worker when its Kubernetes "
                 + "Node is cordoned, and a maintenance with podName cordons none; set nodeName instead of podName, or remove evictPods")
 @ValidationRule(
         value = "!has(self.reportCluster) || !self.reportCluster || has(self.podName) && self.mode in ['Off', 'Leave'] "
@@ -85,10 +85,10 @@ public class NodeMaintenanceSpec {
             + "false: replicas stay on the node. In both cases a replica that stays can be promoted if its primary fails.")
     private boolean evictHaReplica = true;
 
-    @JsonPropertyDescription("With nodeName: whether pods are evicted, so that their controller recreates them on other machines. "
+    @JsonPropertyDescription("With nodeName: whether pods are evicted, so that their controller recreates them on other workers. "
             + "WhenNeeded (the default with nodeName): only if otherwise no copy of a shard, or no majority, would remain outside the "
-            + "machine. Always: in addition, each pod is evicted as soon as it is in maintenance. When the maintenance is Ready, no pod "
-            + "of the cluster is left on the machine, and kubectl drain returns at once. Never: no pod is evicted. With podName, no pod "
+            + "worker. Always: in addition, each pod is evicted as soon as it is in maintenance. When the maintenance is Ready, no pod "
+            + "of the cluster is left on the worker, and kubectl drain returns at once. Never: no pod is evicted. With podName, no pod "
             + "is evicted, and only Never is allowed.")
     private EvictPods evictPods;
 

@@ -15,7 +15,7 @@ public class NodeMaintenanceStatus {
             + "cluster.")
     private Long observedGeneration;
 
-    @JsonPropertyDescription("Ready=True means that the node is in maintenance and the machine can be serviced safely (with mode "
+    @JsonPropertyDescription("Ready=True means that the node is in maintenance and the worker can be serviced safely (with mode "
             + "\"Off\": that everything is restored). Reconciling=True: the operator is working. Stalled=True: a person must act. The "
             + "other conditions report single steps.")
     private List<Condition> conditions = new ArrayList<>();
@@ -53,7 +53,7 @@ public class NodeMaintenanceStatus {
     private MoveStatus move;
 
     @JsonPropertyDescription("How many more failures of voting primaries the cluster survives: before the maintenance, now, and "
-            + "while the target's machine is down.")
+            + "while the target's worker is down.")
     private FailureTolerance failureTolerance;
 
     @JsonPropertyDescription("With dryRun: the steps in order.")

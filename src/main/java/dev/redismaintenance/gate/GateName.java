@@ -8,12 +8,12 @@ public enum GateName {
             "Repair what the message names: bring back a primary, assign slots, free disk space, or let redis-cli --cluster fix close "
                     + "open slots. All nodes of the cluster must be pods of this namespace."),
     QuorumSafe(
-            "Does a majority of the voting primaries stay reachable if all machines that are released for maintenance go down?",
-            "End the other maintenance first. If several primaries run on this machine, use nodeName, which takes them out one after "
+            "Does a majority of the voting primaries stay reachable if all workers that are released for maintenance go down?",
+            "End the other maintenance first. If several primaries run on this worker, use nodeName, which takes them out one after "
                     + "another."),
     RedundancyKept(
-            "Does every affected shard keep an in-sync copy on another machine, and as many replicas as min-replicas-to-write demands?",
-            "Add a replica on another machine, or wait until one is in sync. If all copies are on one machine, use nodeName."),
+            "Does every affected shard keep an in-sync copy on another worker, and as many replicas as min-replicas-to-write demands?",
+            "Add a replica on another worker, or wait until one is in sync. If all copies are on one worker, use nodeName."),
     CapacityAvailable(
             "Does every node that will take a shard, a copy or slots have enough memory for them, below maxmemory and below the limit of "
                     + "its container, and every node that will send them?",

@@ -39,7 +39,7 @@ final class RedundancyKept implements Gate {
         long copies = after.shardOf(primary.id()).filter(m -> staysGood(question, m)).count();
         if (copies == 0) {
             return Verdict.refused(RedundancyKept, "the shard of " + primary.name() + " (slots " + primary.slots()
-                    + ") would have no in-sync copy outside the machines that count as gone. Add a replica on another machine, or wait "
+                    + ") would have no in-sync copy outside the workers that count as gone. Add a replica on another worker, or wait "
                     + "until one is in sync");
         }
         long good = after.replicasOf(primary.id()).stream().filter(m -> staysGood(question, m)).count();

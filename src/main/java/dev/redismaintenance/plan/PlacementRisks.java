@@ -61,7 +61,7 @@ public final class PlacementRisks {
         return together.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "together with " + String.join(", ", together) + " of the same shard: if that machine fails, "
+                        "together with " + String.join(", ", together) + " of the same shard: if that worker fails, "
                                 + (together.size() == others.size()
                                         ? "no copy of the shard is left"
                                         : "the shard loses " + (together.size() + 1) + " of its " + (others.size() + 1)
@@ -79,7 +79,7 @@ public final class PlacementRisks {
                 .count();
         return !own.slots().isEmpty() && losesMajority(now, voters.size()) && !losesMajority(before, voters.size())
                 ? Optional.of("with " + now + " of " + voters.size()
-                        + " primaries: if that machine fails, no replica can be promoted")
+                        + " primaries: if that worker fails, no replica can be promoted")
                 : Optional.empty();
     }
 

@@ -21,7 +21,7 @@ public enum Reason {
     MovingReplicaDuty("A spare node becomes a replica in place of this node. It is in sync before this node stops replicating.",
             Fix.OF_A_STEP),
     PreparingReturn("No step has this reason. A status that an earlier version wrote can still show it."),
-    InMaintenance("The node is in maintenance: it owns no slot, every shard is served elsewhere, and the machine may be "
+    InMaintenance("The node is in maintenance: it owns no slot, every shard is served elsewhere, and the worker may be "
             + "serviced."),
     // starting and ending with nodeName
     Cordoning("The Kubernetes node is being cordoned."),
@@ -83,7 +83,7 @@ public enum Reason {
                     + "replication link of the replica that the message names. If the link stays down, read its log, and check "
                     + "masterauth and masteruser. If the maintenance has not started yet, demoteNode: false lets the slots move instead."),
     WaitingForFailedNode(
-            "The primary of the shard has failed, and the node in maintenance was promoted. Its machine must not be shut down now.",
+            "The primary of the shard has failed, and the node in maintenance was promoted. Its worker must not be shut down now.",
             "Bring the failed node back: the operator then hands the shard over again. After 5 minutes it uses a spare node or moves the "
                     + "slots instead. To move the slots at once, set demoteNode: false."),
     WaitingForFailover(
@@ -144,7 +144,7 @@ public enum Reason {
                     + "maintenance and will not return, delete the NodeMaintenance: the pods return to service wherever they run."),
     VolumeBound(
             "All copies of a shard are on the Kubernetes node, and a volume keeps their pods there.",
-            "Add a replica or an empty node on another machine."),
+            "Add a replica or an empty node on another worker."),
     NoOtherMachine(
             "All copies of a shard are on the Kubernetes node, and no other Kubernetes node can run their pods.",
             "Uncordon or add a Kubernetes node, or relax the scheduling rule that the message names, for example maxSkew."),
@@ -187,8 +187,8 @@ public enum Reason {
             "The Redis user may not run a command that the operator needs in order to read the cluster.",
             "Grant the command that the message names."),
     NoEligibleReplica(
-            "The node must hand over its primary role, and no replica or spare node on an available machine can take it.",
-            "Add a replica or an empty node on another machine, or remove demoteNode: true so that the slots may move."),
+            "The node must hand over its primary role, and no replica or spare node on an available worker can take it.",
+            "Add a replica or an empty node on another worker, or remove demoteNode: true so that the slots may move."),
     NoEligibleTaker(
             "Slots must move, but no other primary can serve them: its version cannot read the keys, it refuses writes, or it lacks a "
                     + "user or module that is in use.",
@@ -233,8 +233,8 @@ public enum Reason {
             "A replica was asked several times to take over and was not promoted.",
             "Check the logs of both servers. The operator tries again every minute."),
     NoLongerSafe(
-            "The node is in maintenance, but the machine must not be shut down now: for example, another copy of a shard has failed.",
-            "Bring back the node that the message names before you service the machine. Ready becomes True again automatically."),
+            "The node is in maintenance, but the worker must not be shut down now: for example, another copy of a shard has failed.",
+            "Bring back the node that the message names before you service the worker. Ready becomes True again automatically."),
     MissingPermission(
             "The operator lacks a permission in the Kubernetes API. The message names it.",
             "Grant the permission. For nodeName, install the chart with nodeName.allowed=true."),

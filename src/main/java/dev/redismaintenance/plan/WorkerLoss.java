@@ -92,6 +92,6 @@ public final class WorkerLoss {
                 machine,
                 pods,
                 "Kubernetes Node " + machine + " has " + what + " (" + String.join(", ", pods) + more
-                        + "): if that machine fails, " + consequence);
+                        + "): if that worker fails, " + consequence);
     }
 }

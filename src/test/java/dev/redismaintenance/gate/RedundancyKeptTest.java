@@ -19,7 +19,7 @@ class RedundancyKeptTest {
     @Test
     void a_shard_without_replica_has_no_other_copy() {
         Says.refuses(RedundancyKept, Asking.of(Topology.of(3, 0, 0)).gone("cache-0").touched("cache-0").answerOf(gate),
-                "the shard of cache-0 (slots 0-5460)", "no in-sync copy", "Add a replica on another machine");
+                "the shard of cache-0 (slots 0-5460)", "no in-sync copy", "Add a replica on another worker");
     }
 
     @Test
@@ -49,7 +49,7 @@ class RedundancyKeptTest {
     @Test
     void a_replica_on_the_same_machine_goes_too() {
         Topology shared = Topology.of(3, 1, 0).onMachine("worker-0", "cache-0", "cache-3");
-        Says.refuses(RedundancyKept, Asking.of(shared).gone("cache-0").touched("cache-0").answerOf(gate), "outside the machines that count as gone");
+        Says.refuses(RedundancyKept, Asking.of(shared).gone("cache-0").touched("cache-0").answerOf(gate), "outside the workers that count as gone");
     }
 
     @Test

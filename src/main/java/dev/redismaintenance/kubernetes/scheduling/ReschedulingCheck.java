@@ -58,7 +58,7 @@ public final class ReschedulingCheck {
             return new ReschedulingVerdict(
                     Kind.NO_MACHINE,
                     "pod " + name(pod)
-                            + " has no controller that would recreate it on another machine; move it by hand");
+                            + " has no controller that would recreate it on another worker; move it by hand");
         }
         Optional<String> claim = volumes.keySet().stream()
                 .sorted()
@@ -67,9 +67,9 @@ public final class ReschedulingCheck {
         if (claim.isPresent()) {
             return new ReschedulingVerdict(
                     Kind.VOLUME_BOUND,
-                    "pod " + name(pod) + " is bound to its machine by the volume "
+                    "pod " + name(pod) + " is bound to its worker by the volume "
                             + name(volumes.get(claim.get())) + " of its claim " + claim.get()
-                            + "; add a replica or an empty node on another machine");
+                            + "; add a replica or an empty node on another worker");
         }
         List<String> free = new ArrayList<>();
         Map<SchedulingObstacle, List<String>> excluded = new EnumMap<>(SchedulingObstacle.class);
@@ -93,7 +93,7 @@ public final class ReschedulingCheck {
         }
         if (cordoned.isPresent() && excluded.size() == 1) {
             return "pod " + name(pod)
-                    + " can run on no other machine, because every other Kubernetes Node is cordoned: "
+                    + " can run on no other worker, because every other Kubernetes Node is cordoned: "
                     + abbreviated(cordoned.get()) + "; uncordon one of them";
         }
         return "no other Kubernetes Node can take pod " + name(pod) + ": "

@@ -75,7 +75,7 @@ record ReadFailure(
                 : Optional.of(new Trouble(
                         Reason.NodeUnreachable,
                         PodText.about(name, e.getMessage())
-                                + ". The other nodes answer, and do not report it as failed. If its machine has "
+                                + ". The other nodes answer, and do not report it as failed. If its worker has "
                                 + "just failed, they will after cluster-node-timeout. Otherwise check the "
                                 + "NetworkPolicies between the operator and this pod"));
     }

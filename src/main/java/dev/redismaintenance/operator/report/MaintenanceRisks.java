@@ -224,7 +224,7 @@ final class MaintenanceRisks {
                 ? "no replica: if it fails, its slots are unavailable until it is back, and its keys are lost if it comes back empty"
                 : Plural.of(has, "replica") + " instead of " + had;
         boolean byMachine = has < s.view().replicasOf(primary.id()).size();
-        String subject = (byMachine ? "While the machine is down, " : "Primary ") + primary.name();
+        String subject = (byMachine ? "While the worker is down, " : "Primary ") + primary.name();
         // the copy on the node's own volume is replaced by that of the spare, even if the spare has restarted empty
         boolean dependsOnSpare =
                 has == 0 && hasTemporaryReplica() && s.ownersOfShard().contains(primary);

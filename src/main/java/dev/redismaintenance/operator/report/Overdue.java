@@ -25,7 +25,7 @@ public final class Overdue {
         }
         return begin.plus(after).isAfter(now) ? Optional.empty() : Optional.of(what + " has been in maintenance since " + since
                 + (reason.isEmpty() ? "" : " (" + reason + ")")
-                + ", longer than " + text(after) + ". When its machine is ready, delete this NodeMaintenance or set mode: Off");
+                + ", longer than " + text(after) + ". When the work is done, delete this NodeMaintenance or set mode: Off");
     }
 
     private static String text(Duration time) {

@@ -303,7 +303,7 @@ public final class StatusReport {
                             + moved.orElse(""));
         } else if (s.pod().isEmpty()) {
             conditions.add(ConditionType.Closed, Unknown, Finding.PodAbsent, "pod " + resource.getSpec().getPodName()
-                    + " does not exist: its machine is down, or it was deleted or scaled down. It gets the maintenance label when it "
+                    + " does not exist: its worker is down, or it was deleted or scaled down. It gets the maintenance label when it "
                     + "returns. If it will not return, set mode: Off with skipShardsRestore: true"
                     + since().map(at -> ". Put into maintenance " + who(resource, at)).orElse(""));
         } else {

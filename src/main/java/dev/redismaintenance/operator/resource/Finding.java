@@ -38,13 +38,13 @@ public enum Finding {
             "Nothing if this was intended. Otherwise cordon it again; it then stays cordoned at the end."),
     PodAbsent(
             "The pod does not exist at the moment. It is labelled when it returns.",
-            "Nothing while its machine is being serviced. If the pod will not return, end without restoring."),
+            "Nothing while its worker is being serviced. If the pod will not return, end without restoring."),
     // ShardsMigrated
     OwnsNoSlot("The node owns no slot."),
     OwnsSlots("The node owns slots."),
     Promoted(
             "The node in maintenance was promoted, and owns the slots of its shard.",
-            "Do not shut its machine down until Ready is True again. If the former primary has failed, bring it back."),
+            "Do not shut its worker down until Ready is True again. If the former primary has failed, bring it back."),
     NodeUnknown("No server that the operator can read lists the node."),
     // ReplicasEvicted
     HoldsNoReplica("The node is no replica: it holds no copy of a shard."),
@@ -73,16 +73,16 @@ public enum Finding {
     // Overdue
     ClosedForLong(
             "The node has been in maintenance for longer than operator.overdueAfter. Someone may have forgotten it.",
-            "When the machine is ready, delete the NodeMaintenance. If the work takes longer, nothing is wrong."),
+            "When the work is done, delete the NodeMaintenance. If it takes longer, nothing is wrong."),
     // ReducedRedundancy, worst first
     FewerVoters(
             "A primary without slots does not vote, so the cluster survives fewer failures until the slots have returned.",
-            "To keep the vote, add a replica or an empty node on another machine before the maintenance, and do not set demoteNode: "
+            "To keep the vote, add a replica or an empty node on another worker before the maintenance, and do not set demoteNode: "
                     + "false."),
     PrimariesTogether("So many primaries run on one Kubernetes node that no replica can be promoted if it fails."),
     SlotsOnOthers("Other primaries hold the slots of the node, so their failure affects these slots too."),
     TemporaryReplica("A shard without replicas has one during the maintenance. Its promotion after a failure can lose the last writes."),
-    FewerReplicas("A shard has fewer replicas than before: one is lent to another shard, or its machine may go down."),
+    FewerReplicas("A shard has fewer replicas than before: one is lent to another shard, or its worker may go down."),
     NoRoomToReturn(
             "The node is so full that it may lack room to take its slots back. They then stay where they are.",
             "Raise its maxmemory or the memory limit of its container before the maintenance ends. For a cache, set allowKeyLoss."),
@@ -110,7 +110,7 @@ public enum Finding {
             "Check that the application has topology refresh enabled."),
     NoReplicaToWaitFor(
             "The only replica of a shard will be away, so WAIT returns 0 and locks that rely on it fail.",
-            "If your applications use WAIT, add a replica or an empty node on another machine first."),
+            "If your applications use WAIT, add a replica or an empty node on another worker first."),
     Subscribers("Subscribers will miss messages until they have subscribed again."),
     ReplicaReads("Clients read from replicas. Their reads can stall or fail when the pod stops."),
     BlockedClients("Clients wait in blocking commands. They are redirected or get the error UNBLOCKED when the slots move."),

@@ -257,7 +257,7 @@ final class DemotionPlanner {
                         .or(() -> Backlog.doesNotFit(target, s.rights().keyLoss()))
                         .map(why -> " (" + target.name() + " " + why + ")")
                         .orElse("")
-                + ". Add a replica or an empty node on another machine, wait until one is available, or remove "
+                + ". Add a replica or an empty node on another worker, wait until one is available, or remove "
                 + "demoteNode so that the slots may move" + standIn.passedOver();
     }
 }

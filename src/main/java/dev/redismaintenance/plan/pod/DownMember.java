@@ -73,7 +73,7 @@ public final class DownMember {
                         .map(primary -> Decisions.refuse(
                                 Reason.LastCopy,
                                 "pod " + node.name() + " is down, and no other copy of the slots " + primary.slots()
-                                        + " is alive. Its volume may hold the last copy, so keep it and its machine. Bring back "
+                                        + " is alive. Its volume may hold the last copy, so keep it and its worker. Bring back "
                                         + (primary.id().equals(node.id()) ? "" : primary.name() + " or ")
                                         + "this server")));
     }

@@ -176,7 +176,7 @@ public final class EnterPlanner {
 
     private Optional<Decision> unreadable() {
         return s.trouble().filter(cause -> s.view().blind()).map(cause -> Decisions.refuse(cause.reason(), cause.message()
-                + ". No server of the cluster can be read, so the operator cannot tell whether the machine may be shut down"));
+                + ". No server of the cluster can be read, so the operator cannot tell whether the worker may be shut down"));
     }
 
     private Optional<Decision> cancelImport() {
@@ -271,7 +271,7 @@ public final class EnterPlanner {
                         + " owns no slot and every shard is served elsewhere; " + machine() + " may be serviced" + serving(node)
                 + s.target().filter(EnterPlanner::diskSeemsFull).map(EnterPlanner::cannotWrite).orElse("")
                 : "pod " + request.podName() + " owns no slot, but not all safety checks passed. Whoever overrode them decided that the "
-                        + "machine may be serviced: "
+                        + "worker may be serviced: "
                 + overridden, verdicts);
     }
 
@@ -291,6 +291,6 @@ public final class EnterPlanner {
         Optional<String> now = s.pod().flatMap(PodFacts::kubernetesNode);
         return s.began().filter(began -> now.isPresent() && !now.get().equals(began))
                 .map(began -> "it now runs on Kubernetes Node " + now.get() + ", and " + began
-                        + ", where it ran before,").orElse("the machine");
+                        + ", where it ran before,").orElse("the worker");
     }
 }

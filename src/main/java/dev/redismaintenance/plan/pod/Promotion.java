@@ -42,7 +42,7 @@ public final class Promotion {
         List<String> failed = failed(s);
         return node.name() + " was promoted during its maintenance and owns the slots " + node.slots()
                 + (failed.isEmpty() ? "" : ", because " + String.join(" and ", failed) + " failed")
-                + ". Do not shut its machine down";
+                + ". Do not shut its worker down";
     }
 
     /** Returns a wait, or empty if the node was not promoted or the waiting time is over. */

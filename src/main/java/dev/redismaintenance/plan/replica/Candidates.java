@@ -103,7 +103,7 @@ public final class Candidates {
             return Optional.of("is in maintenance");
         }
         if (gone.contains(m.id())) {
-            return Optional.of(m.onMachineOf(primary) ? "shares a machine with " + primary.name()
+            return Optional.of(m.onMachineOf(primary) ? "shares a worker with " + primary.name()
                     : "must leave its Kubernetes Node too");
         }
         return m.available() ? unable(m)

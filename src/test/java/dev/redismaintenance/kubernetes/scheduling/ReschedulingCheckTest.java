@@ -145,7 +145,7 @@ class ReschedulingCheckTest {
         nodes.set(2, node("worker-3", "unschedulable: true"));
         assertNowhere(
                 "",
-                "pod cache-0 can run on no other machine, because every other Kubernetes Node is cordoned: worker-2, worker-3; "
+                "pod cache-0 can run on no other worker, because every other Kubernetes Node is cordoned: worker-2, worker-3; "
                         + "uncordon one of them");
         assertEquals(
                 Kind.POSSIBLE,
@@ -337,8 +337,8 @@ class ReschedulingCheckTest {
         assertEquals(
                 new ReschedulingVerdict(
                         Kind.VOLUME_BOUND,
-                        "pod cache-0 is bound to its machine by the volume disk-7 of its claim data-cache-0; "
-                                + "add a replica or an empty node on another machine"),
+                        "pod cache-0 is bound to its worker by the volume disk-7 of its claim data-cache-0; "
+                                + "add a replica or an empty node on another worker"),
                 of("", Map.of("data-cache-0", volume(affinity.formatted(hosts)))));
         assertEquals(
                 "pod cache-0 can run on worker-3",

@@ -30,7 +30,7 @@ class OverrideTest {
         world.untilReady(operator, "patch", Reason.InMaintenance);
         assertEquals(GateAnswer.Overridden, gate("RedundancyKept").getVerdict());
         assertEquals(GateAnswer.Passed, gate("QuorumSafe").getVerdict());
-        assertTrue(world.message("patch").contains("decided that the machine may be serviced: RedundancyKept is overridden by spec.overrideGates"), world.message("patch"));
+        assertTrue(world.message("patch").contains("decided that the worker may be serviced: RedundancyKept is overridden by spec.overrideGates"), world.message("patch"));
         assertTrue(world.kubernetes.events().stream().anyMatch(e -> e.reason().equals("GateOverridden") && e.warning()
                 && e.message().contains("its result: ")), () -> "" + world.kubernetes.events());
         leave();

@@ -42,8 +42,7 @@ class ReducedRedundancyTest {
                         Topology.of(4, 0, 0),
                         "SlotsOnOthers",
                         "no replica has a copy of those on cache-0, cache-2, cache-3"),
-                Arguments.of(
-                        Topology.of(3, 1, 0), "FewerReplicas", "While the machine is down, cache-4 has no replica"),
+                Arguments.of(Topology.of(3, 1, 0), "FewerReplicas", "While the worker is down, cache-4 has no replica"),
                 Arguments.of(
                         Topology.of(3, 1, 0).onMachine("shared", "cache-0", "cache-4"),
                         "PrimariesTogether",
@@ -53,7 +52,7 @@ class ReducedRedundancyTest {
                         "TemporaryReplica",
                         "The shard of cache-1 has a replica only during the maintenance"),
                 Arguments.of(
-                        Topology.of(3, 0, 1), "TemporaryReplica", "While the machine is down, cache-3 has no replica"),
+                        Topology.of(3, 0, 1), "TemporaryReplica", "While the worker is down, cache-3 has no replica"),
                 Arguments.of(
                         Topology.of(List.of(2, 1, 1), 0),
                         "FewerReplicas",

@@ -150,7 +150,7 @@ class EnterPlannerTest {
     void a_primary_without_replica_whose_role_has_to_go_is_refused_and_nothing_is_changed() {
         Story story = Story.of(Topology.of(3, 0, 0), "cache-0");
         story.maintenance().demoteNode(true);
-        story.isRefused(Reason.NoEligibleReplica, "cache-0 has no replica", "Add a replica or an empty node on another machine").nothingChanged();
+        story.isRefused(Reason.NoEligibleReplica, "cache-0 has no replica", "Add a replica or an empty node on another worker").nothingChanged();
     }
 
     @Test
@@ -160,7 +160,7 @@ class EnterPlannerTest {
         story.maintenance().demoteNode(true);
         story.cluster().kill("cache-4");
         story.pods().terminating("cache-5");
-        story.isRefused(Reason.NoEligibleReplica, "cache-3: shares a machine with cache-0", "cache-4: does not answer",
+        story.isRefused(Reason.NoEligibleReplica, "cache-3: shares a worker with cache-0", "cache-4: does not answer",
                 "cache-5: is not available").nothingChanged();
     }
 
@@ -472,9 +472,9 @@ class EnterPlannerTest {
     @Test
     void who_else_serves_slots_on_the_machine_is_named_before_somebody_reboots_it() {
         Story alone = Story.of(SMALL, "cache-0").enters();
-        assertTrue(alone.message().endsWith("the machine may be serviced"), alone::message);
+        assertTrue(alone.message().endsWith("the worker may be serviced"), alone::message);
         Story shared = Story.of(Topology.of(3, 1, 1).onMachine("worker-6", "cache-6", "cache-1", "cache-3"), "cache-6").enters();
-        assertTrue(shared.message().endsWith("the machine may be serviced once these primaries on it are in maintenance too: cache-1"), shared::message);
+        assertTrue(shared.message().endsWith("the worker may be serviced once these primaries on it are in maintenance too: cache-1"), shared::message);
     }
 
     @Test

@@ -158,7 +158,7 @@ public final class Demo {
         // a drain takes a moment to begin; the demo's client needs that, since it learns the new primary slot by slot
         LockSupport.parkNanos(Duration.ofMillis(1500).toNanos());
         for (String pod : pods) {
-            screen.say("# the machine may be serviced: pod %s (%s) is restarted", pod, cluster.ip(pod));
+            screen.say("# the worker may be serviced: pod %s (%s) is restarted", pod, cluster.ip(pod));
             cluster.deletePod(pod);
             cluster.recreatePod(pod);
             screen.say("# the pod is back at %s", cluster.ip(pod));

@@ -76,7 +76,7 @@ class ComparisonTest {
     @Test
     void a_cost_must_name_the_victim_and_apply_at_that_moment() {
         List<String> said =
-                List.of("While the machine is down, cache-10 has no replica: if it fails, its slots are unavailable");
+                List.of("While the worker is down, cache-10 has no replica: if it fails, its slots are unavailable");
 
         assertEquals(Set.of(Cost.NO_REPLICA), Cost.namedIn(said, new Cost.Exposure("cache-10", true, true, true)));
         assertEquals(Set.of(), Cost.namedIn(said, new Cost.Exposure("cache-1", true, true, true)));

@@ -21,7 +21,7 @@ enum Cost {
     OLD_DATA(
             "a source that stalls and is replaced can still hand over its old data: [^.]*unless the operator is running"),
     TEMPORARY_REPLICA("The shard of cache-1 has a replica only during the maintenance: .*the last writes can be lost"),
-    NO_REPLICA("While the machine is down, VICTIM has no replica"),
+    NO_REPLICA("While the worker is down, VICTIM has no replica"),
     NO_ROOM_TO_RETURN("The return of the slots may be refused: [^;]*VICTIM has room for");
 
     /** The victim at the moment of its failure. */

@@ -528,7 +528,7 @@ class RefusalsIT {
     @Core
     @Test
     void the_only_replica_on_the_same_machine() {
-        refused("cache-0", spec -> spec.setDemoteNode(true), Reason.NoEligibleReplica, "cache-3", "shares a machine");
+        refused("cache-0", spec -> spec.setDemoteNode(true), Reason.NoEligibleReplica, "cache-3", "shares a worker");
     }
 
     @Test
