@@ -8,12 +8,11 @@ public final class Options {
     /**
      * In the image's environment, where whoever runs it can put others. The operator is small and mostly waits: it needs neither a
      * collector with threads of its own nor the second compiler. The heap may take half of the container's limit; the rest is for classes,
-     * threads and the C library. These need about 130 MiB, so under a small limit such as the chart's the heap gets only a third.
-     * The whole heap becomes resident, even if little of it is live (measured on Java 25: 103 MiB for 21). A small young generation leaves
-     * most of it to what survives.
+     * threads and the C library. These need about 125 MiB, so under a small limit such as the chart's the heap gets only 40 %.
+     * The whole heap becomes resident, even if little of it is live (measured on Java 25: 103 MiB for 21). A third would be too little:
+     * 65 MiB are live during a start with 1,000 resources, which then spent 10 s in full collections.
      */
-    public static final String JAVA =
-            "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=50 -XX:MinRAMPercentage=33 -XX:NewRatio=4";
+    public static final String JAVA = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=50 -XX:MinRAMPercentage=40";
     static final Map<String, String> ENVIRONMENT = Map.of("JDK_JAVA_OPTIONS", JAVA);
 
     /** Where no container's limit holds: Java is told the one that the chart sets. */
