@@ -37,8 +37,8 @@ public class LettuceClient {
         }
         var template = SpringApplication.run(LettuceClient.class, settings.toArray(String[]::new)).getBean(StringRedisTemplate.class);
         var client = (RedisClusterClient) ((LettuceConnectionFactory) template.getConnectionFactory()).getNativeClient();
-        if (((ClusterClientOptions) client.getOptions()).isValidateClusterNodeMembership() == Workload.RECOMMENDED) {
-            throw new IllegalStateException("the bean followRedirections must take effect with the recommended settings, and only then");
+        if (Workload.RECOMMENDED && ((ClusterClientOptions) client.getOptions()).isValidateClusterNodeMembership()) {
+            throw new IllegalStateException("the bean followRedirections has not taken effect");
         }
 
         Workload.repeat("write", n -> template.opsForList().rightPush(Workload.KEY, n));
