@@ -27,7 +27,7 @@ class ReasonsDocTest {
         GeneratedDocs.check(PAGE, String.join("\n",
                 "# Safety checks, conditions, reasons, events and steps",
                 "",
-                "Generated from the code. The sentences are those of the status, which calls a worker a *machine* or a *Kubernetes node*.",
+                "Generated from the code. The sentences are those of the status. A *Kubernetes node* is a worker.",
                 "[Troubleshooting](../troubleshooting.md) says where to start.",
                 "",
                 "## Gates",
