@@ -8,9 +8,9 @@ import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.AutomaticDrains;
+import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.operator.drains.DrainCheckSchedule;
 import dev.redismaintenance.operator.drains.DrainLoop;
-import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.drains.PodProtection;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
@@ -28,6 +28,7 @@ import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
 import dev.redismaintenance.threads.DaemonThreads;
+import dev.redismaintenance.threads.OverflowingExecutor;
 import dev.redismaintenance.threads.SharedTimer;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -59,7 +60,7 @@ import org.eclipse.microprofile.health.Readiness;
 
 /** Puts the operator together for Quarkus. */
 final class OperatorBeans {
-    /** How many servers are asked at the same time. */
+    /** How many servers are asked at the same time while all answer. */
     private static final int QUESTIONS = 16;
     /** Below what Kubernetes gives a pod to end by itself, 30 s where nothing else is said. */
     public static final Duration LAST_WORDS = Duration.ofSeconds(20);
@@ -106,7 +107,7 @@ final class OperatorBeans {
     @Singleton
     MaintenanceLoop loop(Kubernetes kubernetes, OperatorMetrics metrics, OperatorConfig config) {
         String process = Optional.ofNullable(System.getenv("HOSTNAME")).orElse("operator");
-        return new MaintenanceLoop(kubernetes, new JedisServers(), new CountedSlotWork(new JedisSlotWork(), metrics::moved), questions(),
+        return new MaintenanceLoop(kubernetes, JedisServers.keepingConnections(), new CountedSlotWork(new JedisSlotWork(), metrics::moved), questions(),
                 labour(), metrics, Clock.systemUTC(), Pace.DEFAULT.withOverdue(config.overdueAfter()),
                 new OperatorSettings(config.overrideGates(), config.healRestartedClusters(), config.snapshotsKept(),
                         config.rescheduleTimeout(), config.deleteAfterRefusedEviction(), config.waitForClientsSeconds()),
@@ -209,6 +210,6 @@ final class OperatorBeans {
 
     /** Daemons: a question to a server that does not answer must not keep the process from ending. */
     public static ExecutorService questions() {
-        return Executors.newFixedThreadPool(QUESTIONS, DaemonThreads.named("question"));
+        return new OverflowingExecutor(QUESTIONS, DaemonThreads.named("question"));
     }
 }

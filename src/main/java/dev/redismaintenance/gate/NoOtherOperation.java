@@ -4,15 +4,15 @@ import static dev.redismaintenance.gate.GateName.NoOtherOperation;
 
 import dev.redismaintenance.cluster.view.Rollout;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Is no other maintenance at work in this cluster, nobody else moving slots or failing over, and no owner updating its pods? Two failovers at a time
+ * Is no other maintenance in the way ({@link Conflicts}), nobody else moving slots or failing over, and no owner updating its pods? Two failovers at a time
  * were measured to fail, and a failover of a shard whose slots are in a job may lose their keys (valkey#2724).
  *
- * <p>Who has begun goes before who has not, and among equals the older resource goes first. So there is always one that
- * waits for nobody. An update of the pods by their owner refuses before anything was done, and is waited for afterwards; one that stands
+ * <p>An update of the pods by their owner refuses before anything was done, and is waited for afterwards; one that stands
  * still, with none to be replaced any more, is none.
  *
  * <p>A failover that was not ours, by hand or by an election, is waited for while it goes on and for a while after it: whoever fails over
@@ -31,10 +31,9 @@ final class NoOtherOperation implements Gate {
             return Verdict.waiting(NoOtherOperation,
                     others.takeovers().stream().map(t -> text(t)).distinct().collect(Collectors.joining("; ")));
         }
-        String busy = others.peers().stream().filter(peer -> goesFirst(peer, question.begun()))
-                .map(p -> "NodeMaintenance " + p.name() + " (pod " + p.podName() + ")").collect(Collectors.joining(", "));
-        if (!busy.isEmpty()) {
-            return Verdict.waiting(NoOtherOperation, "waiting for " + busy + ", which changes this cluster first");
+        Optional<String> conflict = Conflicts.of(question);
+        if (conflict.isPresent()) {
+            return Verdict.waiting(NoOtherOperation, conflict.get());
         }
         List<Rollout> unpaced = others.rollouts().stream().filter(r -> !r.paced()).toList();
         if (!unpaced.isEmpty()) {
@@ -42,7 +41,7 @@ final class NoOtherOperation implements Gate {
                     + ". Wait until the update is complete, or pause it (strategy OnDelete, or a partition) and let the pods become ready";
             return question.begun() ? Verdict.waiting(NoOtherOperation, updates) : Verdict.refused(NoOtherOperation, updates);
         }
-        return Verdict.passed(NoOtherOperation, "no other maintenance is active in this cluster, no shard is failing over, and "
+        return Verdict.passed(NoOtherOperation, "no other maintenance is in the way, no shard is failing over, and "
                 + (others.rollouts().isEmpty() ? "the pods are not being updated" : "the update of the pods waits for the operator"));
     }
 
@@ -79,10 +78,4 @@ final class NoOtherOperation implements Gate {
         return Stream.concat(open, jobs).distinct().toList();
     }
 
-    private static boolean goesFirst(Peer peer, boolean begun) {
-        if (peer.settled()) {
-            return false;
-        }
-        return peer.begun() ? !begun || peer.earlier() : !begun && peer.earlier() && peer.wants();
-    }
 }

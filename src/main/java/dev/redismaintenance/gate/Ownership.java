@@ -41,6 +41,11 @@ public record Ownership(Map<NodeId, Seat> seats, long epoch) {
         return new Ownership(seats, view.all().stream().map(Member::report).flatMap(Optional::stream).mapToLong(NodeReport::currentEpoch).max().orElse(0));
     }
 
+    /** Returns the highest config epoch of a primary, which every failover raises. */
+    public long lastChange() {
+        return seats.values().stream().filter(seat -> seat.role() == Role.PRIMARY).mapToLong(Seat::configEpoch).max().orElse(0);
+    }
+
     public boolean sharesNodesWith(Ownership other) {
         return seats.keySet().stream().anyMatch(other.seats::containsKey);
     }

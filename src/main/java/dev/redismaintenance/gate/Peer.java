@@ -31,7 +31,21 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         /** It opens the same pod without giving back what it took; settings are put back all the same. */
         OPENING,
         /** It says that its machine may be serviced, which may go down at any moment. */
-        RELEASED;
+        RELEASED,
+        /** It belongs to the same maintenance of a worker as the one that is being decided. */
+        SIBLING,
+        /** It has begun, or another pod of its worker's maintenance has begun in this cluster. */
+        STARTED,
+        /** Its pod leaves alone, and its worker stays in service. */
+        ALONE,
+        /** Both are automatic, and it has begun. It keeps its turn while it is settled, because its pod will soon serve again. */
+        HAS_TURN,
+        /** It can disturb any step: it has moved slots, it began in the same shard, or the other one is an update. */
+        EXCLUSIVE,
+        /** It takes the steps into maintenance, and waits for nothing that takes long. */
+        ENTERING,
+        /** Only its label and its snapshot are left. */
+        CLEANING_UP;
 
         /** Those that hold. */
         public static Set<Is> of(Map<Is, Boolean> answers) {
@@ -80,5 +94,9 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
 
     public boolean released() {
         return is.contains(Is.RELEASED);
+    }
+
+    public boolean is(Is fact) {
+        return is.contains(fact);
     }
 }

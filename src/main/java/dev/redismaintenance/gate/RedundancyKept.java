@@ -58,6 +58,11 @@ final class RedundancyKept implements Gate {
     }
 
     private static boolean staysGood(Question question, Member m) {
-        return m.reachable() && !m.failing() && m.inSync() && !question.away().leaving().contains(m.id());
+        return isGoodCopy(m) && !question.away().leaving().contains(m.id());
+    }
+
+    /** A replica in maintenance whose pod is being deleted was evicted a moment ago, and will stop. */
+    static boolean isGoodCopy(Member m) {
+        return m.reachable() && !m.failing() && m.inSync() && m.pod().filter(p -> p.terminating() && p.closed()).isEmpty();
     }
 }

@@ -29,6 +29,11 @@ public interface Kubernetes extends Machines {
         return Optional.empty();
     }
 
+    /** The same for what concerns these pods: themselves, their NodeMaintenances and snapshots, and the NodeMaintenances of workers. */
+    default Optional<Object> version(String namespace, Set<String> pods) {
+        return version(namespace);
+    }
+
     /** From now on everything is listed anew. True where something may have been listed before. */
     default boolean refresh(String namespace) {
         return false;
@@ -40,7 +45,7 @@ public interface Kubernetes extends Machines {
      */
     List<PodFacts> pods(String namespace) throws KubernetesException;
 
-    /** Returns those of {@link #pods(String)} and those of the query. The latter are never older than the last {@link #refresh}. */
+    /** Returns those of {@link #pods(String)} and those of the query. Its fresh ones are never older than the last {@link #refresh}. */
     List<PodFacts> pods(String namespace, PodQuery query) throws KubernetesException;
 
     /** Returns whether a query makes a difference. If not, every answer has all pods of the namespace, fresh from the API server. */

@@ -8,49 +8,53 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The pods of a namespace that a decision depends on. They are read from the API server instead of a cache.
+ * The pods of a namespace that a decision depends on. They are found even if they do not look like servers.
  *
+ * @param fresh       those of the names that are read from the API server instead of the informer's cache
  * @param controllers selects the pods of these controllers
  * @param addresses   selects the pods with these IPs
- * @param machines    selects the pods on these Kubernetes Nodes
+ * @param machines    selects the pods on these workers
  * @param all         selects every pod, which is expensive in a big namespace
  */
 public record PodQuery(
-        Set<String> names,
-        Set<Reach.Controller> controllers,
-        Set<String> addresses,
-        Set<String> machines,
-        boolean all) {
-    public static final PodQuery NONE = new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), false);
-    public static final PodQuery ALL = new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), true);
+        Set<String> names, Set<String> fresh, Set<Reach.Controller> controllers, Set<String> addresses, Set<String> machines, boolean all) {
+    public static final PodQuery NONE = new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), false);
+    public static final PodQuery ALL = new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), true);
 
     public PodQuery {
         names = Set.copyOf(names);
+        fresh = Set.copyOf(fresh);
         controllers = Set.copyOf(controllers);
         addresses = Set.copyOf(addresses);
         machines = Set.copyOf(machines);
     }
 
     public static PodQuery named(Collection<String> names) {
-        return new PodQuery(Set.copyOf(names), Set.of(), Set.of(), Set.of(), false);
+        return new PodQuery(Set.copyOf(names), Set.of(), Set.of(), Set.of(), Set.of(), false);
+    }
+
+    /** Returns the query that costs one request for each name. */
+    public static PodQuery fresh(Collection<String> names) {
+        return new PodQuery(Set.copyOf(names), Set.copyOf(names), Set.of(), Set.of(), Set.of(), false);
     }
 
     public static PodQuery ownedBy(Collection<Reach.Controller> controllers) {
-        return new PodQuery(Set.of(), Set.copyOf(controllers), Set.of(), Set.of(), false);
+        return new PodQuery(Set.of(), Set.of(), Set.copyOf(controllers), Set.of(), Set.of(), false);
     }
 
     public static PodQuery at(Collection<String> addresses) {
-        return new PodQuery(Set.of(), Set.of(), Set.copyOf(addresses), Set.of(), false);
+        return new PodQuery(Set.of(), Set.of(), Set.of(), Set.copyOf(addresses), Set.of(), false);
     }
 
     public static PodQuery on(String machine) {
-        return new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(machine), false);
+        return new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(machine), false);
     }
 
     /** Returns the query for the pods of both. */
     public PodQuery and(PodQuery other) {
         return new PodQuery(
                 union(names, other.names),
+                union(fresh, other.fresh),
                 union(controllers, other.controllers),
                 union(addresses, other.addresses),
                 union(machines, other.machines),

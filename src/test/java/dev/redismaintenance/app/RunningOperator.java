@@ -62,7 +62,7 @@ public final class RunningOperator implements AutoCloseable {
             boolean heals, Duration lease) {
         Informers informers = new Informers(client, List.of(namespace), false);
         Kubernetes port = kubernetes.apply(new Fabric8Kubernetes(client, informers));
-        loop = new MaintenanceLoop(port, servers.apply(new JedisServers()),
+        loop = new MaintenanceLoop(port, servers.apply(JedisServers.keepingConnections()),
                 new JedisSlotWork(), questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals, SNAPSHOTS_KEPT),
                 NamespaceLease.Candidate.named("test", lease, System::nanoTime));
         operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false)

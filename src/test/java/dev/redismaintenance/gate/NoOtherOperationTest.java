@@ -30,7 +30,7 @@ class NoOtherOperationTest {
 
     @Test
     void alone_it_is_its_turn() {
-        Says.passes(NoOtherOperation, asking.answerOf(gate), "no other maintenance is active");
+        Says.passes(NoOtherOperation, asking.answerOf(gate), "no other maintenance is in the way");
     }
 
     @Test

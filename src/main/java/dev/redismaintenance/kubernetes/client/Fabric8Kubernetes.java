@@ -4,6 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.client.ClientPod;
+import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -31,6 +32,7 @@ import dev.redismaintenance.kubernetes.pod.LeaveRequestText;
 import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.pod.PodHintsReader;
 import dev.redismaintenance.kubernetes.pod.PodReader;
+import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import dev.redismaintenance.kubernetes.pod.UpdatePlanReader;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.kubernetes.watch.ListedNodes;
@@ -44,6 +46,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -84,6 +87,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     private final SharedNodes sharedNodes;
     private final RecentReads reads;
     private final PodSource podSource;
+    private final ParsedSnapshots parsed = new ParsedSnapshots();
 
     /** Everything is read anew each time, with all pods of the namespace. */
     public Fabric8Kubernetes(KubernetesClient client) {
@@ -141,6 +145,11 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public Optional<Object> version(String namespace) {
         return reads.version(namespace);
+    }
+
+    @Override
+    public Optional<Object> version(String namespace, Set<String> pods) {
+        return reads.version(namespace, pods);
     }
 
     @Override
@@ -223,7 +232,39 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public void sayDrainable(String namespace, String podName, boolean drainable) throws KubernetesException {
         Map<String, String> label = Collections.singletonMap(MarkText.DRAINABLE, drainable ? "true" : null);
-        writes.patch(new Pod(), ApiCalls.named(namespace, podName).withLabels(label));
+        writePod(namespace, podName, ApiCalls.named(namespace, podName).withLabels(label));
+    }
+
+    /** A write whose answer is lost may have happened too. */
+    private void writePod(String namespace, String name, ObjectMetaBuilder metadata) throws KubernetesException {
+        try {
+            writes.patch(new Pod(), metadata);
+        } finally {
+            written(namespace, name);
+        }
+    }
+
+    private void written(String namespace, String pod) {
+        informers.ifPresent(all -> all.pods().written(namespace, pod));
+        reads.forget(namespace);
+    }
+
+    @Override
+    public void deletePod(String namespace, String pod, String uid) throws KubernetesException {
+        try {
+            super.deletePod(namespace, pod, uid);
+        } finally {
+            written(namespace, pod);
+        }
+    }
+
+    @Override
+    public EvictionResult evict(String namespace, String pod, String uid) throws KubernetesException {
+        try {
+            return super.evict(namespace, pod, uid);
+        } finally {
+            written(namespace, pod);
+        }
     }
 
     @Override
@@ -250,15 +291,14 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
         Map<String, String> labels = new HashMap<>();
         labels.put(MarkText.LABEL, label);
         labels.put(MarkText.DRAINABLE, null);
-        writes.patch(new Pod(), ApiCalls.named(namespace, podName).withLabels(labels)
+        writePod(namespace, podName, ApiCalls.named(namespace, podName).withLabels(labels)
                 .withAnnotations(Collections.singletonMap(MarkText.ANNOTATION, annotation)));
     }
 
     @Override
     public List<Snapshot> snapshots(String namespace) throws KubernetesException {
-        return reads.of(Informers.Kind.SNAPSHOTS, "snapshots", namespace, () -> PagedList.list("configmaps",
-                client.configMaps().inNamespace(namespace).withLabel(SnapshotMap.LABEL)
-                        .withLabelNotIn(SnapshotMap.LABEL, SnapshotMap.REQUESTED), map -> Optional.of(SnapshotMap.read(map))));
+        return reads.of(Informers.Kind.SNAPSHOTS, "snapshots", namespace, () -> parsed.list(namespace, client.configMaps().inNamespace(namespace).withLabel(SnapshotMap.LABEL)
+                        .withLabelNotIn(SnapshotMap.LABEL, SnapshotMap.REQUESTED)));
     }
 
     @Override
@@ -317,7 +357,10 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public Optional<UpdatePlan> updateOf(String namespace, String statefulSet) throws KubernetesException {
-        return statefulSet(namespace, statefulSet).flatMap(UpdatePlanReader::read);
+        // a cluster may have a StatefulSet for each pod
+        Optional<Informers> watching = informers.filter(all -> all.watching(Informers.Kind.STATEFUL_SETS, namespace));
+        return watching.isPresent() ? watching.get().statefulSet(namespace, statefulSet).flatMap(StatefulSetFacts::update)
+                : statefulSet(namespace, statefulSet).flatMap(UpdatePlanReader::read);
     }
 
     @Override

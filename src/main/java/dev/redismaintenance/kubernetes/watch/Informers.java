@@ -82,7 +82,15 @@ public final class Informers {
         }
     }
 
-    /** @param namespace the empty string for the whole Kubernetes cluster */
+    private record SnapshotVersion(String pod, Optional<String> version) {
+        static SnapshotVersion of(ConfigMap map) {
+            return new SnapshotVersion(
+                    Optional.ofNullable(map.getMetadata().getLabels()).orElse(Map.of()).getOrDefault(SnapshotMap.POD_LABEL, ""),
+                    Optional.ofNullable(map.getMetadata().getResourceVersion()));
+        }
+    }
+
+    /** @param namespace the empty string for the whole Kubernetes cluster, or {@link #about} a pod */
     private record Scope(Kind kind, String namespace) {}
 
     /**
@@ -91,10 +99,8 @@ public final class Informers {
      */
     public Informers(KubernetesClient client, List<String> namespaces, boolean automatic) {
         this.namespaces = List.copyOf(namespaces);
-        ReducedCache<ConfigMap, String> snapshots = new ReducedCache<>(
-                ConfigMap::new,
-                map -> Optional.ofNullable(map.getMetadata().getResourceVersion()),
-                change -> changed(Kind.SNAPSHOTS, change.namespace()));
+        ReducedCache<ConfigMap, SnapshotVersion> snapshots =
+                new ReducedCache<>(ConfigMap::new, map -> Optional.of(SnapshotVersion.of(map)), this::snapshotChanged);
         for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {
             add(Kind.PODS, namespace, false, in(client.pods(), namespace), pods.cache());
             var maps = in(client.configMaps(), namespace).withLabel(SnapshotMap.LABEL);
@@ -173,9 +179,32 @@ public final class Informers {
                 .toList();
     }
 
-    /** Notes a change that the SDK's informer has reported. */
-    public void maintenanceChanged(String namespace) {
+    /**
+     * Notes a change that the SDK's informer has reported.
+     *
+     * @param pod the pod whose cluster the change concerns; the empty string for all clusters, and empty for none
+     */
+    public void maintenanceChanged(String namespace, Optional<String> pod) {
         changed(Kind.MAINTENANCES, namespace);
+        pod.ifPresent(name -> versions.keys().remove(about(namespace, name)));
+    }
+
+    private void snapshotChanged(ReducedCache.Change<SnapshotVersion> change) {
+        changed(Kind.SNAPSHOTS, change.namespace());
+        Stream.concat(change.before().stream(), change.after().stream())
+                .forEach(snapshot -> versions.keys().remove(about(change.namespace(), snapshot.pod())));
+    }
+
+    /** Returns the scope of a pod, its NodeMaintenances and its snapshots. A snapshot has only the start of a long name. */
+    private static Scope about(String namespace, String pod) {
+        return new Scope(Kind.PODS, namespace + "/" + SnapshotMap.podLabel(pod));
+    }
+
+    /** Returns numbers that stay the same while nothing changes about these pods, or about all pods of the namespace. */
+    List<Long> versions(String namespace, Set<String> pods) {
+        return Stream.concat(Stream.of(""), pods.stream().sorted())
+                .map(pod -> versions.use(about(namespace, pod), lastVersion::incrementAndGet))
+                .toList();
     }
 
     /** Returns the names of the pods that declare the readiness gate, by namespace. */
@@ -191,8 +220,9 @@ public final class Informers {
                 .isPresent();
     }
 
-    private void podChanged(String namespace, Optional<PodFacts> now) {
+    private void podChanged(String namespace, String name, Optional<PodFacts> now) {
         changed(Kind.PODS, namespace);
+        versions.keys().remove(about(namespace, name));
         now.filter(pod -> pod.inService().declared()).ifPresent(pod -> gatedPods.accept(namespace, pod.name()));
     }
 

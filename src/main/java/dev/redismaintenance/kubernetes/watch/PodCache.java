@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +23,11 @@ import java.util.stream.Stream;
  */
 public final class PodCache {
     private final ReducedCache<Pod, Entry> cache = new ReducedCache<>(Pod::new, this::keep, this::changed);
-    private final BiConsumer<String, Optional<PodFacts>> listener;
+    private final Listener listener;
+
+    /** The pods of which the API server has a newer state. Each write puts a new value, so that an older read does not remove it. */
+    private final Map<PodName, Object> lagging = new ConcurrentHashMap<>();
+
     private final ExpiringMap<PodName, Boolean> followedNames = new ExpiringMap<>();
     private final ExpiringMap<Owner, AtomicBoolean> followedControllers = new ExpiringMap<>();
 
@@ -44,8 +49,13 @@ public final class PodCache {
 
     private record Owner(String namespace, Reach.Controller controller) {}
 
-    /** @param listener receives the namespace of a pod that has changed, and the pod unless it is gone */
-    PodCache(BiConsumer<String, Optional<PodFacts>> listener) {
+    /** Learns of each pod that has changed. */
+    interface Listener {
+        /** @param now empty if the pod is gone */
+        void changed(String namespace, String name, Optional<PodFacts> now);
+    }
+
+    PodCache(Listener listener) {
         this.listener = listener;
     }
 
@@ -97,14 +107,39 @@ public final class PodCache {
     void expire() {
         followedNames
                 .expire(pod -> cache.get(pod.namespace(), pod.name()).isPresent())
-                .forEach(pod -> listener.accept(pod.namespace(), Optional.empty()));
+                .forEach(pod -> listener.changed(pod.namespace(), pod.name(), Optional.empty()));
         followedControllers
                 .expire(this::hasPods)
-                .forEach(owner -> listener.accept(owner.namespace(), Optional.empty()));
+                .forEach(owner -> listener.changed(owner.namespace(), "", Optional.empty()));
+        lagging.clear();
     }
 
     private boolean hasPods(Owner owner) {
         return in(owner.namespace()).stream().anyMatch(PodQuery.ownedBy(List.of(owner.controller()))::matches);
+    }
+
+    /** Notes that this process has changed the pod, so that the next decision does not miss that. */
+    public void written(String namespace, String name) {
+        lagging.put(new PodName(namespace, name), new Object());
+    }
+
+    boolean lags(String namespace, String name) {
+        return lagging.containsKey(new PodName(namespace, name));
+    }
+
+    /** Reads a pod directly, and learns from the result whether the cache lags behind it. */
+    Optional<PodFacts> read(String namespace, String name, Supplier<Optional<Pod>> request) {
+        PodName key = new PodName(namespace, name);
+        Optional<Object> before = Optional.ofNullable(lagging.get(key));
+        Optional<Pod> pod = request.get();
+        pod.ifPresent(this::offer);
+        Optional<PodFacts> facts = pod.flatMap(PodReader::readIfComplete);
+        if (facts.equals(get(namespace, name))) {
+            before.ifPresent(write -> lagging.remove(key, write));
+        } else {
+            lagging.putIfAbsent(key, new Object());
+        }
+        return facts;
     }
 
     /** Adds a followed pod that was read directly. A deletion ends the following, so a pod that is gone does not come back. */
@@ -149,7 +184,7 @@ public final class PodCache {
         if (followedAndGone
                 || Stream.concat(change.before().stream(), change.after().stream())
                         .anyMatch(Entry::server)) {
-            listener.accept(change.namespace(), change.after().map(Entry::facts));
+            listener.changed(change.namespace(), change.name(), change.after().map(Entry::facts));
         }
     }
 }

@@ -34,9 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers a {@link PodQuery}. The pods that it asks for come from the API server; the other pods that can matter come from the
- * {@link PodCache}. They are read by name, because a label selector could miss a member and makes the API server scan the namespace.
- * While pods are not watched, or may not be read by name, the namespace is listed instead.
+ * Answers a {@link PodQuery} from the {@link PodCache}, so that the number of requests does not grow with the cluster. A pod is read from
+ * the API server if the query wants it fresh, if the cache lacks it, or if the cache is known to lag behind it. Pods are read by name,
+ * because a label selector could miss a member and makes the API server scan the namespace. While pods are not watched, or may not be
+ * read by name, the namespace is listed instead.
  */
 public final class PodSource {
     private static final Logger LOG = LoggerFactory.getLogger(PodSource.class);
@@ -105,9 +106,11 @@ public final class PodSource {
         }
         Map<String, PodFacts> pods = new TreeMap<>();
         cache.in(namespace).forEach(pod -> pods.put(pod.name(), pod));
-        Set<String> names = new HashSet<>(query.names());
+        query.names().stream().filter(NAME.asMatchPredicate()).forEach(name -> cache.follow(namespace, name));
+        Set<String> names = new HashSet<>(query.fresh());
+        query.names().stream().filter(name -> !pods.containsKey(name)).forEach(names::add);
         pods.values().stream()
-                .filter(pod -> query.matches(pod) && !selected.containsKey(pod.name()))
+                .filter(pod -> query.matches(pod) && cache.lags(namespace, pod.name()) && !selected.containsKey(pod.name()))
                 .forEach(pod -> names.add(pod.name()));
         pods.putAll(selected);
         get(namespace, names, cache).forEach((name, pod) -> pods.compute(name, (key, cached) -> pod.orElse(null)));
@@ -187,9 +190,6 @@ public final class PodSource {
     }
 
     private Optional<PodFacts> getOne(String namespace, String name, PodCache cache) {
-        Optional<Pod> pod = Optional.ofNullable(
-                client.pods().inNamespace(namespace).withName(name).get());
-        pod.ifPresent(cache::offer);
-        return pod.flatMap(PodReader::readIfComplete);
+        return cache.read(namespace, name, () -> Optional.ofNullable(client.pods().inNamespace(namespace).withName(name).get()));
     }
 }

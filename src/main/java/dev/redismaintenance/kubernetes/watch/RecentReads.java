@@ -2,11 +2,14 @@ package dev.redismaintenance.kubernetes.watch;
 
 import dev.redismaintenance.kubernetes.KubernetesException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Keeps what was read from the API server for as long as the {@link Informers} report no change of its kind. */
@@ -18,6 +21,9 @@ public final class RecentReads {
 
     private final Optional<Informers> informers;
     private final Map<Key, CachedRead> reads = new ConcurrentHashMap<>();
+
+    /** The reads that are under way. One that began before a {@link #forget} may lack another thread's write, and is not kept. */
+    private final Map<Key, Object> running = new HashMap<>();
 
     /** @param what distinguishes reads of the same kind */
     private record Key(String what, String namespace) {}
@@ -53,10 +59,26 @@ public final class RecentReads {
             valid.get().used().set(now);
             return (T) valid.get().items();
         }
-        T items = reader.read();
-        reads.values().removeIf(old -> now - old.used().get() > UNUSED.toNanos());
-        reads.put(key, new CachedRead(version.get(), items, now, new AtomicLong(now)));
-        return items;
+        Object attempt = new Object();
+        synchronized (running) {
+            running.put(key, attempt);
+        }
+        Optional<T> items = Optional.empty();
+        try {
+            items = Optional.of(reader.read());
+            return items.get();
+        } finally {
+            keep(key, attempt, items.map(read -> new CachedRead(version.get(), read, now, new AtomicLong(now))));
+        }
+    }
+
+    private void keep(Key key, Object attempt, Optional<CachedRead> result) {
+        synchronized (running) {
+            if (running.remove(key, attempt) && result.isPresent()) {
+                reads.values().removeIf(old -> result.get().read() - old.used().get() > UNUSED.toNanos());
+                reads.put(key, result.get());
+            }
+        }
     }
 
     /** Returns the version of all kinds together, or empty while one is unknown. Kubernetes Nodes are optional. */
@@ -70,10 +92,20 @@ public final class RecentReads {
                 : Optional.empty();
     }
 
-    /** Drops the reads of the namespace and of the Kubernetes Nodes, and returns whether there were any. */
+    /** Returns the same for what concerns these pods, so that a change in one cluster does not count for another. */
+    public Optional<Object> version(String namespace, Set<String> pods) {
+        return version(namespace)
+                .flatMap(known -> informers)
+                .map(all -> List.of(all.versions(namespace, pods), all.version(Informers.Kind.NODES, namespace)));
+    }
+
+    /** Drops the reads of the namespace and of the workers, and returns whether reads are kept at all. */
     public boolean forget(String namespace) {
-        return reads.keySet()
-                .removeIf(key ->
-                        key.namespace().equals(namespace) || key.namespace().isEmpty());
+        Predicate<Key> concerned = key -> key.namespace().equals(namespace) || key.namespace().isEmpty();
+        synchronized (running) {
+            running.keySet().removeIf(concerned);
+            reads.keySet().removeIf(concerned);
+        }
+        return informers.isPresent();
     }
 }

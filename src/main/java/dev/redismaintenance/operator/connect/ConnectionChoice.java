@@ -28,6 +28,8 @@ import java.util.Optional;
  */
 public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, String where, boolean guessed, Optional<String> unread) {
     private static final int DEFAULT_PORT = 6379;
+    /** Each costs a request, and a cluster may have a StatefulSet for each pod. The pod's own comes first. */
+    private static final int MOST_OWNERS = 3;
 
     private record Said(Optional<ConnectionSpec> spec, Optional<String> source, Optional<String> unread) {
         static final Said NOTHING = new Said(Optional.empty(), Optional.empty(), Optional.empty());
@@ -41,6 +43,11 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
         return complete(said, plain);
     }
 
+    /** Returns what applies if nothing says otherwise. */
+    public static ConnectionChoice defaults() {
+        return complete(Said.NOTHING, Listening.UNSAID);
+    }
+
     private static Said annotated(Kubernetes kubernetes, String namespace, List<PodFacts> speakers) throws KubernetesException, InvalidConnection {
         for (PodFacts pod : speakers) {
             if (pod.connection().isPresent()) {
@@ -48,7 +55,7 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
             }
         }
         List<String> owners = speakers.stream().flatMap(p -> p.reach().controller().stream()).filter(Reach.Controller::statefulSet)
-                .map(Reach.Controller::name).distinct().toList();
+                .map(Reach.Controller::name).distinct().limit(MOST_OWNERS).toList();
         for (String owner : owners) {
             try {
                 Optional<String> text = kubernetes.connectionOf(namespace, owner);

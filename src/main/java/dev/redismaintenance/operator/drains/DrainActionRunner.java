@@ -11,9 +11,11 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.machine.DrainAction;
-import dev.redismaintenance.plan.machine.DrainPlanner;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,10 +25,10 @@ import java.util.stream.Stream;
 /**
  * Carries out one {@link DrainAction} in a namespace.
  *
- * @param query   finds the pods from which the action was planned
+
  * @param webhook whether the webhook sees the namespace
  */
-record DrainActionRunner(Kubernetes kubernetes, String namespace, PodQuery query, boolean webhook, DrainMemory known) {
+record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhook, DrainMemory known) {
     void run(DrainAction action) throws KubernetesException {
         if (action instanceof DrainAction.Begin begin) {
             begin(begin);
@@ -51,20 +53,20 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, PodQuery query
         m.setSpec(new NodeMaintenanceSpec());
         m.getSpec().setReason(begin.why());
         ObjectMetaBuilder metadata = new ObjectMetaBuilder().withNamespace(namespace);
-        Optional<String> name = DrainPlanner.podOf(begin.machine());
-        if (name.isEmpty()) {
-            m.getSpec().setNodeName(begin.machine());
-            metadata.withName(freeName(begin.machine()))
+        String name = begin.target().name();
+        if (begin.target() instanceof DrainTarget.Worker) {
+            m.getSpec().setNodeName(name);
+            metadata.withName(freeName(name))
                     .withLabels(Automatic.labels(
                             Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)));
         } else {
             Optional<PodFacts> pod =
-                    pod(name.get()).filter(found -> found.leave().request().isPresent());
+                    pod(name).filter(found -> found.leave().request().isPresent());
             if (pod.isEmpty()) {
                 return;
             }
-            m.getSpec().setPodName(name.get());
-            metadata.withName(freeName(name.get()))
+            m.getSpec().setPodName(name);
+            metadata.withName(freeName(name))
                     .withLabels(Automatic.labels(pod.get().leave().request().map(LeaveRequest::kind)))
                     .addToAnnotations(Automatic.POD_UID, pod.get().uid());
         }
@@ -80,7 +82,7 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, PodQuery query
         }
         delete(m, end.why());
         if (end.fruitless()) {
-            known.fruitlessTurns().merge(RunningDrains.turn(m), 1, Integer::sum);
+            known.fruitlessTurns().merge(RunningDrains.target(m), 1, Integer::sum);
         }
     }
 
@@ -100,7 +102,8 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, PodQuery query
         return kubernetes.maintenances(namespace).stream()
                 .filter(one -> one.getMetadata().getName().equals(name))
                 .findFirst()
-                .orElseThrow();
+                .map(Serialization::clone)
+                .orElseThrow(() -> new KubernetesException("NodeMaintenance " + name + " no longer exists", false, null));
     }
 
     /** A pod that was released without a maintenance is protected again, because it may join a cluster later. */
@@ -115,7 +118,7 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, PodQuery query
     }
 
     private Optional<PodFacts> pod(String name) throws KubernetesException {
-        return kubernetes.pods(namespace, query).stream()
+        return kubernetes.pods(namespace, PodQuery.fresh(List.of(name))).stream()
                 .filter(pod -> pod.name().equals(name))
                 .findFirst();
     }

@@ -18,6 +18,7 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.underway.NamespaceLease;
+import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.machine.DrainAction;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.plan.machine.LeaveRequests;
@@ -37,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes at most one change for the automatic drains of a namespace: it observes, asks {@link DrainPlanner}, and acts under the Lease. It
- * creates and deletes ordinary NodeMaintenances for a worker or a pod, which do the rest.
+ * Checks the automatic drains of a namespace: it observes, asks {@link DrainPlanner}, and acts under the Lease. It creates and deletes
+ * ordinary NodeMaintenances for a worker or a pod, which do the rest. It asks no server.
  */
 public final class DrainLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DrainLoop.class);
@@ -98,33 +99,18 @@ public final class DrainLoop {
         Set<String> leaving = signals.see(machines);
         waiting.clear();
         for (NamespaceMemory namespace : memory.all()) {
-            // a turn is kept until the Node no longer says that it was declined, so the namespace is still checked
-            namespace
-                    .drains()
-                    .lastTurn()
-                    .keySet()
-                    .removeIf(m -> !leaving.contains(m)
-                            && !declined(machines, namespace.name()).contains(m)
-                            && !recentPod(m, namespace.drains()));
-            namespace
-                    .drains()
-                    .emptySince()
-                    .keySet()
-                    .retainAll(namespace.drains().lastTurn().keySet());
-            namespace
-                    .drains()
-                    .fruitlessTurns()
-                    .keySet()
-                    .retainAll(namespace.drains().lastTurn().keySet());
+            DrainMemory known = namespace.drains();
+            // a turn is kept until the worker no longer says that it was declined, so the namespace is still checked
+            known.lastTurn().keySet().removeIf(target -> target instanceof DrainTarget.Worker
+                    ? !leaving.contains(target.name()) && !declined(machines, namespace.name()).contains(target.name())
+                    : !isRecent(known.lastTurn().get(target)));
+            known.fruitlessTurns().keySet().retainAll(known.lastTurn().keySet());
         }
     }
 
     /** The turn of a single pod matters while a request from before it can still count. */
-    private boolean recentPod(String turn, DrainMemory known) {
-        return DrainPlanner.podOf(turn).isPresent()
-                && settings.webhook()
-                        .filter(on -> since(known.lastTurn().get(turn)).compareTo(on.requestFor()) < 0)
-                        .isPresent();
+    private boolean isRecent(Instant turn) {
+        return settings.webhook().filter(on -> since(turn).compareTo(on.requestFor()) < 0).isPresent();
     }
 
     /** Returns how long each drain of this check has waited for a pod that may not be evicted yet. */
@@ -175,16 +161,13 @@ public final class DrainLoop {
         try {
             // another operator pod may have acted since the lists were cached
             kubernetes.refresh(name);
-            Optional<DrainAction> action = next(namespace, asking, machines);
-            if (action.isPresent() && lease.holdsFor(NamespaceLease.DRAINS)) {
-                act(namespace, asking, action.get());
-            }
+            act(namespace, next(namespace, asking, machines));
         } finally {
             lease.leave(NamespaceLease.DRAINS);
         }
     }
 
-    private Optional<DrainAction> next(NamespaceMemory known, Asking asking, List<Machine> machines)
+    private List<DrainAction> next(NamespaceMemory known, Asking asking, List<Machine> machines)
             throws KubernetesException {
         Optional<DrainSettings.Webhook> webhook = settings.webhookIn(known.name());
         return webhook.isPresent()
@@ -192,7 +175,7 @@ public final class DrainLoop {
                 : byCordons(known, asking, machines);
     }
 
-    private Optional<DrainAction> byRequests(
+    private List<DrainAction> byRequests(
             NamespaceMemory known, Asking asking, List<Machine> machines, DrainSettings.Webhook webhook)
             throws KubernetesException {
         String namespace = known.name();
@@ -205,7 +188,8 @@ public final class DrainLoop {
         if (automatic.isEmpty() && removals.isEmpty() && declined.isEmpty() && !asking.requested()) {
             known.drains().explain(Map.of());
             known.drains().heldSince().clear();
-            return Optional.empty();
+            known.drains().keep(Set.of());
+            return List.of();
         }
         List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
         Instant now = clock.instant();
@@ -215,12 +199,7 @@ public final class DrainLoop {
                 asking.updates(),
                 webhook.requestFor(),
                 now);
-        RunningDrains running = new RunningDrains(
-                pods,
-                automatic.isEmpty() ? Set.of() : downAtStart(namespace),
-                asking.scaledAway(),
-                known.drains(),
-                now);
+        RunningDrains running = new RunningDrains(all, pods, automatic.isEmpty() ? Set.of() : downAtStart(namespace), asking.scaledAway(), known, now);
         RequestedDrains drains = new RequestedDrains(requests, all, running, removals);
         known.drains().explain(drains.causes(declined));
         noteWaiting(known, drains.held());
@@ -237,7 +216,7 @@ public final class DrainLoop {
                 new Place(known.name(), worker), since(heldSince.computeIfAbsent(worker, w -> clock.instant()))));
     }
 
-    private Optional<DrainAction> byCordons(NamespaceMemory known, Asking asking, List<Machine> machines)
+    private List<DrainAction> byCordons(NamespaceMemory known, Asking asking, List<Machine> machines)
             throws KubernetesException {
         String namespace = known.name();
         Map<Machine, String> reasons = new HashMap<>();
@@ -250,7 +229,8 @@ public final class DrainLoop {
                 all.stream().filter(RunningDrains::takesTurns).toList();
         Set<String> declined = declined(machines, namespace);
         if (automatic.isEmpty() && reasons.isEmpty() && declined.isEmpty()) {
-            return Optional.empty();
+            known.drains().keep(Set.of());
+            return List.of();
         }
         List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
         List<PodFacts> optedIn = pods.stream().filter(asking::asks).toList();
@@ -259,29 +239,32 @@ public final class DrainLoop {
                 .filter(m -> Intent.hasNodeName(m) && !Automatic.is(m) && Reported.holds(m))
                 .map(m -> m.getSpec().getNodeName())
                 .collect(Collectors.toSet());
-        Map<String, Instant> lastTurn = known.drains().lastTurn();
-        automatic.forEach(m -> lastTurn.put(RunningDrains.turn(m), clock.instant()));
+        Map<DrainTarget, Instant> lastTurn = known.drains().lastTurn();
+        automatic.forEach(m -> lastTurn.put(RunningDrains.target(m), clock.instant()));
+        Set<String> down = automatic.isEmpty() ? Set.of() : downAtStart(namespace);
+        RunningDrains observed = new RunningDrains(all, pods, down, asking.scaledAway(), known, clock.instant());
+        observed.remember();
         List<DrainPlanner.Leaving> leaving = new ArrayList<>();
         reasons.forEach((m, reason) -> {
             if (on(m.name(), optedIn)
                     .anyMatch(p -> p.mark().filter(Mark::drainable).isEmpty())) {
                 waiting.put(new Place(namespace, m.name()), signals.since(m));
             }
+            DrainTarget target = new DrainTarget.Worker(m.name());
             leaving.add(new DrainPlanner.Leaving(
-                    m.name(),
+                    target,
                     reason,
+                    DrainPlanner.Signal.REQUEST,
                     m.removal().isPresent(),
                     signals.since(m),
-                    on(m.name(), optedIn).findAny().isPresent(),
-                    manual.contains(m.name()),
-                    Optional.ofNullable(lastTurn.get(m.name())).map(this::since).orElse(DrainPlanner.NEVER)));
+                    on(m.name(), optedIn).findAny().isPresent() && !manual.contains(m.name()),
+                    Optional.ofNullable(lastTurn.get(target)).map(this::since).orElse(DrainPlanner.NEVER),
+                    observed.clustersOf(target)));
         });
-        Set<String> down = automatic.isEmpty() ? Set.of() : downAtStart(namespace);
-        RunningDrains observed = new RunningDrains(pods, down, asking.scaledAway(), known.drains(), clock.instant());
         List<DrainPlanner.Running> running = automatic.stream()
                 .map(m -> observed.of(
                         m,
-                        Intent.hasNodeName(m) ? DrainPlanner.schedulable(RunningDrains.turn(m)) : "the webhook is off"))
+                        Intent.hasNodeName(m) ? DrainPlanner.schedulable(m.getSpec().getNodeName()) : "the webhook is off"))
                 .toList();
         return DrainPlanner.next(leaving, running, declined, settings.cordonFor());
     }
@@ -309,14 +292,23 @@ public final class DrainLoop {
         return Duration.between(then, clock.instant());
     }
 
-    private void act(NamespaceMemory known, Asking asking, DrainAction action) throws KubernetesException {
-        LOG.info("{}: {}", known.name(), action);
-        new DrainActionRunner(
-                        kubernetes,
-                        known.name(),
-                        asking.query(),
-                        settings.webhookIn(known.name()).isPresent(),
-                        known.drains())
-                .run(action);
+    /** An action that fails keeps no other from being taken, because the next one may be for another cluster. */
+    private void act(NamespaceMemory known, List<DrainAction> actions) throws KubernetesException {
+        DrainActionRunner runner = new DrainActionRunner(kubernetes, known.name(), settings.webhookIn(known.name()).isPresent(), known.drains());
+        List<KubernetesException> failures = new ArrayList<>();
+        for (DrainAction action : actions) {
+            try {
+                if (known.lease().holdsFor(NamespaceLease.DRAINS)) {
+                    LOG.info("{}: {}", known.name(), action);
+                    runner.run(action);
+                }
+            } catch (KubernetesException e) {
+                failures.add(e);
+            }
+        }
+        if (!failures.isEmpty()) {
+            failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
+            throw failures.get(0);
+        }
     }
 }

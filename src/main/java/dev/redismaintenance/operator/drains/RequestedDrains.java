@@ -7,25 +7,28 @@ import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.DrainAction;
 import dev.redismaintenance.plan.machine.DrainPlanner;
-import dev.redismaintenance.plan.machine.IgnoredPods;
 import dev.redismaintenance.plan.machine.LeaveRequests;
 import dev.redismaintenance.plan.machine.LeaveRequests.Asked;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns the requests that the webhook has recorded in one namespace into the input of {@link DrainPlanner}. */
@@ -50,43 +53,34 @@ final class RequestedDrains {
         this.removals = removals;
     }
 
-    Optional<DrainAction> next(Set<String> declined) {
+    List<DrainAction> next(Set<String> declined) {
         remember();
-        Set<String> turns = new TreeSet<>(removals.keySet());
-        asked.forEach(one -> turns.add(one.turn()));
-        automatic.stream().filter(this::continues).forEach(m -> turns.add(RunningDrains.turn(m)));
-        // a declined Node has to stay in the list until its cordon ends
-        declined.stream().filter(requests.leaving()::contains).forEach(turns::add);
-        List<DrainPlanner.Running> blocking = automatic.stream()
-                .filter(this::blocks)
-                .map(m -> running.of(m, lapsed(m)))
-                .toList();
-        return asked.stream()
-                .filter(this::servesNoCluster)
-                .findFirst()
-                .<DrainAction>map(one -> new DrainAction.Release(one.pod().name()))
-                .or(() -> DrainPlanner.next(
-                        turns.stream().map(this::leaving).toList(), blocking, declined, Duration.ZERO))
-                .or(() -> requests.lapsed().map(pod -> new DrainAction.Withdraw(pod.name())));
+        Set<DrainTarget> targets = new LinkedHashSet<>();
+        removals.keySet().forEach(worker -> targets.add(new DrainTarget.Worker(worker)));
+        asked.forEach(one -> targets.add(one.target()));
+        automatic.stream().filter(this::continues).forEach(m -> targets.add(RunningDrains.target(m)));
+        // a declined worker has to stay in the list until its cordon ends
+        declined.stream().filter(requests.leaving()::contains).forEach(worker -> targets.add(new DrainTarget.Worker(worker)));
+        List<DrainPlanner.Running> current = automatic.stream().filter(this::isCurrent).map(m -> running.of(m, lapsed(m))).toList();
+        List<DrainAction> actions = new ArrayList<>();
+        asked.stream().filter(this::servesNoCluster).forEach(one -> actions.add(new DrainAction.Release(one.pod().name())));
+        actions.addAll(DrainPlanner.next(targets.stream().map(this::leaving).toList(), current, declined, Duration.ZERO));
+        requests.lapsed().forEach(pod -> actions.add(new DrainAction.Withdraw(pod.name())));
+        return actions;
     }
 
     private void remember() {
-        Set<String> uids = automatic.stream().map(m -> m.getMetadata().getUid()).collect(Collectors.toSet());
-        known.lastRequest().keySet().retainAll(uids);
-        known.releasedSince().keySet().retainAll(uids);
-        automatic.stream()
-                .filter(this::blocks)
-                .forEach(m -> known.lastTurn().put(RunningDrains.turn(m), requests.now()));
+        running.remember();
+        automatic.stream().filter(this::isCurrent).forEach(m -> known.lastTurn().put(RunningDrains.target(m), requests.now()));
         for (NodeMaintenance m : automatic) {
-            Optional<Instant> latest =
-                    askedOf(RunningDrains.turn(m)).map(Asked::at).max(Comparator.naturalOrder());
+            Optional<Instant> latest = askedOf(RunningDrains.target(m)).map(Asked::at).max(Comparator.naturalOrder());
             latest.ifPresent(at -> known.lastRequest().put(m.getMetadata().getUid(), at));
             known.lastRequest().putIfAbsent(m.getMetadata().getUid(), requests.now());
         }
     }
 
-    private Stream<Asked> askedOf(String turn) {
-        return asked.stream().filter(one -> one.turn().equals(turn));
+    private Stream<Asked> askedOf(DrainTarget target) {
+        return asked.stream().filter(one -> one.target().equals(target));
     }
 
     /** Returns whether a maintenance continues without a request. The request of a pod ends with that pod. */
@@ -105,20 +99,14 @@ final class RequestedDrains {
     }
 
     /**
-     * A maintenance that only waits for the update must not hold the update up. Neither must one whose pod is asked to leave again, as in a
-     * rollback: the new maintenance of that pod takes its snapshot over. A pod that cannot be restored holds up only updates.
+     * Returns false for an ending maintenance whose pod is asked to leave again, as in a rollback. That pod gets a new maintenance, which
+     * takes the snapshot over.
      */
-    private boolean blocks(NodeMaintenance m) {
-        boolean askedAgain = Automatic.ofSinglePod(m)
-                && !Intent.wants(m)
-                && running.where(m) != DrainPlanner.Pods.HERE
-                && askedOf(RunningDrains.turn(m)).findAny().isPresent();
-        boolean stuck = Automatic.ofSinglePod(m)
-                && !Intent.wants(m)
-                && Reported.is(m, ConditionType.Stalled)
-                && held().stream().noneMatch(one -> one.kind() == LeaveRequest.Kind.Update);
-        return running.where(m) == DrainPlanner.Pods.SCALED_AWAY
-                || (!Reported.awaitsUpdate(m) && !askedAgain && !stuck);
+    private boolean isCurrent(NodeMaintenance m) {
+        Stage stage = StageReader.of(m);
+        boolean replaced = running.where(m) != DrainPlanner.Pods.HERE && askedOf(RunningDrains.target(m)).findAny().isPresent();
+        boolean givesWay = Automatic.ofSinglePod(m) && stage.returns() && (replaced || stage.settled());
+        return running.where(m) == DrainPlanner.Pods.SCALED_AWAY || !givesWay;
     }
 
     private String lapsed(NodeMaintenance m) {
@@ -130,34 +118,35 @@ final class RequestedDrains {
                 : "no eviction was repeated for " + requests.requestFor().toSeconds() + " seconds";
     }
 
-    private DrainPlanner.Leaving leaving(String turn) {
-        Optional<Instant> lastTurn = Optional.ofNullable(known.lastTurn().get(turn));
-        // a request has to be repeated to get another turn, or a cancelled drain would fail shards over until it
-        // expires
-        Optional<Asked> waiting = askedOf(turn)
+    private DrainPlanner.Leaving leaving(DrainTarget target) {
+        Optional<Instant> lastTurn = Optional.ofNullable(known.lastTurn().get(target));
+        // a request has to be repeated to get another turn, or a cancelled drain would fail shards over until it expires
+        Optional<Asked> waiting = askedOf(target)
                 .filter(one -> !one.pod().leave().drainable())
-                .filter(one -> one.kind() == LeaveRequest.Kind.Update
-                        || lastTurn.filter(one.at()::isBefore).isEmpty())
+                .filter(one -> one.kind() == LeaveRequest.Kind.Update || lastTurn.filter(one.at()::isBefore).isEmpty())
                 .findFirst();
-        boolean removed = removals.containsKey(turn);
-        boolean occupied =
-                requests.pods().stream().anyMatch(pod -> pod.kubernetesNode().equals(Optional.of(turn)));
+        Optional<String> worker = Optional.of(target.name()).filter(name -> target instanceof DrainTarget.Worker);
+        Optional<String> removal = worker.map(removals::get);
+        boolean occupied = removal.isPresent() && requests.pods().stream().anyMatch(pod -> pod.kubernetesNode().equals(worker));
+        boolean manual = all.stream().anyMatch(m -> Intent.hasNodeName(m) && !Automatic.is(m) && Reported.holds(m) && RunningDrains.target(m).equals(target));
         return new DrainPlanner.Leaving(
-                turn,
-                removed ? removals.get(turn) : waiting.map(RequestedDrains::why).orElse(""),
-                removed || DrainPlanner.podOf(turn).isPresent(),
+                target,
+                removal.or(() -> waiting.map(RequestedDrains::why)).orElse(""),
+                askedOf(target).findFirst().map(RequestedDrains::signal).orElse(DrainPlanner.Signal.ANNOUNCEMENT),
+                removal.isPresent() || worker.isEmpty(),
                 Duration.ZERO,
-                waiting.isPresent() || (removed && occupied),
-                all.stream()
-                        .anyMatch(m -> !Automatic.is(m)
-                                && Reported.holds(m)
-                                && turn.equals(m.getSpec().getNodeName())),
-                lastTurn.map(then -> Duration.between(then, requests.now())).orElse(DrainPlanner.NEVER));
+                (waiting.isPresent() || occupied) && !manual,
+                lastTurn.map(then -> Duration.between(then, requests.now())).orElse(DrainPlanner.NEVER),
+                running.clustersOf(target));
+    }
+
+    private static DrainPlanner.Signal signal(Asked one) {
+        return one.kind() == LeaveRequest.Kind.Eviction ? DrainPlanner.Signal.EVICTION : DrainPlanner.Signal.REQUEST;
     }
 
     private static String why(Asked one) {
         return switch (one.kind()) {
-            case Drain -> "Kubernetes Node " + one.turn() + " is being drained";
+            case Drain -> one.target().text() + " is being drained";
             case Eviction -> "pod " + one.pod().name() + " is to be evicted";
             case Update ->
                 "the StatefulSet " + one.pod().reach().statefulSet().orElse("") + " updates pod "
@@ -174,12 +163,9 @@ final class RequestedDrains {
         }
         NodeMaintenance m = own.get();
         if (Intent.hasNodeName(m)) {
-            // a pod that the status does not mention may have opted in since the last check
-            return Reported.settled(m)
-                    && pod.mark().isEmpty()
-                    && ConditionList.find(m, ConditionType.Ready)
-                            .filter(ready -> IgnoredPods.in(ready.getMessage()).contains(pod.name()))
-                            .isPresent();
+            // a pod that the last observation does not mention may have opted in since
+            return pod.mark().isEmpty()
+                    && running.namespace().find(m.getMetadata().getName()).filter(memory -> memory.ignoredPods().get().contains(pod.name())).isPresent();
         }
         return pod.mark().isEmpty() && Reported.stalledBy(m, Reason.NotAClusterMember);
     }
@@ -187,7 +173,7 @@ final class RequestedDrains {
     private Optional<NodeMaintenance> maintenanceOf(Asked one) {
         return all.stream()
                 .filter(m -> (Intent.hasNodeName(m) || Automatic.ofSinglePod(m))
-                        && RunningDrains.turn(m).equals(one.turn()))
+                        && RunningDrains.target(m).equals(one.target()))
                 .filter(Reported::holds)
                 .findFirst();
     }
@@ -196,17 +182,21 @@ final class RequestedDrains {
     Map<String, String> causes(Set<String> declined) {
         Map<String, String> causes = new HashMap<>();
         for (Asked one : held()) {
-            Optional<String> cause = maintenanceOf(one)
-                    .map(m -> text(m))
-                    .or(() ->
-                            automatic.stream().filter(this::blocks).findFirst().map(m -> "it waits for " + text(m)));
-            if (declined.contains(one.turn()) && maintenanceOf(one).isEmpty()) {
-                cause = Optional.of("someone has deleted the automatic maintenance of Kubernetes Node " + one.turn()
-                        + ". Uncordon the Node, or create a NodeMaintenance for it");
+            Optional<String> cause = maintenanceOf(one).map(m -> text(mostTelling(m, one.pod())));
+            if (one.target() instanceof DrainTarget.Worker worker && declined.contains(worker.name()) && cause.isEmpty()) {
+                cause = Optional.of("someone has deleted the automatic maintenance of " + worker.text() + ". Uncordon the Node, or create a NodeMaintenance for it");
             }
             cause.ifPresent(text -> causes.put(one.pod().name(), text));
         }
         return causes;
+    }
+
+    /** The status of a worker quotes one of its pods, which may be of another cluster. */
+    private NodeMaintenance mostTelling(NodeMaintenance m, PodFacts pod) {
+        return Children.of(m, all).stream()
+                .filter(own -> own.getSpec().getPodName().equals(pod.name()) && Reported.answered(own) && !StageReader.of(own).servesNothing())
+                .findFirst()
+                .orElse(m);
     }
 
     List<Asked> held() {

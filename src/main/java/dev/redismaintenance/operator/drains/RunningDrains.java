@@ -1,25 +1,33 @@
 package dev.redismaintenance.operator.drains;
 
-import dev.redismaintenance.api.Condition;
-import dev.redismaintenance.api.ConditionStatus;
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.DrainMemory;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.ClusterId;
+import dev.redismaintenance.plan.DrainTarget;
+import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Observes how far each automatic maintenance of a namespace is.
@@ -27,96 +35,159 @@ import java.util.function.Predicate;
  * @param down the snapshots of pods that were down when their maintenance began. Such a pod may never be ready on another worker
  */
 record RunningDrains(
-        List<PodFacts> pods, Set<String> down, Predicate<String> scaledAway, DrainMemory known, Instant now) {
+        List<NodeMaintenance> all, List<PodFacts> pods, Set<String> down, Predicate<String> scaledAway, NamespaceMemory namespace, Instant now) {
+
     /** Returns whether the maintenance is one that {@link DrainLoop} begins and ends. Those of a worker's pods follow their owner. */
     static boolean takesTurns(NodeMaintenance m) {
         return Automatic.ofSinglePod(m) || (Automatic.is(m) && Intent.hasNodeName(m));
     }
 
-    /** Returns the name under which {@link DrainPlanner} knows the worker or the pod. */
-    static String turn(NodeMaintenance m) {
-        return Intent.hasNodeName(m)
-                ? m.getSpec().getNodeName()
-                : DrainPlanner.ofPod(m.getSpec().getPodName());
+    static DrainTarget target(NodeMaintenance m) {
+        return Intent.hasNodeName(m) ? new DrainTarget.Worker(m.getSpec().getNodeName()) : new DrainTarget.Pod(m.getSpec().getPodName());
+    }
+
+    DrainMemory known() {
+        return namespace.drains();
+    }
+
+    /** Notes since when pods are away, and tells the maintenances of the namespace which pods they need not wait for any more. */
+    void remember() {
+        List<NodeMaintenance> automatic = all.stream().filter(Automatic::is).toList();
+        Set<String> uids = automatic.stream().map(RunningDrains::uid).collect(Collectors.toSet());
+        known().keep(uids);
+        known().setWithoutTurn(automatic.stream()
+                .filter(m -> !Intent.hasNodeName(m) && !where(m).areAwaited(away(m)))
+                .filter(m -> Intent.wants(m) && Intent.wants(Children.owner(m, all).orElse(m)))
+                .map(RunningDrains::uid)
+                .collect(Collectors.toSet()));
     }
 
     DrainPlanner.Running of(NodeMaintenance m, String lapsed) {
-        String turn = turn(m);
         DrainPlanner.Pods where = where(m);
-        Duration away = Duration.ZERO;
-        if (where == DrainPlanner.Pods.HERE) {
-            known.emptySince().remove(turn);
-        } else {
-            away = since(known.emptySince().computeIfAbsent(turn, name -> now));
-            known.fruitlessTurns().remove(turn);
+        if (where != DrainPlanner.Pods.HERE) {
+            known().fruitlessTurns().remove(target(m));
         }
-        boolean ending = m.getMetadata().getDeletionTimestamp() != null;
-        int fruitless = known.fruitlessTurns().getOrDefault(turn, 0);
         return new DrainPlanner.Running(
-                m.getMetadata().getName(), turn, quiet(m), where, away, ending, fruitless, lapsed);
+                m.getMetadata().getName(),
+                target(m),
+                quiet(m),
+                since(known().lastRequest().getOrDefault(uid(m), now)),
+                where,
+                away(m),
+                m.getMetadata().getDeletionTimestamp() != null,
+                known().fruitlessTurns().getOrDefault(target(m), 0),
+                lapsed,
+                turns(m));
+    }
+
+    /** Returns the known clusters of the pods of a worker, or of one pod. */
+    Set<ClusterId> clustersOf(DrainTarget target) {
+        return podsOf(target).flatMap(pod -> namespace.clusters().ofPod(pod.name()).stream()).map(ClusterMemory::id).collect(Collectors.toSet());
+    }
+
+    private Stream<PodFacts> podsOf(DrainTarget target) {
+        return pods.stream()
+                .filter(pod -> target instanceof DrainTarget.Pod
+                        ? pod.name().equals(target.name())
+                        : pod.kubernetesNode().equals(Optional.of(target.name())));
+    }
+
+    private List<DrainPlanner.PodTurn> turns(NodeMaintenance m) {
+        List<DrainPlanner.PodTurn> turns = new ArrayList<>();
+        for (NodeMaintenance own : ofPods(m)) {
+            DrainPlanner.Pods where = where(own);
+            boolean waits = where == DrainPlanner.Pods.HERE && cannotGoOn(own);
+            boolean begun = Intent.wants(own) && Reported.notedBegun(own);
+            namespace.clusterOf(own).ifPresent(c -> turns.add(new DrainPlanner.PodTurn(own.getMetadata().getName(), c.id(), waits, begun, where)));
+        }
+        nodes(m).stream()
+                .filter(node -> Intent.hasNodeName(m) && node.getMaintenance() == null)
+                .flatMap(node -> namespace.clusters().ofPod(node.getPodName()).stream())
+                .forEach(c -> turns.add(new DrainPlanner.PodTurn(m.getMetadata().getName(), c.id(), cannotGoOn(m), false, DrainPlanner.Pods.HERE)));
+        return turns;
+    }
+
+    private static boolean cannotGoOn(NodeMaintenance m) {
+        Stage stage = StageReader.of(m);
+        return stage == Stage.QUEUED || stage == Stage.STALLED;
+    }
+
+    private List<NodeMaintenance> ofPods(NodeMaintenance m) {
+        return Intent.hasNodeName(m) ? Children.of(m, all) : List.of(m);
+    }
+
+    private static List<NodeStatus> nodes(NodeMaintenance m) {
+        return Optional.ofNullable(m.getStatus()).map(NodeMaintenanceStatus::getNodes).orElse(List.of());
     }
 
     DrainPlanner.Pods where(NodeMaintenance m) {
-        DrainPlanner.Pods where = Intent.hasNodeName(m) ? whereAll(m) : whereOne(m);
+        DrainPlanner.Pods where = Automatic.ofSinglePod(m) ? whereOne(m) : whereAll(m);
         return where == DrainPlanner.Pods.UNPLACED && awaitsScaledAway(m) ? DrainPlanner.Pods.SCALED_AWAY : where;
     }
 
     private boolean awaitsScaledAway(NodeMaintenance m) {
-        List<String> names = Intent.hasNodeName(m)
-                ? m.getStatus().getNodes().stream().map(NodeStatus::getPodName).toList()
-                : List.of(m.getSpec().getPodName());
+        List<String> names = Intent.hasNodeName(m) ? nodes(m).stream().map(NodeStatus::getPodName).toList() : List.of(m.getSpec().getPodName());
         boolean endsAnyway = m.getSpec().isSkipShardsRestore() && !Intent.wants(m);
-        return !endsAnyway
-                && names.stream().allMatch(scaledAway)
-                && pods.stream().noneMatch(pod -> names.contains(pod.name()));
+        return !endsAnyway && names.stream().allMatch(scaledAway) && pods.stream().noneMatch(pod -> names.contains(pod.name()));
     }
 
     /** A successor that does not become ready holds up nobody for long: the safety checks of the next maintenance count it as down. */
     private DrainPlanner.Pods whereOne(NodeMaintenance m) {
-        Optional<PodFacts> pod =
-                Children.podOf(m.getMetadata().getName(), m.getSpec().getPodName(), pods);
+        Optional<PodFacts> pod = podOf(m);
         if (pod.isPresent() && pod.map(PodFacts::uid).equals(Automatic.podUid(m))) {
             return DrainPlanner.Pods.HERE;
         }
         return pod.filter(this::arrived).isPresent() ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.UNPLACED;
     }
 
+    private Optional<PodFacts> podOf(NodeMaintenance m) {
+        return Children.podOf(m.getMetadata().getName(), m.getSpec().getPodName(), pods);
+    }
+
+    /** @param m the maintenance of a worker, or of one of its pods */
     private DrainPlanner.Pods whereAll(NodeMaintenance m) {
-        List<NodeStatus> nodes =
-                m.getStatus() == null ? List.of() : m.getStatus().getNodes();
-        List<PodFacts> found = nodes.stream()
-                .flatMap(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods).stream())
-                .toList();
-        Optional<String> machine = Optional.of(m.getSpec().getNodeName());
-        if (nodes.isEmpty() || found.stream().anyMatch(p -> p.kubernetesNode().equals(machine))) {
+        List<Optional<PodFacts>> found = Intent.hasNodeName(m)
+                ? nodes(m).stream().map(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods)).toList()
+                : List.of(podOf(m));
+        Optional<String> machine = Optional.ofNullable(Children.owner(m, all).orElse(m).getSpec().getNodeName());
+        List<Optional<String>> workers = found.stream().map(pod -> pod.flatMap(PodFacts::kubernetesNode)).toList();
+        if (found.isEmpty() || machine.isEmpty() || workers.contains(machine)) {
             return DrainPlanner.Pods.HERE;
         }
-        if (found.size() < nodes.size()
-                || found.stream().anyMatch(p -> p.kubernetesNode().isEmpty())) {
+        if (workers.contains(Optional.<String>empty())) {
             return DrainPlanner.Pods.UNPLACED;
         }
-        return found.stream().allMatch(this::arrived) ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
+        return found.stream().flatMap(Optional::stream).allMatch(this::arrived) ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
     }
 
     private boolean arrived(PodFacts pod) {
-        return pod.ready()
-                || pod.mark().map(Mark::snapshot).filter(down::contains).isPresent();
+        return pod.ready() || pod.mark().map(Mark::snapshot).filter(down::contains).isPresent();
     }
 
-    /** Returns for how long the maintenance has released its pods, or has been Stalled. */
+    private Duration away(NodeMaintenance m) {
+        return lasts(known().awaySince(), m, where(m) != DrainPlanner.Pods.HERE);
+    }
+
+    /** A pod that has to move first is at work until its eviction, unless that has stalled. */
     private Duration quiet(NodeMaintenance m) {
-        if (Automatic.ofSinglePod(m) && Reported.hasLeft(m)) {
-            return since(known.releasedSince().computeIfAbsent(m.getMetadata().getUid(), uid -> now));
+        boolean rests = ofPods(m).stream().allMatch(own -> where(own) != DrainPlanner.Pods.HERE || cannotGoOn(own) || StageReader.of(own).settled());
+        boolean moves = Intent.hasNodeName(m) && ofPods(m).stream().anyMatch(own -> Children.scope(own) == Scope.MOVE);
+        return lasts(known().quietSince(), m, rests && (!moves || StageReader.of(m).stalled()) && ofPods(m).stream().anyMatch(Reported::notedBegun));
+    }
+
+    /** Returns for how long a fact has held for this maintenance, and zero if it does not hold. */
+    private Duration lasts(Map<String, Instant> since, NodeMaintenance m, boolean holds) {
+        if (!holds) {
+            since.remove(uid(m));
         }
-        return ConditionList.find(m, ConditionType.Ready)
-                .filter(c -> c.getStatus() == ConditionStatus.True)
-                .or(() -> ConditionList.find(m, ConditionType.Stalled))
-                .map(Condition::getLastTransitionTime)
-                .map(time -> since(Instant.parse(time)))
-                .orElse(Duration.ZERO);
+        return holds ? since(since.computeIfAbsent(uid(m), uid -> now)) : Duration.ZERO;
     }
 
     private Duration since(Instant then) {
         return Duration.between(then, now);
+    }
+
+    private static String uid(NodeMaintenance m) {
+        return m.getMetadata().getUid();
     }
 }

@@ -11,23 +11,25 @@ import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.Servers;
-import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Checks every second that {@code Ready} is still true, because people shut machines down on its word. A full observation asks every server
  * a dozen questions. It would find the same again as long as the few relevant servers see the same cluster and nothing has changed in
- * Kubernetes, so this class compares only that.
+ * Kubernetes about this cluster, so this class compares only that.
  */
 public final class ReadyMonitor {
     /** A full observation at this interval finds what the readings do not show, such as a changed Secret or account. */
@@ -45,31 +47,37 @@ public final class ReadyMonitor {
         this.probes = new TopologyProbes(servers, executor);
     }
 
-    /** Returns the resources whose {@code Ready} may be outdated. Each server is asked once for all of them. */
-    public List<ResourceID> changed(List<NamespaceMemory> namespaces) {
-        Map<ResourceID, Baseline> baselines = new HashMap<>();
+    /**
+     * Names the resources whose {@code Ready} may be outdated. It does not wait for the servers, so a silent one delays no other cluster.
+     *
+     * @param outdated receives the namespace and the name, on any thread
+     */
+    public void check(List<NamespaceMemory> namespaces, BiConsumer<String, String> outdated) {
         for (NamespaceMemory namespace : namespaces) {
-            namespace
-                    .resources()
-                    .forEach((name, memory) -> memory.idle()
-                            .baseline()
-                            .ifPresent(b -> baselines.put(new ResourceID(name, namespace.name()), b)));
+            namespace.resources().forEach((name, memory) -> memory.idle().baseline().ifPresent(baseline -> read(namespace.name(), baseline)
+                    .thenAccept(present -> {
+                        if (!stands(baseline, present)) {
+                            outdated.accept(namespace.name(), name);
+                        }
+                    })));
         }
-        Map<Endpoint, String> answers = probes.of(
-                baselines.values().stream().flatMap(b -> b.servers().stream()).collect(Collectors.toSet()));
-        Map<String, Reading> readings = new HashMap<>();
-        namespaces.forEach(n -> readings.put(n.name(), new Reading(kubernetes.version(n.name()), answers)));
-        return baselines.keySet().stream()
-                .filter(id -> !stands(
-                        baselines.get(id), readings.get(id.getNamespace().orElseThrow())))
-                .toList();
     }
 
     /** Takes the reading that precedes a reconciliation. Whatever changes after it causes another one. */
     public Reading read(String namespace, IdleState idle) {
-        Optional<Object> version = kubernetes.version(namespace);
-        return new Reading(
-                version, probes.of(idle.baseline().map(Baseline::servers).orElse(Set.of())));
+        return idle.baseline()
+                .map(baseline -> read(namespace, baseline).join())
+                .orElseGet(() -> new Reading(kubernetes.version(namespace), Set.of(), Map.of(), Optional.empty()));
+    }
+
+    private CompletableFuture<Reading> read(String namespace, Baseline baseline) {
+        Set<String> pods = baseline.pods();
+        Optional<Object> version = pods.isEmpty() ? kubernetes.version(namespace) : kubernetes.version(namespace, pods);
+        return probes.of(baseline.servers()).thenApply(answers -> new Reading(
+                version,
+                pods,
+                answers.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue().text())),
+                answers.values().stream().map(TopologyProbes.Answer::at).max(Comparator.naturalOrder())));
     }
 
     /** Returns the time until the next full observation, or empty if one is needed now. */
@@ -82,6 +90,7 @@ public final class ReadyMonitor {
     private static boolean stands(Baseline baseline, Reading present) {
         Map<Endpoint, String> before = baseline.reading().answers();
         return present.version().equals(baseline.reading().version())
+                && baseline.reading().pods().equals(baseline.pods())
                 && before.keySet().equals(baseline.servers())
                 && present.answers().entrySet().containsAll(before.entrySet());
     }
@@ -100,17 +109,20 @@ public final class ReadyMonitor {
                 .map(due -> Duration.between(now, due))
                 .filter(left -> left.compareTo(usual) < 0)
                 .orElse(usual);
-        return monitor(idle, before, servers, interval, now);
+        // a member that is away may return in a pod of any name
+        Set<String> pods = allAnswer ? seen.situation().view().all().stream().map(Member::name).collect(Collectors.toCollection(HashSet::new)) : Set.of();
+        seen.situation().recorded().filter(recorded -> allAnswer).ifPresent(recorded -> pods.add(recorded.placement().podName()));
+        return monitor(idle, before, servers, pods, interval, now);
     }
 
     /** Monitors a Kubernetes Node in the same way. The NodeMaintenances of its pods monitor the servers. */
     public static Optional<Duration> monitorMachine(IdleState idle, Reading before, Instant now) {
-        return monitor(idle, before, Set.of(), FREQUENT_FULL_CHECK, now);
+        return monitor(idle, before, Set.of(), Set.of(), FREQUENT_FULL_CHECK, now);
     }
 
     private static Optional<Duration> monitor(
-            IdleState idle, Reading before, Set<Endpoint> servers, Duration interval, Instant now) {
-        idle.setBaseline(before.version().map(known -> new Baseline(before, servers, now.plus(interval))));
+            IdleState idle, Reading before, Set<Endpoint> servers, Set<String> pods, Duration interval, Instant now) {
+        idle.setBaseline(before.version().map(known -> new Baseline(before, servers, pods, now.plus(interval))));
         return idle.baseline().map(baseline -> interval);
     }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Asks servers how they see the cluster. Each is asked at most twice a second, however many maintenances need its answer. */
 final class TopologyProbes {
@@ -23,28 +24,31 @@ final class TopologyProbes {
     private final Map<Endpoint, Probe> probes = new ConcurrentHashMap<>();
 
     /** @param asked a value of {@link System#nanoTime} */
-    private record Probe(long asked, CompletableFuture<String> answer) {}
+    private record Probe(long asked, CompletableFuture<Answer> answer) {}
+
+    /**
+     * @param text the server's answer, or the kind of its error
+     * @param at the value of {@link System#nanoTime} when it came
+     */
+    record Answer(String text, long at) {}
 
     TopologyProbes(Servers servers, Executor executor) {
         this.servers = servers;
         this.executor = executor;
     }
 
-    /** Returns each server's answer, or the kind of its error. */
-    Map<Endpoint, String> of(Collection<Endpoint> endpoints) {
+    CompletableFuture<Map<Endpoint, Answer>> of(Collection<Endpoint> endpoints) {
         long now = System.nanoTime();
         probes.values().removeIf(p -> p.answer().isDone() && now - p.asked() >= KEPT.toNanos());
-        Map<Endpoint, CompletableFuture<String>> asked = new HashMap<>();
+        Answer silent = new Answer(SILENT, now + TIMEOUT.toNanos());
+        Map<Endpoint, CompletableFuture<Answer>> asked = new HashMap<>();
         for (Endpoint endpoint : endpoints) {
             Probe probe = probes.computeIfAbsent(
-                    endpoint, e -> new Probe(now, CompletableFuture.supplyAsync(() -> ask(e), executor)));
-            asked.put(
-                    endpoint,
-                    probe.answer().copy().completeOnTimeout(SILENT, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+                    endpoint, e -> new Probe(now, CompletableFuture.supplyAsync(() -> new Answer(ask(e), System.nanoTime()), executor)));
+            asked.put(endpoint, probe.answer().copy().completeOnTimeout(silent, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         }
-        Map<Endpoint, String> answers = new HashMap<>();
-        asked.forEach((endpoint, answer) -> answers.put(endpoint, answer.join()));
-        return answers;
+        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+                .thenApply(all -> asked.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue().join())));
     }
 
     private String ask(Endpoint endpoint) {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /**
  * Keeps the status of a resource with {@code reportCluster} current. It changes nothing else, so it needs neither the Lease nor the lock
- * of the namespace. A server that does not answer therefore delays no maintenance.
+ * of the cluster. A server that does not answer therefore delays no maintenance.
  */
 record ClusterReportLoop(Kubernetes kubernetes, ClusterOverview overview, Clock clock) {
     /** The plugin waits for a report that lags behind the pods, and docs/rladmin.md names this time. */

@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.resource.Automatic;
@@ -30,16 +31,28 @@ final class DrainableLabeler {
     /** Runs before the status is written, so that a program that waits for Ready can evict the pod at once. */
     static void update(Kubernetes kubernetes, Reconciliation r, Situation seen, Decision decision)
             throws KubernetesException {
-        Optional<Boolean> change = seen.mark()
-                .filter(mark -> !mark.open() && !Intent.dryRun(r.resource()))
-                .flatMap(mark -> mayGo(r, seen, decision).filter(may -> may != mark.drainable()))
-                .filter(may -> !may || !redirectsClients(r, seen));
+        Optional<Boolean> change = change(r, seen, decision);
         // another holder of the Lease may be giving the node its shard back, and sets the label itself
         if (change.isPresent() && r.lease().take(r.name()).isEmpty()) {
             // the pod may have been recreated under another name
-            kubernetes.sayDrainable(
-                    r.namespace().name(), seen.pod().orElseThrow().name(), change.get());
+            kubernetes.sayDrainable(r.namespace().name(), seen.pod().orElseThrow().name(), change.get());
         }
+    }
+
+    /** Returns the new state of the label, or empty if it stays. */
+    static Optional<Boolean> change(Reconciliation r, Situation seen, Decision decision) {
+        return seen.mark()
+                .filter(mark -> !mark.open() && !Intent.dryRun(r.resource()))
+                .flatMap(mark -> mayGo(r, seen, decision).filter(may -> may != mark.drainable()))
+                .filter(may -> !may || !(redirectsClients(r, seen) || awaitsFailoverOfSibling(seen)));
+    }
+
+    /** The pods of a worker are released together. A pod that stops or starts makes the servers disagree, which delays a failover. */
+    private static boolean awaitsFailoverOfSibling(Situation seen) {
+        return seen.peers().stream()
+                .filter(peer -> peer.is(Peer.Is.SIBLING) && peer.is(Peer.Is.ENTERING))
+                .flatMap(peer -> peer.node().flatMap(seen.view()::member).stream())
+                .anyMatch(Member::voter);
     }
 
     private static boolean redirectsClients(Reconciliation r, Situation seen) {

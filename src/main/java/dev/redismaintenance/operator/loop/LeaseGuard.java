@@ -4,11 +4,14 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.report.StatusWriter;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +22,9 @@ import org.slf4j.LoggerFactory;
 record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseGuard.class);
     private static final Duration LAST_RECONCILIATION = Duration.ofSeconds(5);
+
+    /** The other process may give the Lease up at any moment, and may itself be standing by for this resource. */
+    private static final Duration STAND_BY = Duration.ofSeconds(1);
 
     /**
      * @param decision the original one, or a wait if another program holds the Lease
@@ -53,14 +59,29 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         return overtaken ? Optional.of(ReconcileResult.after(pace.afterStep())) : Optional.empty();
     }
 
+    /** Returns a result if the resource was left to another process a moment ago, and that is still at work. It observes nothing. */
+    Optional<ReconcileResult> standByAgain(NamespaceMemory namespace, String name, Instant now) throws KubernetesException {
+        Optional<ResourceMemory> resource = namespace.find(name);
+        boolean recent = resource.flatMap(own -> own.standingBy().get()).filter(at -> now.isBefore(at.plus(pace.refused()))).isPresent();
+        Optional<NamespaceLease.Holder> other = recent ? namespace.lease().recentOtherOperator() : Optional.empty();
+        if (other.isEmpty()) {
+            resource.ifPresent(own -> own.standingBy().set(Optional.empty()));
+        }
+        return other.map(holder -> standBy(namespace, holder));
+    }
+
     /** Leaves the resource to another process. If this one takes over later, it starts as a new process would. */
     private ReconcileResult standBy(Reconciliation r, NamespaceLease.Holder holder) {
         LOG.debug("{} is at work in this namespace", holder.name());
         r.memory().resetDeadlines();
-        r.namespace().foreignFailovers().forget();
+        r.memory().standingBy().set(Optional.of(r.now()));
         listener.gone(r.namespace().name(), r.name());
-        boolean late = holder.left().compareTo(pace.refused()) > 0;
-        return ReconcileResult.after(late ? pace.refused() : holder.left().plus(pace.waiting()));
+        return standBy(r.namespace(), holder);
+    }
+
+    private ReconcileResult standBy(NamespaceMemory namespace, NamespaceLease.Holder holder) {
+        namespace.clusters().all().forEach(cluster -> cluster.foreignFailovers().forget());
+        return ReconcileResult.after(Collections.min(List.of(STAND_BY, pace.refused(), holder.left().plus(pace.waiting()))));
     }
 
     /** Stops all work on slots, and releases each Lease whose work has ended in time. The other Leases expire. */
@@ -83,11 +104,11 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
 
     private static void release(NamespaceMemory namespace) {
         try {
-            if (namespace.lock().tryLock(LAST_RECONCILIATION.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (namespace.reconciliations().writeLock().tryLock(LAST_RECONCILIATION.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
                     namespace.lease().release();
                 } finally {
-                    namespace.lock().unlock();
+                    namespace.reconciliations().writeLock().unlock();
                 }
             }
         } catch (KubernetesException e) {

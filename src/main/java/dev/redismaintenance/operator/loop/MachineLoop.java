@@ -9,23 +9,27 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.idle.ReadyMonitor;
 import dev.redismaintenance.operator.memory.PhaseTracker;
-import dev.redismaintenance.operator.observe.Ahead;
 import dev.redismaintenance.operator.observe.MachineObservation;
 import dev.redismaintenance.operator.observe.MachineObserver;
 import dev.redismaintenance.operator.observe.Observation;
+import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.report.MachineReport;
 import dev.redismaintenance.operator.report.StatusWriter;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PodFindings;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.MachinePlanner;
-import dev.redismaintenance.plan.machine.MachineRehearsal;
 import dev.redismaintenance.plan.machine.MachineSituation;
 import dev.redismaintenance.plan.machine.Part;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Reconciles a maintenance with {@code nodeName}, in the order that {@link MaintenanceLoop} describes. It acts only on the cordon, on pods,
@@ -40,8 +44,10 @@ record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepR
             r.lease().renew();
             seen = observer.look(r.resource(), r.all(), cordon(r.resource()), r.now());
             r.memory().pods().retainAll(seen.situation().parts().stream().map(Part::pod).toList());
-            Decision decided = decide(r.resource(), seen.situation());
-            return carryOut(r, seen, new WriteCheck(kubernetes).ofMachine(r, seen, decided));
+            r.memory().ignoredPods().set(Set.copyOf(seen.situation().ignored()));
+            List<Decision> decided = decide(r.resource(), seen.situation());
+            Decision checked = new WriteCheck(kubernetes).ofMachine(r, seen, decided.get(0));
+            return carryOut(r, seen, checked.equals(decided.get(0)) ? decided : List.of(checked));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return report(r, seen, ErrorReporter.forbidden(e).refusal());
@@ -63,34 +69,39 @@ record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepR
         }
     }
 
-    private Decision decide(NodeMaintenance resource, MachineSituation situation) {
-        return Supported.option(resource, settings.overrideGates()).map(Trouble::refusal).orElseGet(() -> Intent.wants(resource)
+    private List<Decision> decide(NodeMaintenance resource, MachineSituation situation) {
+        return Supported.option(resource, settings.overrideGates()).map(trouble -> List.of(trouble.refusal())).orElseGet(() -> Intent.wants(resource)
                 ? MachinePlanner.enter(situation, Intent.dryRun(resource))
                 : MachinePlanner.leave(situation, !resource.getSpec().isSkipShardsRestore(), Intent.dryRun(resource)));
     }
 
-    private ReconcileResult carryOut(Reconciliation r, MachineObservation seen, Decision decision) throws KubernetesException {
+    /** Takes all steps among the decisions, and reports the first that was taken, or else the first decision. */
+    private ReconcileResult carryOut(Reconciliation r, MachineObservation seen, List<Decision> decisions) throws KubernetesException {
+        List<Decision.Act> acts = decisions.stream().filter(Decision.Act.class::isInstance).map(Decision.Act.class::cast).toList();
+        Decision decision = decisions.stream().filter(Decision::changes).findFirst().orElse(decisions.get(0));
         // a periodic recount leaves the status as it is
         boolean recount = decision.reason() == Reason.CountingSlots && Reported.restsOnCount(r.resource());
         if (recount && decision instanceof Decision.Wait) {
             return ReconcileResult.after(pace.waiting());
         }
-        if (!(decision instanceof Decision.Act)) {
+        if (acts.isEmpty()) {
             r.lease().leave(r.name());
         }
         LeaseGuard.Admission admission = leases.admit(r, decision);
         if (admission.deferred().isPresent()) {
             return admission.deferred().get();
         }
-        if (!(admission.decision() instanceof Decision.Act act)) {
+        if (!(admission.decision() instanceof Decision.Act)) {
             return report(r, seen, admission.decision());
         }
-        Optional<Decision> outcome = runner.run(r, act, seen);
-        if (outcome.isEmpty()) {
+        List<Decision> outcomes = runner.run(r, acts, seen);
+        if (outcomes.isEmpty()) {
             MachineObservation without = seen.with(seen.situation().withoutCordon());
             return carryOut(r, without, decide(r.resource(), without.situation()));
         }
-        return recount ? ReconcileResult.after(pace.afterStep()) : report(r, seen, outcome.get());
+        ReconcileResult result = recount ? ReconcileResult.after(pace.afterStep()) : report(r, seen, outcomes.get(0));
+        outcomes.stream().skip(1).filter(Decision::changes).forEach(step -> listener.decided(r.resource(), step));
+        return result;
     }
 
     private ReconcileResult report(Reconciliation r, MachineObservation seen, Decision decided) throws KubernetesException {
@@ -100,11 +111,13 @@ record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepR
         boolean stalled = isStalled(r, seen, decided);
         Decision decision = GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided);
         NodeMaintenanceStatus status = MachineReport.of(resource, seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));
+        List<PodFindings.Entry> findings = MachineReport.findings(resource, seen.children());
         boolean changed = !status.equals(resource.getStatus());
         Optional<ReconcileResult> deferred = changed ? leases.deferReport(r) : Optional.empty();
         if (deferred.isPresent()) {
             return deferred.get();
         }
+        new StatusWriter(kubernetes).store(resource, findings);
         new StatusWriter(kubernetes).write(resource, status, r.memory().errors());
         listener.seen(resource, status);
         listener.decided(resource, decision);
@@ -118,15 +131,17 @@ record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepR
         }
         Optional<Duration> rest = decision.reason() == Reason.InMaintenance
                 ? ReadyMonitor.monitorMachine(r.memory().idle(), r.reading(), r.now()) : Optional.empty();
-        Duration waited = MachineObserver.sinceLastPod(seen.children(), r.now());
+        // a pod that was just evicted is soon ready again
+        Duration waited = Stream.concat(Stream.of(MachineObserver.sinceLastPod(seen.children(), r.now())),
+                s.evicting().asked().stream().map(EvictionRecord::age)).min(Comparator.naturalOrder()).orElseThrow();
         return new ReconcileResult(rest.orElseGet(() -> pace.next(decision, waited, false)), released);
     }
 
     /** Only the pod whose turn has come can stall here. A pod that has begun reports for itself. */
     private boolean isStalled(Reconciliation r, MachineObservation seen, Decision decided) {
-        Optional<Observation> next = seen.situation().ahead().flatMap(MachineRehearsal::stop)
-                .filter(one -> one.rehearsal().end().reason() == decided.reason())
-                .map(one -> seen.ahead().get(one.pod())).map(Ahead.Look::observation);
+        Optional<Observation> next = seen.situation().stops().stream()
+                .filter(one -> one.rehearsal().end().reason() == decided.reason()).findFirst()
+                .map(one -> seen.ahead().get(one.pod())).map(PendingPods.Look::observation);
         PhaseTracker.Phase phase = r.memory().phases().at(decided, next.map(Observation::copies).orElse(Copies.NONE), r.now());
         return decided instanceof Decision.Wait && decided.reason() != Reason.CountingSlots
                 && next.filter(o -> !StallDetector.waitsForMaintenanceOnly(decided, o.situation())).isPresent()

@@ -4,8 +4,8 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.observe.Ahead;
 import dev.redismaintenance.operator.observe.MachineObservation;
+import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
@@ -17,22 +17,39 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.machine.MachineRehearsal;
 import dev.redismaintenance.plan.machine.MachineSituation;
 import dev.redismaintenance.server.ServerException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out one step of the maintenance of a Kubernetes Node. */
-record MachineStepRunner(Kubernetes kubernetes, PodEvictor evictor, StepRunner podSteps) {
+/** Carries out the steps of one reconciliation of a worker's maintenance. */
+record MachineStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, StepRunner podSteps) {
     private static final Logger LOG = LoggerFactory.getLogger(MachineStepRunner.class);
 
-    /** Returns the decision to report: the step, or what happened instead. Returns empty if the end has to go on without uncordoning. */
-    Optional<Decision> run(Reconciliation r, Decision.Act act, MachineObservation seen) throws KubernetesException {
+    /** Returns each step or what happened instead, the most telling first. Returns none if the end has to go on without uncordoning. */
+    List<Decision> run(Reconciliation r, List<Decision.Act> acts, MachineObservation seen) throws KubernetesException {
+        List<Decision> outcomes = new ArrayList<>();
+        try (PodEvictor evictor = evictors.get()) {
+            for (Decision.Act act : acts) {
+                // the steps before may have taken so long that another process has the Lease
+                if (outcomes.isEmpty() || !act.changes() || r.lease().holdsFor(r.name())) {
+                    run(r, act, seen, evictor).ifPresent(outcomes::add);
+                }
+            }
+        }
+        outcomes.sort(Comparator.comparing((Decision d) -> !(d instanceof Decision.Act)).thenComparing(d -> d instanceof Decision.Wait));
+        return outcomes;
+    }
+
+    private Optional<Decision> run(Reconciliation r, Decision.Act act, MachineObservation seen, PodEvictor evictor) throws KubernetesException {
         try {
-            Decision outcome = act(r, act, seen);
+            Decision outcome = act.step() instanceof Step.EvictPod evict ? evictor.evict(r, act, evict, seen.situation()) : act(r, act, seen);
             boolean stays = outcome instanceof Decision.Refuse && !Intent.wants(r.resource());
             return Optional.of(stays ? endInPlace(r, act, seen, outcome.message()) : outcome);
         } catch (KubernetesException e) {
@@ -77,8 +94,6 @@ record MachineStepRunner(Kubernetes kubernetes, PodEvictor evictor, StepRunner p
         } else if (step instanceof Step.GiveUp g) {
             String notes = EvictionNotes.with(resource, g.pod(), g.uid(), EvictionRecord.Purpose.GIVEN_UP, r.now());
             kubernetes.annotateMaintenance(resource, EvictionNotes.ANNOTATION, notes);
-        } else if (step instanceof Step.EvictPod evict) {
-            return evictor.evict(r, evict).orElse(act);
         } else {
             countSlots(r, step, seen);
         }
@@ -101,12 +116,11 @@ record MachineStepRunner(Kubernetes kubernetes, PodEvictor evictor, StepRunner p
 
     /** Counts for the rehearsal of a pod. The pod's own maintenance reuses the result. */
     private void countSlots(Reconciliation r, Step step, MachineObservation seen) throws KubernetesException {
-        Ahead.Look look = seen.ahead()
-                .get(seen.situation()
-                        .ahead()
-                        .flatMap(MachineRehearsal::stop)
-                        .orElseThrow()
-                        .pod());
+        PendingPods.Look look = seen.situation().stops().stream()
+                .filter(one -> one.rehearsal().end() instanceof Decision.Act count && count.step().equals(step))
+                .map(one -> seen.ahead().get(one.pod()))
+                .findFirst()
+                .orElseThrow();
         NodeMaintenance child = look.maintenance();
         r.memory().pods().add(child.getSpec().getPodName());
         try {

@@ -4,11 +4,13 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.idle.ReadyMonitor;
+import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.IdleState;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.observe.Census;
+import dev.redismaintenance.operator.observe.ClusterDiscovery;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.observe.MachineObserver;
 import dev.redismaintenance.operator.observe.Observer;
@@ -22,15 +24,16 @@ import dev.redismaintenance.server.SlotWork;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
 /**
- * Reconciles one NodeMaintenance. It takes the lock of the namespace, reads the resource again, and hands it to {@link PodLoop} or, with
- * {@code nodeName}, to {@link MachineLoop}. Both go the same way:
+ * Reconciles one NodeMaintenance. It reads the resource again, and hands it to {@link PodLoop} or, with {@code nodeName}, to
+ * {@link MachineLoop}. Both go the same way:
  *
  * <ol>
  * <li>Observe pods, snapshots and servers ({@link Observer}, {@link MachineObserver}).</li>
@@ -42,10 +45,17 @@ import java.util.stream.Collectors;
  *
  * <p>A pod's step is the exception to this order: the status names it before it runs, so that a new process knows of it.
  *
+ * <p>The maintenance of a pod runs under the lock of its cluster ({@link ClusterMemory}). If another one has that lock, it returns at once,
+ * and is woken when the lock is free. The clusters of a namespace share only the Lease.
+ *
  * <p>A reconciliation may be cut after any call, and a new process continues from what it observes, without the {@link OperatorMemory}.
  * Nothing blocks for longer than a few short exchanges. A reconciliation that changes nothing writes nothing.
  */
 public final class MaintenanceLoop {
+    /** The first attempt learns which lock to take, and the second may find that the pod is of another cluster. */
+    private static final int ATTEMPTS = 3;
+
+    private final Wakeups wakeups = new Wakeups();
     private final Kubernetes kubernetes;
     private final OperatorMemory memory;
     private final PodLoop pods;
@@ -74,17 +84,19 @@ public final class MaintenanceLoop {
             return NamespaceMemory.empty(namespace, lease, workers, listener::failover);
         }, clock);
         Executor questions = LogContext.carriedBy(executor);
-        Observer observer = new Observer(kubernetes, servers, memory, questions, settings.snapshotsKept());
+        ClusterDiscovery discovery = new ClusterDiscovery(kubernetes, servers, questions);
+        Observer observer = new Observer(kubernetes, servers, memory, discovery, settings.snapshotsKept());
         StepRunner runner = new StepRunner(kubernetes, servers, memory);
         this.leases = new LeaseGuard(kubernetes, listener, pace);
         this.readyMonitor = new ReadyMonitor(kubernetes, servers, questions);
         this.errors = new ErrorReporter(kubernetes);
-        this.pods = new PodLoop(kubernetes, observer, runner, new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
-                new SubscriberCloser(kubernetes, servers), leases, listener, pace, settings);
+        this.pods = new PodLoop(kubernetes, new PodPlanner(kubernetes, observer, clock, pace, settings), runner,
+                new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()), new SubscriberCloser(kubernetes, servers),
+                leases, wakeups, listener, pace, settings);
         this.machines = new MachineLoop(kubernetes,
-                new MachineObserver(kubernetes, observer, new Census(kubernetes, servers, questions), pace.waitsTooLong(),
+                new MachineObserver(kubernetes, observer, new Census(kubernetes, discovery), memory, questions, pace.waitsTooLong(),
                         settings.evictions()),
-                new MachineStepRunner(kubernetes, new PodEvictor(kubernetes, observer, settings.evictions()), runner),
+                new MachineStepRunner(kubernetes, () -> new PodEvictor(kubernetes, observer, settings.evictions(), wakeups, clock), runner),
                 leases, listener, pace, settings);
         this.reports = new ClusterReportLoop(kubernetes, new ClusterOverview(kubernetes, servers, questions), clock);
     }
@@ -97,36 +109,72 @@ public final class MaintenanceLoop {
     /** @throws KubernetesException when the API server could not be asked; to be tried again */
     public ReconcileResult reconcile(String namespace, String name) throws KubernetesException {
         NamespaceMemory known = memory.of(namespace);
-        known.lock().lock();
+        known.reconciliations().readLock().lock();
         try {
-            if (known.find(name).filter(resource -> resource.idle().isIdle()).isEmpty()) {
-                kubernetes.refresh(namespace);
+            Optional<ReconcileResult> result = leases.standByAgain(known, name, clock.instant());
+            for (int attempt = 0; attempt < ATTEMPTS && result.isEmpty(); attempt++) {
+                result = underLock(known, name);
             }
-            List<NodeMaintenance> all = CascadingDeletion.ignoredIn(kubernetes.maintenances(namespace));
-            Optional<NodeMaintenance> resource = all.stream().filter(m -> m.getMetadata().getName().equals(name)).findFirst();
-            if (resource.isPresent()) {
-                return reconcile(resource.get(), all, known);
-            }
-            gone(namespace, name);
-            known.lease().leave(name);
-            return new ReconcileResult(pace.settled(), true);
+            return result.orElseGet(() -> ReconcileResult.after(pace.afterStep()));
         } finally {
-            known.lock().unlock();
+            known.reconciliations().readLock().unlock();
         }
     }
 
-    private ReconcileResult reconcile(NodeMaintenance resource, List<NodeMaintenance> all, NamespaceMemory namespace)
+    /** Returns empty if the resource needs another lock than the one that was tried. Nothing was changed then. */
+    private Optional<ReconcileResult> underLock(NamespaceMemory namespace, String name) throws KubernetesException {
+        Optional<ClusterMemory> cluster = namespace.find(name).flatMap(own -> own.cluster().get());
+        if (cluster.isPresent() && !cluster.get().tryLock(name, clock.instant())) {
+            return Optional.of(ReconcileResult.after(pace.waiting()));
+        }
+        try {
+            return reconcile(namespace, name, cluster);
+        } finally {
+            cluster.ifPresent(locked -> wakeups.unlock(namespace.name(), locked, clock.instant()));
+        }
+    }
+
+    /** The resources are listed under the lock, so that they show what the maintenance before has written. */
+    private Optional<ReconcileResult> reconcile(NamespaceMemory namespace, String name, Optional<ClusterMemory> cluster)
             throws KubernetesException {
+        // a resource that another thread meets during the list may be missing from it
+        Map<String, ResourceMemory> gone = new HashMap<>(namespace.resources());
+        if (namespace.find(name).filter(resource -> resource.idle().isIdle()).isEmpty()) {
+            kubernetes.refresh(namespace.name());
+        }
+        List<NodeMaintenance> all = CascadingDeletion.ignoredIn(kubernetes.maintenances(namespace.name()));
+        Optional<NodeMaintenance> found = all.stream().filter(m -> m.getMetadata().getName().equals(name)).findFirst();
+        if (found.isEmpty()) {
+            gone(namespace.name(), name);
+            namespace.lease().leave(name);
+            return Optional.of(new ReconcileResult(pace.settled(), true));
+        }
+        NodeMaintenance resource = found.get();
         ResourceMemory own = namespace.of(resource);
+        all.forEach(m -> gone.remove(m.getMetadata().getName()));
+        if (!gone.isEmpty()) {
+            namespace.forget(other -> namespace.find(other).equals(Optional.ofNullable(gone.get(other))));
+        }
+        if (!Intent.hasNodeName(resource) && own.cluster().get().isEmpty()) {
+            own.cluster().set(Optional.of(namespace.clusterOf(resource).orElseGet(namespace.clusters()::unknown)));
+        }
+        if (!own.cluster().get().equals(cluster)) {
+            return Optional.empty();
+        }
+        ReconcileResult result = reconcile(resource, all, namespace, own);
+        return Optional.of(result).filter(done -> own.cluster().get().equals(cluster));
+    }
+
+    private ReconcileResult reconcile(NodeMaintenance resource, List<NodeMaintenance> all, NamespaceMemory namespace, ResourceMemory own)
+            throws KubernetesException {
         IdleState.Reading reading = readyMonitor.read(namespace.name(), own.idle());
         Optional<Duration> rest = ReadyMonitor.remainingRest(own.idle(), reading, clock.instant());
         if (rest.isPresent()) {
             return ReconcileResult.after(rest.get());
         }
-        Set<String> names = all.stream().map(m -> m.getMetadata().getName()).collect(Collectors.toSet());
-        namespace.forget(name -> !names.contains(name));
+
         own.namespaceDeletion().skipRestoreIfEnding(resource);
-        ReconcileResult result = dispatch(new Reconciliation(resource, all, namespace, own, reading, clock.instant()));
+        ReconcileResult result = dispatch(new Reconciliation(resource, all, namespace, own, own.cluster().get(), reading, clock.instant()));
         boolean namespaceEnds = !result.released() && own.namespaceDeletion().detect(kubernetes, resource, clock.instant());
         return namespaceEnds ? ReconcileResult.after(pace.afterStep()) : result;
     }
@@ -155,9 +203,16 @@ public final class MaintenanceLoop {
         return ReconcileResult.after(Pace.OVER);
     }
 
-    /** Returns the idle resources whose {@code Ready} may be outdated. */
-    public List<ResourceID> outdated() {
-        return readyMonitor.changed(memory.all());
+    /** Names who reconciles a resource at once when the loop asks for that. It must not block. */
+    public void wakeThrough(Consumer<ResourceID> trigger) {
+        wakeups.deliverTo(trigger);
+    }
+
+    /** Wakes the idle resources whose {@code Ready} may be outdated, each as soon as its own servers have answered. */
+    public void checkReady() {
+        List<NamespaceMemory> namespaces = memory.all();
+        readyMonitor.check(namespaces, wakeups::wake);
+        namespaces.forEach(namespace -> namespace.clusters().all().forEach(cluster -> cluster.answers().expire(clock.instant())));
     }
 
     /** Forgets a resource that no longer exists. One whose finalizer was removed by force gets no last reconciliation. */

@@ -6,8 +6,8 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.Quota;
 import dev.redismaintenance.kubernetes.Refusal;
-import dev.redismaintenance.operator.observe.Ahead;
 import dev.redismaintenance.operator.observe.MachineObservation;
+import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
@@ -45,8 +45,7 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
 
     static NeededWrites ofMachine(NodeMaintenance resource, MachineObservation seen, Instant now) {
         MachineSituation s = seen.situation();
-        Set<String> moving = s.ahead().stream()
-                .flatMap(rehearsal -> rehearsal.parts().stream())
+        Set<String> moving = s.rehearsed().stream()
                 .filter(MachineRehearsal.One::moves)
                 .map(MachineRehearsal.One::pod)
                 .collect(Collectors.toSet());
@@ -54,7 +53,7 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
         long snapshots = 0;
         long maintenances = 0;
         for (String pod : seen.ahead().keySet()) {
-            Ahead.Look look = seen.ahead().get(pod);
+            PendingPods.Look look = seen.ahead().get(pod);
             Situation situation = look.observation().situation();
             writes.addAll(toClose(situation, Reported.request(look.maintenance(), now)));
             writes.add(

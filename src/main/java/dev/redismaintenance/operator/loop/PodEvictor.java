@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.resource.Automatic;
@@ -24,31 +25,91 @@ import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
+import dev.redismaintenance.plan.machine.MachineSituation;
+import dev.redismaintenance.plan.machine.Part;
 import dev.redismaintenance.plan.pod.EnterPlanner;
+import java.time.Clock;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Evicts a pod in maintenance.
+ * Evicts the pods of one reconciliation of a worker's maintenance. It keeps the lock of a cluster until it goes on to another, or is closed.
  *
  * <ol>
  * <li>The servers confirm once more that the pod serves nothing, and that its shard has another copy in sync.
  * <li>An annotation records the eviction first, so that a new process continues with the same pod.
  * <li>A person's maintenance deletes the pod if a PodDisruptionBudget refuses it for {@link #PATIENCE}, unless the settings forbid that.
  * A budget only counts pods, and refuses for ever if pods that were evicted earlier fit on no other machine.
+ * <li>A budget may let the pods leave or return only one by one. Its refusal does not count while another pod of the worker is starting.
  * <li>An automatic maintenance never deletes a pod. Nobody has asked it to override the budget, which would stop the drain anyway.
  * </ol>
  */
-record PodEvictor(Kubernetes kubernetes, Observer observer, EvictionSettings settings) {
+final class PodEvictor implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(PodEvictor.class);
 
-    /** Returns what has to be waited for instead, or a refusal. At the end of a maintenance, a refused pod stays where it is. */
-    Optional<Decision> evict(Reconciliation r, Step.EvictPod step) throws KubernetesException {
+    private final Kubernetes kubernetes;
+    private final Observer observer;
+    private final EvictionSettings settings;
+    private final Wakeups wakeups;
+    private final Clock clock;
+
+    /** The clusters whose budget has refused a pod while another one was starting. It would refuse the next one too. */
+    private final Set<ClusterMemory> exhausted = new HashSet<>();
+
+    private Optional<Locked> locked = Optional.empty();
+
+    /** The annotation as this reconciliation has written it. */
+    private Optional<String> written = Optional.empty();
+
+    private boolean evicted;
+
+    private record Locked(String namespace, ClusterMemory cluster) {}
+
+    PodEvictor(Kubernetes kubernetes, Observer observer, EvictionSettings settings, Wakeups wakeups, Clock clock) {
+        this.kubernetes = kubernetes;
+        this.observer = observer;
+        this.settings = settings;
+        this.wakeups = wakeups;
+        this.clock = clock;
+    }
+
+    /** Returns the step if it was taken, or else a wait or a refusal. At the end of a maintenance, a refused pod stays where it is. */
+    Decision evict(Reconciliation r, Decision.Act act, Step.EvictPod step, MachineSituation worker) throws KubernetesException {
+        NodeMaintenance child = Children.ofPod(step.pod(), Children.of(r.resource(), r.all()));
+        Optional<ClusterMemory> cluster = r.namespace().clusterOf(child);
+        if (cluster.filter(exhausted::contains).isPresent()) {
+            return awaitOthers(step);
+        }
+        if (cluster.isEmpty() || !lock(r, cluster.get())) {
+            return Decisions.wait(Reason.EvictingPods, "pod " + step.pod() + " is evicted after the present step in its cluster");
+        }
+        LOG.info("{}: {} ({})", act.reason(), act.message(), step);
+        return confirmAndEvict(r, step, child, worker).orElse(act);
+    }
+
+    private boolean lock(Reconciliation r, ClusterMemory cluster) {
+        Locked wanted = new Locked(r.namespace().name(), cluster);
+        if (!locked.equals(Optional.of(wanted))) {
+            close();
+            locked = Optional.of(wanted).filter(free -> cluster.tryLock(r.name(), clock.instant()));
+        }
+        return locked.isPresent();
+    }
+
+    @Override
+    public void close() {
+        locked.ifPresent(held -> wakeups.unlock(held.namespace(), held.cluster(), clock.instant()));
+        locked = Optional.empty();
+    }
+
+    private Optional<Decision> confirmAndEvict(Reconciliation r, Step.EvictPod step, NodeMaintenance child, MachineSituation worker)
+            throws KubernetesException {
         NodeMaintenance owner = r.resource();
-        NodeMaintenance child = Children.ofPod(step.pod(), Children.of(owner, r.all()));
         Observation seen = observer.look(child, r.all(), false, r.now());
         Request move = seen.request(child, r.now()).in(Scope.MOVE);
         // the eviction must not wait for a setting that the pod's own loop has stopped making
@@ -62,35 +123,66 @@ record PodEvictor(Kubernetes kubernetes, Observer observer, EvictionSettings set
                             ? new Decision.Refuse(Reason.EvictingPods, message, left.gates())
                             : new Decision.Wait(Reason.EvictingPods, message, left.gates()));
         }
-        return request(r, step, s.pod().map(PodFacts::name).orElse(step.pod()));
+        boolean othersStart = step.purpose() != Purpose.MOVE
+                && (evicted || worker.parts().stream().anyMatch(p -> isStarting(p, step.purpose(), worker)));
+        return request(r, step, s.pod().map(PodFacts::name).orElse(step.pod()), othersStart);
+    }
+
+    private static boolean isStarting(Part part, Purpose purpose, MachineSituation worker) {
+        // a pod that fits on no other worker does not start, and the budget would refuse for ever
+        boolean unscheduled = purpose == Purpose.EMPTY && part.seat().filter(pod -> pod.machine().isEmpty()).isPresent();
+        Duration limit = unscheduled ? PATIENCE : EvictionPolicy.START_TIMEOUT;
+        return part.seat().filter(pod -> pod.ready() && !pod.terminating()).isEmpty()
+                && worker.evicting().asked().stream()
+                        .filter(e -> e.pod().equals(part.pod()) && e.purpose() == purpose)
+                        .filter(e -> part.seat().filter(pod -> pod.uid().equals(e.uid()) && !pod.terminating()).isEmpty())
+                        .anyMatch(e -> e.age().compareTo(limit) < 0);
+    }
+
+    private static Decision awaitOthers(Step.EvictPod step) {
+        return Decisions.wait(Reason.EvictingPods, "pod " + step.pod() + " is evicted when its budget allows it; other pods are starting");
+    }
+
+    private void annotate(NodeMaintenance owner, String notes) throws KubernetesException {
+        if (!notes.equals(written.orElseGet(() -> EvictionNotes.text(owner)))) {
+            kubernetes.annotateMaintenance(owner, EvictionNotes.ANNOTATION, notes);
+            written = Optional.of(notes);
+        }
     }
 
     /** @param pod the present name of the pod, which may have been recreated under another one */
-    private Optional<Decision> request(Reconciliation r, Step.EvictPod step, String pod) throws KubernetesException {
+    private Optional<Decision> request(Reconciliation r, Step.EvictPod step, String pod, boolean othersStart) throws KubernetesException {
         NodeMaintenance owner = r.resource();
         Optional<Duration> noted = age(r, step, step.purpose());
         boolean drainFirst = Automatic.is(owner) && step.purpose() == Purpose.MOVE;
         // refusals must not use up the time that the recreated pod has to start
+        String before = written.orElseGet(() -> EvictionNotes.text(owner));
         String notes = !drainFirst && noted.filter(PodEvictor::isLong).isPresent()
-                ? EvictionNotes.renewed(owner, step.pod(), step.uid(), step.purpose(), r.now())
-                : EvictionNotes.with(owner, step.pod(), step.uid(), step.purpose(), r.now());
-        kubernetes.annotateMaintenance(owner, EvictionNotes.ANNOTATION, notes);
+                ? EvictionNotes.renewed(before, step.pod(), step.uid(), step.purpose(), r.now())
+                : EvictionNotes.with(before, step.pod(), step.uid(), step.purpose(), r.now());
+        annotate(owner, notes);
         if (drainFirst && noted.isEmpty()) {
             return Optional.of(EvictionPolicy.waitForDrain(step.pod()));
         }
         EvictionResult eviction = kubernetes.evict(r.namespace().name(), pod, step.uid());
         if (eviction.answer() != EvictionResult.Answer.REFUSED_BY_BUDGET) {
+            evicted = true;
             return Optional.empty();
+        }
+        if (othersStart) {
+            exhausted.add(locked.orElseThrow().cluster());
+            return Optional.of(awaitOthers(step));
         }
         Optional<Duration> refused = age(r, step, Purpose.REFUSED);
         if (refused.isEmpty()) {
             String withRefusal = EvictionNotes.with(notes, step.pod(), step.uid(), Purpose.REFUSED, r.now());
-            kubernetes.annotateMaintenance(owner, EvictionNotes.ANNOTATION, withRefusal);
+            annotate(owner, withRefusal);
         }
         boolean lasts = refused.filter(PodEvictor::isLong).isPresent();
         if (lasts && mayDelete(owner)) {
             LOG.info("pod {} is deleted, since a budget goes on refusing its eviction: {}", pod, eviction.message());
             kubernetes.deletePod(r.namespace().name(), pod, step.uid());
+            evicted = true;
             return Optional.empty();
         }
         String message = "pod " + step.pod() + " cannot be evicted: " + eviction.message() + ". It serves nothing";

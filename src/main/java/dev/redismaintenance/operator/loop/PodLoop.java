@@ -2,24 +2,21 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.operator.idle.ReadyMonitor;
 import dev.redismaintenance.operator.memory.PhaseTracker.Failure;
 import dev.redismaintenance.operator.memory.PhaseTracker.Phase;
 import dev.redismaintenance.operator.observe.Observation;
-import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.report.Outcomes;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.underway.PendingFailovers;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ServerException;
@@ -32,18 +29,19 @@ import org.slf4j.LoggerFactory;
 /** Reconciles the maintenance of one pod, in the order that {@link MaintenanceLoop} describes. */
 record PodLoop(
         Kubernetes kubernetes,
-        Observer observer,
+        PodPlanner planner,
         StepRunner runner,
         StaleClientFinder staleClients,
         SubscriberCloser subscribers,
         LeaseGuard leases,
+        Wakeups wakeups,
         LoopListener listener,
         Pace pace,
         OperatorSettings settings) {
     private static final Logger LOG = LoggerFactory.getLogger(PodLoop.class);
-    /** The reasons of {@code Ready} while a failover may have been requested. */
-    private static final Set<String> FAILING_OVER =
-            Set.of(Reason.HandingOver.name(), Reason.RestoringShards.name(), Reason.WaitingForHandover.name());
+
+    /** Other maintenances do not wait for one that waits for these reasons. */
+    private static final Set<Reason> MAKES_WAY = Set.of(Reason.WaitingForRelease, Reason.WaitingForUpdate);
 
     ReconcileResult reconcile(Reconciliation r) throws KubernetesException {
         r.memory().pods().add(r.resource().getSpec().getPodName());
@@ -53,53 +51,13 @@ record PodLoop(
         }
         try {
             r.lease().renew();
-            Observation seen = observer.look(r.resource(), r.all(), !Reported.settled(r.resource()), r.now());
-            Situation situation = withMemory(r, seen);
-            PodDecider decider =
-                    new PodDecider(r.resource(), seen, situation, managingOperator(r, situation), settings, r.now());
-            PodPlan plan = new PodPlan(Optional.of(seen), situation, decider.decide());
-            return carryOut(r, new WriteCheck(kubernetes).ofPod(r, staleClients.check(r, plan)));
+            Optional<PodPlan> plan = planner.plan(r);
+            return plan.isEmpty()
+                    ? ReconcileResult.after(pace.afterStep())
+                    : carryOut(r, new WriteCheck(kubernetes).ofPod(r, staleClients.check(r, plan.get())));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return carryOut(r, PodPlan.refused(ErrorReporter.forbidden(e)));
-        }
-    }
-
-    /** Updates the memory from an observation, and returns the situation with the remembered facts. */
-    private Situation withMemory(Reconciliation r, Observation seen) {
-        NodeMaintenance resource = r.resource();
-        Situation s = seen.situation();
-        PendingFailovers failovers = r.namespace().failovers();
-        boolean announced = ConditionList.find(resource, ConditionType.Ready)
-                .filter(c -> FAILING_OVER.contains(c.getReason()))
-                .isPresent();
-        if (announced && r.memory().phases().isNew() && !Intent.dryRun(resource)) {
-            boolean wasLeaving =
-                    ConditionList.find(resource, ConditionType.Restored).isPresent();
-            s.node().ifPresent(node -> failovers.inherit(r.name(), node, wasLeaving, r.now()));
-        }
-        failovers.observe(s.view(), r.now());
-        return s.with(r.namespace().crashedServers().markedIn(s.view(), seen.endpoints(), r.now()))
-                .with(new Remembered(
-                        r.memory().reverted().observe(resource, s, r.now()),
-                        r.memory().forcedOpening().outOfPatience(resource, s, pace.waitsTooLong(), r.now()),
-                        failovers.pending(),
-                        failovers.elections(),
-                        r.memory().fullCopies().repeated(s.view()),
-                        r.memory().keyCounts().lost(s.view(), s.begun())));
-    }
-
-    /** Looks the pod's operator up only if a refusal will name it. */
-    private Optional<ManagingOperator> managingOperator(Reconciliation r, Situation situation) {
-        Remembered.Reverted reverted = situation.remembered().reverted();
-        String pod = r.resource().getSpec().getPodName();
-        try {
-            return reverted.slots() || reverted.label()
-                    ? kubernetes.keeper(r.namespace().name(), pod)
-                    : Optional.empty();
-        } catch (KubernetesException e) {
-            LOG.debug("the operator that manages pod {} is not known: {}", pod, e.getMessage());
-            return Optional.empty();
         }
     }
 
@@ -155,11 +113,14 @@ record PodLoop(
         if (released
                 && written
                 && Outcomes.differ(r.resource(), report.status())
-                && !Outcomes.noted(r.resource(), report.status(), kubernetes.maintenances(namespace))) {
+                && !Outcomes.noted(r.resource(), kubernetes.maintenances(namespace))) {
             return ReconcileResult.after(pace.waiting());
         }
         if (!report.changed() && !waits) {
             r.memory().idle().rest(r.resource());
+        }
+        if (report.changed() && (decision instanceof Decision.Done || MAKES_WAY.contains(decision.reason()))) {
+            wakePeers(r, plan.situation());
         }
         if (released) {
             return release(r, plan, report.status());
@@ -170,6 +131,21 @@ record PodLoop(
                         ReadyMonitor.monitorPod(r.memory().idle(), r.reading(), seen, plan.clientCheck(), r.now()))
                 .map(ReconcileResult::after)
                 .orElseGet(() -> later(r, plan, report.phase()));
+    }
+
+    /** The last pod to come to rest wakes the maintenances that wait for their turn, and the siblings that wait for their release. */
+    private void wakePeers(Reconciliation r, Situation s) {
+        if (s.peers().stream().noneMatch(peer -> peer.is(Peer.Is.ENTERING))) {
+            s.peers().stream()
+                    .filter(peer -> !peer.settled() || (peer.is(Peer.Is.SIBLING) && peer.wants() && !isDrainable(s, peer)))
+                    .map(Peer::name)
+                    .distinct()
+                    .forEach(name -> wakeups.wake(r.namespace().name(), name));
+        }
+    }
+
+    private static boolean isDrainable(Situation s, Peer peer) {
+        return peer.node().flatMap(s.view()::member).flatMap(Member::pod).filter(pod -> !pod.leave().drainable()).isEmpty();
     }
 
     /** Takes the step. The next observation shows whether it worked; an error stays in the status until the decision changes. */
@@ -183,6 +159,7 @@ record PodLoop(
         r.memory().reverted().expect(act.step());
         LOG.info("{}: {} ({})", act.reason(), act.message(), act.step());
         Observation seen = plan.seen().orElseThrow();
+        seen.cluster().answers().forgetAfter(act.step());
         Failure failure;
         try {
             runner.run(act.step(), r.resource(), seen.request(r.resource(), r.now()), seen, r.now());

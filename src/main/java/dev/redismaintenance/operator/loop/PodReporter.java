@@ -8,6 +8,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.PhaseTracker.Phase;
 import dev.redismaintenance.operator.observe.Observation;
+import dev.redismaintenance.operator.report.LostKeysReport;
 import dev.redismaintenance.operator.report.StatusReport;
 import dev.redismaintenance.operator.report.StatusWriter;
 import dev.redismaintenance.operator.resource.Reported;
@@ -50,6 +51,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         DrainableLabeler.update(kubernetes, r, plan.situation(), plan.decision());
         PlacementWarning.publish(kubernetes, r, plan.situation(), plan.decision());
         StatusWriter writer = new StatusWriter(kubernetes);
+        writer.store(r.resource(), LostKeysReport.ofPod(r.resource(), plan.situation(), plan.decision()));
         boolean written = writer.write(r.resource(), report.status(), r.memory().errors());
         listener.seen(r.resource(), report.status());
         listener.decided(r.resource(), plan.decision());

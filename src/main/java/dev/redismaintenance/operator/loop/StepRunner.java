@@ -83,17 +83,17 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
         } else if (step instanceof Step.DeleteSnapshot s) {
             kubernetes.deleteSnapshot(namespace, s.name());
         } else if (step instanceof Step.SetSetting s) {
-            noting(s.node(), seen, known, now, server -> servers.set(server, s.name(), s.value()));
+            noting(s.node(), seen, now, server -> servers.set(server, s.name(), s.value()));
         } else if (step instanceof Step.SetSettings s) {
-            forEach(s.settings(), set -> noting(set.node(), seen, known, now,
+            forEach(s.settings(), set -> noting(set.node(), seen, now,
                     server -> servers.set(server, set.name(), set.value())));
         } else if (step instanceof Step.Handover s) {
-            known.failovers().begin(request.name(), s, now);
+            seen.cluster().failovers().begin(request.name(), s, now);
             servers.failover(endpoint(seen, s.to()));
         } else if (step instanceof Step.Replicate s) {
-            noting(s.node(), seen, known, now, server -> servers.replicate(server, s.primary()));
+            noting(s.node(), seen, now, server -> servers.replicate(server, s.primary()));
         } else if (step instanceof Step.LetGo s) {
-            noting(s.node(), seen, known, now, servers::letGo);
+            noting(s.node(), seen, now, servers::letGo);
         } else if (step instanceof Step.CopyFunctions s) {
             forEach(s.libraries(), name -> servers.copyLibrary(endpoint(seen, s.from()), endpoint(seen, s.to()), name));
         } else if (step instanceof Step.Meet s) {
@@ -120,7 +120,7 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
     }
 
     /** With some of these a server writes its {@code nodes.conf}. One that ended at it is known from then on. */
-    private void noting(NodeId node, Observation seen, NamespaceMemory known, Instant now, Call<Endpoint> call)
+    private void noting(NodeId node, Observation seen, Instant now, Call<Endpoint> call)
             throws ServerException {
         Endpoint server = endpoint(seen, node);
         try {
@@ -129,7 +129,7 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             if (!e.hungUp()) {
                 throw e;
             }
-            known.crashedServers().add(server, now);
+            seen.cluster().crashedServers().add(server, now);
             throw new ServerException(e.kind(), e.getMessage()
                     + ". The server has stopped, as it does if it cannot write to its disk, and is not asked again. Free space on the "
                     + "disk of pod " + seen.situation().view().nameOf(node), e);

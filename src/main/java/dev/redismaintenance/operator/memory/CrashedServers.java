@@ -18,12 +18,12 @@ public final class CrashedServers {
 
     private final Map<Endpoint, Instant> crashes = new HashMap<>();
 
-    public void add(Endpoint server, Instant now) {
+    public synchronized void add(Endpoint server, Instant now) {
         crashes.put(server, now);
     }
 
     /** Returns the view with these servers marked. */
-    public ClusterView markedIn(ClusterView seen, Map<NodeId, Endpoint> endpoints, Instant now) {
+    public synchronized ClusterView markedIn(ClusterView seen, Map<NodeId, Endpoint> endpoints, Instant now) {
         crashes.values().removeIf(at -> at.plus(REMEMBERED).isBefore(now));
         ClusterView view = seen;
         for (Map.Entry<NodeId, Endpoint> node : endpoints.entrySet()) {

@@ -1,37 +1,41 @@
 package dev.redismaintenance.operator.memory;
 
+import dev.redismaintenance.plan.DrainTarget;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What automatic drains remember about a namespace. Only their check changes it. */
 public final class DrainMemory {
-    private final Map<String, Instant> lastTurn = new HashMap<>();
-    private final Map<String, Instant> emptySince = new HashMap<>();
-    private final Map<String, Integer> fruitlessTurns = new HashMap<>();
+    private final Map<DrainTarget, Instant> lastTurn = new HashMap<>();
+    private final Map<DrainTarget, Integer> fruitlessTurns = new HashMap<>();
+    private final Map<String, Instant> awaySince = new HashMap<>();
+    private final Map<String, Instant> quietSince = new HashMap<>();
     private final Map<String, Instant> lastRequest = new HashMap<>();
-    private final Map<String, Instant> releasedSince = new HashMap<>();
     private final Map<String, Instant> heldSince = new HashMap<>();
+    private volatile Set<String> withoutTurn = Set.of();
     private volatile Map<String, String> causes = Map.of();
     private Set<String> followedSets = Set.of();
     private Optional<String> awaitedHolder = Optional.empty();
     private Instant pauseEnd = Instant.MIN;
 
-    /** Returns when an automatic maintenance of each Kubernetes Node was last seen. */
-    public Map<String, Instant> lastTurn() {
+    /** Returns when an automatic maintenance of each worker or pod was last seen. */
+    public Map<DrainTarget, Instant> lastTurn() {
         return lastTurn;
     }
 
-    /** Returns since when none of its maintenance's pods has run on each Kubernetes Node. */
-    public Map<String, Instant> emptySince() {
-        return emptySince;
+    /** Returns how many turns of each worker or pod have ended without an eviction. */
+    public Map<DrainTarget, Integer> fruitlessTurns() {
+        return fruitlessTurns;
     }
 
-    /** Returns how many turns of each Kubernetes Node have ended without an eviction. */
-    public Map<String, Integer> fruitlessTurns() {
-        return fruitlessTurns;
+    /** Returns since when the pods of each maintenance have left, by its UID. */
+    public Map<String, Instant> awaySince() {
+        return awaySince;
     }
 
     /** Returns the time of the last request for each running maintenance, by its UID. The annotations end with their pods. */
@@ -39,9 +43,24 @@ public final class DrainMemory {
         return lastRequest;
     }
 
-    /** Returns since when the pod of each single-pod maintenance may leave, by the UID of the maintenance. */
-    public Map<String, Instant> releasedSince() {
-        return releasedSince;
+    /** Returns since when no pod of each maintenance has made progress, by its UID. */
+    public Map<String, Instant> quietSince() {
+        return quietSince;
+    }
+
+    /** Returns the UIDs of the maintenances whose pods have been away for too long to be waited for. Reconciliations read this. */
+    public Set<String> withoutTurn() {
+        return withoutTurn;
+    }
+
+    public void setWithoutTurn(Set<String> uids) {
+        withoutTurn = Set.copyOf(uids);
+    }
+
+    /** Forgets all maintenances but these. */
+    public void keep(Set<String> uids) {
+        Stream.of(awaySince, quietSince, lastRequest).forEach(times -> times.keySet().retainAll(uids));
+        setWithoutTurn(withoutTurn.stream().filter(uids::contains).collect(Collectors.toSet()));
     }
 
     /** Returns since when the webhook has held a pod of each Kubernetes Node. */

@@ -18,15 +18,17 @@ public final class IdleState {
     /**
      * The cheap readings that were taken just before the full observation on which {@code Ready} rests.
      *
+     * @param pods the pods of the cluster; empty if a change of any pod counts
      * @param until when the next full observation is due
      */
-    public record Baseline(Reading reading, Set<Endpoint> servers, Instant until) {}
+    public record Baseline(Reading reading, Set<Endpoint> servers, Set<String> pods, Instant until) {}
 
     /**
-     * @param version stays the same while nothing changes in the namespace; empty if the informers cannot tell
+     * @param version stays the same while nothing changes about the pods; empty if the informers cannot tell
      * @param answers how some servers see the cluster
+     * @param answered the value of {@link System#nanoTime} at the last answer. An observation that began before it may miss what it shows
      */
-    public record Reading(Optional<Object> version, Map<Endpoint, String> answers) {}
+    public record Reading(Optional<Object> version, Set<String> pods, Map<Endpoint, String> answers, Optional<Long> answered) {}
 
     public boolean isIdle() {
         return idleVersion.isPresent();

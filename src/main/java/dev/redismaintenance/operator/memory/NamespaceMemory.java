@@ -1,16 +1,13 @@
 package dev.redismaintenance.operator.memory;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.operator.underway.ForeignFailovers;
-import dev.redismaintenance.operator.underway.LeftSlots;
 import dev.redismaintenance.operator.underway.NamespaceLease;
-import dev.redismaintenance.operator.underway.OthersAtWork;
 import dev.redismaintenance.operator.underway.PendingFailovers;
 import dev.redismaintenance.operator.underway.SlotWorkers;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -18,40 +15,20 @@ import java.util.stream.Collectors;
 /**
  * What a process remembers about one namespace and its resources.
  *
- * @param lock lets one reconciliation run at a time, and guards the parts that only reconciliations use
+ * @param reconciliations each holds the read lock; the process takes the write lock before it releases the Lease for good
  * @param resources by name
  */
 public record NamespaceMemory(
         String name,
-        ReentrantLock lock,
-        NamespaceLease lease,
-        SlotWorkers workers,
-        PendingFailovers failovers,
-        ForeignFailovers foreignFailovers,
-        OthersAtWork othersAtWork,
-        LeftSlots leftSlots,
-        CrashedServers crashedServers,
-        ListedClients listedClients,
+        ReentrantReadWriteLock reconciliations,
+ NamespaceLease lease, SlotWorkers workers, KnownClusters clusters, ListedClients listedClients,
         DrainMemory drains,
         Map<String, ResourceMemory> resources) {
 
     /** @param failoverResults see {@link PendingFailovers} */
     public static NamespaceMemory empty(
             String name, NamespaceLease lease, SlotWorkers workers, Consumer<Boolean> failoverResults) {
-        // the lock is fair, because a silent server makes a reconciliation take seconds while other resources wait
-        ReentrantLock lock = new ReentrantLock(true);
-        ForeignFailovers foreign = new ForeignFailovers();
-        return new NamespaceMemory(
-                name,
-                lock,
-                lease,
-                workers,
-                new PendingFailovers(foreign, failoverResults),
-                foreign,
-                new OthersAtWork(lease::holds),
-                new LeftSlots(),
-                new CrashedServers(),
-                new ListedClients(),
+        return new NamespaceMemory(name, new ReentrantReadWriteLock(), lease, workers, new KnownClusters(lease::holds, failoverResults), new ListedClients(),
                 new DrainMemory(),
                 new ConcurrentHashMap<>());
     }
@@ -64,6 +41,14 @@ public record NamespaceMemory(
                 (key, known) -> known != null && known.uid().equals(uid) ? known : new ResourceMemory(resource));
     }
 
+    /** Returns the cluster of a pod's maintenance, as far as it is known before the next observation. */
+    public Optional<ClusterMemory> clusterOf(NodeMaintenance resource) {
+        return find(resource.getMetadata().getName())
+                .filter(known -> known.uid().equals(resource.getMetadata().getUid()))
+                .flatMap(known -> known.cluster().get())
+                .or(() -> clusters.ofPod(resource.getSpec().getPodName()));
+    }
+
     public Optional<ResourceMemory> find(String resource) {
         return Optional.ofNullable(resources.get(resource));
     }
@@ -72,10 +57,11 @@ public record NamespaceMemory(
     public void forget(Predicate<String> gone) {
         resources.keySet().removeIf(gone);
         lease.keep(resources.keySet());
+        clusters.all().forEach(cluster -> cluster.keepWaiting(resources.keySet()));
         workers.keep(resources.values().stream().flatMap(r -> r.pods().stream()).collect(Collectors.toSet()));
     }
 
     boolean isUnused() {
-        return resources.isEmpty() && workers.busy().isEmpty() && !lock.isLocked();
+        return resources.isEmpty() && workers.busy().isEmpty() && reconciliations.getReadLockCount() == 0;
     }
 }

@@ -46,6 +46,7 @@ public final class OperatorMemory {
         namespaces
                 .values()
                 .removeIf(e -> e.lastUse().isBefore(limit) && e.memory().isUnused());
+        all().forEach(memory -> memory.clusters().expire(limit));
     }
 
     /** Keeps the process from taking or renewing any Lease from now on. */

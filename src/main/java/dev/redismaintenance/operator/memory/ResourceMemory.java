@@ -2,20 +2,26 @@ package dev.redismaintenance.operator.memory;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.resource.Automatic;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * What a process remembers about one NodeMaintenance.
  *
  * @param automatic an automatic drain has created the resource
  * @param pods the pods whose slots are counted or moved for it
+ * @param cluster that of its pod; the maintenance of a worker has none
+ * @param ignoredPods the pods on its worker in which the last observation found no cluster node
+ * @param standingBy when it was last observed while another operator process was at work
  */
 public record ResourceMemory(
         String uid,
         boolean automatic,
-        Set<String> pods,
-        PhaseTracker phases,
+        Set<String> pods, AtomicReference<Optional<ClusterMemory>> cluster, AtomicReference<Set<String>> ignoredPods,
+        AtomicReference<Optional<Instant>> standingBy, PhaseTracker phases,
         RevertedChanges reverted,
         ForcedOpening forcedOpening,
         FullCopies fullCopies,
@@ -29,7 +35,7 @@ public record ResourceMemory(
         this(
                 resource.getMetadata().getUid(),
                 Automatic.is(resource),
-                ConcurrentHashMap.newKeySet(),
+                ConcurrentHashMap.newKeySet(), new AtomicReference<>(Optional.empty()), new AtomicReference<>(Set.of()), new AtomicReference<>(Optional.empty()),
                 new PhaseTracker(),
                 new RevertedChanges(),
                 new ForcedOpening(),

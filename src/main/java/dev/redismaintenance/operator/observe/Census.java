@@ -15,31 +15,23 @@ import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.ConnectionDiagnosis;
-import dev.redismaintenance.operator.connect.Connections;
 import dev.redismaintenance.operator.connect.FoundPasswords;
-import dev.redismaintenance.operator.connect.InvalidConnection;
-import dev.redismaintenance.operator.connect.Logins;
-import dev.redismaintenance.operator.connect.PasswordFinder;
 import dev.redismaintenance.operator.connect.UnlistedPod;
+import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
-import dev.redismaintenance.server.ConnectionSettings;
-import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
-import dev.redismaintenance.server.Servers;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,10 +58,7 @@ public final class Census {
     private static final Logger LOG = LoggerFactory.getLogger(Census.class);
 
     private final Kubernetes kubernetes;
-    private final Servers servers;
-    private final Executor executor;
-    private final Connections connections;
-    private final PasswordFinder passwordFinder;
+    private final ClusterDiscovery discovery;
 
     /**
      * @param nodes    pods that are cluster nodes
@@ -134,22 +123,24 @@ public final class Census {
         }
     }
 
-    public Census(Kubernetes kubernetes, Servers servers, Executor executor) {
+    public Census(Kubernetes kubernetes, ClusterDiscovery discovery) {
         this.kubernetes = kubernetes;
-        this.servers = servers;
-        this.executor = executor;
-        this.connections = new Connections(kubernetes);
-        this.passwordFinder = new PasswordFinder(kubernetes);
+        this.discovery = discovery;
+    }
+
+    /** Returns those of the running pods whose servers answer as members of a cluster. */
+    List<String> members(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
+        return ask(resource, pods, round).stream().filter(Answer::member).map(a -> a.pod().name()).toList();
     }
 
     Found on(NodeMaintenance resource, List<PodFacts> pods) throws KubernetesException {
-        return on(resource, pods, new SilentAddresses());
+        return on(resource, pods, new ServerAnswers());
     }
 
-    Found on(NodeMaintenance resource, List<PodFacts> pods, SilentAddresses addresses) throws KubernetesException {
+    Found on(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
         String machine = resource.getSpec().getNodeName();
         List<PodFacts> here = pods.stream().filter(p -> p.running() && p.ip().isPresent() && p.kubernetesNode().filter(machine::equals).isPresent()).toList();
-        List<Answer> answers = ask(resource, here, addresses);
+        List<Answer> answers = ask(resource, here, round);
         List<String> nodes = new ArrayList<>();
         Map<String, Trouble> troubles = new TreeMap<>();
         List<Answer> silent = new ArrayList<>();
@@ -173,9 +164,9 @@ public final class Census {
             return found;
         }
         List<Answer> all = new ArrayList<>(answers);
-        all.addAll(ask(resource, pods.stream().filter(p -> p.running() && p.ip().isPresent() && !here.contains(p)).toList(), addresses));
+        all.addAll(ask(resource, pods.stream().filter(p -> p.running() && p.ip().isPresent() && !here.contains(p)).toList(), round));
         if (!silent.isEmpty()) {
-            all.addAll(ask(resource, unrecognised(resource, silent, all), addresses));
+            all.addAll(ask(resource, unrecognised(resource, silent, all), round));
             judge(silent, all, resource, found);
         }
         stopped.stream().filter(p -> ofKnownCluster(p, all)).forEach(p -> found.suspects().add(p.name()));
@@ -313,64 +304,30 @@ public final class Census {
         return names;
     }
 
-    private List<Answer> ask(NodeMaintenance resource, List<PodFacts> pods, SilentAddresses addresses) throws KubernetesException {
+    private List<Answer> ask(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
         Optional<ConnectionSpec> requested = Optional.ofNullable(resource.getSpec().getConnection());
-        List<Answer> answers = ask(resource, requested, pods, addresses);
+        List<Answer> answers = ask(resource, requested, pods, round);
         if (requested.map(ConnectionSpec::getPort).isEmpty()) {
             return answers;
         }
         List<PodFacts> closed = answers.stream().filter(Answer::closed).map(Answer::pod).toList();
-        Map<PodFacts, Answer> others = ask(resource, Optional.empty(), closed, addresses).stream()
+        Map<PodFacts, Answer> others = ask(resource, Optional.empty(), closed, round).stream()
                 .collect(Collectors.toMap(Answer::pod, a -> a));
         return answers.stream().map(a -> others.getOrDefault(a.pod(), a)).toList();
     }
 
-    private List<Answer> ask(NodeMaintenance resource, Optional<ConnectionSpec> requested, List<PodFacts> pods, SilentAddresses addresses)
+    private List<Answer> ask(NodeMaintenance resource, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers round)
             throws KubernetesException {
-        String namespace = resource.getMetadata().getNamespace();
-        FoundPasswords passwords = passwordFinder.in(namespace);
-        Map<List<Object>, Object> known = new HashMap<>();
-        List<CompletableFuture<Answer>> answers = new ArrayList<>();
-        for (PodFacts pod : pods) {
-            List<Object> key = List.of(pod.connection(), pod.reach());
-            if (!known.containsKey(key)) {
-                known.put(key, way(namespace, requested, pod));
-            }
-            answers.add(known.get(key) instanceof Way way
-                    ? CompletableFuture.supplyAsync(() -> ask(resource, pod, way, passwords, addresses), executor)
-                    : CompletableFuture.completedFuture(Answer.of(pod, (Trouble) known.get(key))));
-        }
-        List<Answer> all = answers.stream().map(CompletableFuture::join).toList();
-        passwords.requireSecretsRead();
-        return all;
+        List<ClusterDiscovery.Reply> replies = discovery.askEach(resource.getMetadata().getNamespace(), requested, pods, round);
+        return IntStream.range(0, pods.size()).mapToObj(i -> answer(resource, pods.get(i), replies.get(i))).toList();
     }
 
-    private record Way(ConnectionChoice choice, ConnectionSettings settings) {
-        Endpoint to(PodFacts pod) {
-            return new Endpoint(pod.ip().orElseThrow(), choice.port(), settings);
+    private Answer answer(NodeMaintenance resource, PodFacts pod, ClusterDiscovery.Reply reply) {
+        if (reply instanceof ClusterDiscovery.Reply.Failure failure) {
+            return unanswered(resource, pod, failure.chosen(), failure.cause());
         }
-    }
-
-    /** A {@link Way}, or the {@link Trouble} with what is said of it. */
-    private Object way(String namespace, Optional<ConnectionSpec> requested, PodFacts pod) throws KubernetesException {
-        try {
-            ConnectionChoice choice = ConnectionChoice.of(kubernetes, namespace, requested, List.of(pod));
-            return new Way(choice, connections.read(namespace, choice));
-        } catch (InvalidConnection e) {
-            return new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage());
-        }
-    }
-
-    private Answer ask(NodeMaintenance resource, PodFacts pod, Way way, FoundPasswords passwords, SilentAddresses addresses) {
-        // the annotation is the owner's way to keep a server's password from the operator
-        Logins logins = pod.reach().ignored() ? Logins.CONFIGURED : passwords.with(way.choice());
-        Endpoint place = way.to(pod);
-        try {
-            return Answer.of(pod, logins.ask(pod, place, login -> addresses.ask(place,
-                    () -> login.equals(place) ? ServerIdentifier.of(servers, login) : servers.report(login))));
-        } catch (ServerException e) {
-            return unanswered(resource, pod, way, e);
-        }
+        return reply instanceof ClusterDiscovery.Reply.Report answered ? Answer.of(pod, answered.report())
+                : Answer.of(pod, ((ClusterDiscovery.Reply.NotAsked) reply).invalid());
     }
 
     /** Hints cost a call to the API server, so they are read only for a pod that may stop the maintenance. */
@@ -387,19 +344,19 @@ public final class Census {
         }
     }
 
-    private Answer unanswered(NodeMaintenance resource, PodFacts pod, Way way, ServerException e) {
+    private Answer unanswered(NodeMaintenance resource, PodFacts pod, ConnectionChoice chosen, ServerException e) {
         return switch (e.kind()) {
             case NotClusterMode, NotRedis, Sentinel -> Answer.of(pod, Silence.NO_SERVER, "");
-            case Unreachable -> Answer.of(pod, silence(pod, way, e), way.choice().blame(e.kind()));
-            case AuthenticationFailed, TlsMismatch -> Answer.of(pod, ConnectionDiagnosis.of(e, way.choice(), hints(resource, pod, e)), e);
-            case NotPermitted, SettingsInvalid, Loading, OutOfMemory, Refused, Unsupported -> Answer.of(pod, way.choice().trouble(e));
+            case Unreachable -> Answer.of(pod, silence(pod, chosen, e), chosen.blame(e.kind()));
+            case AuthenticationFailed, TlsMismatch -> Answer.of(pod, ConnectionDiagnosis.of(e, chosen, hints(resource, pod, e)), e);
+            case NotPermitted, SettingsInvalid, Loading, OutOfMemory, Refused, Unsupported -> Answer.of(pod, chosen.trouble(e));
         };
     }
 
-    private static Silence silence(PodFacts pod, Way way, ServerException e) {
+    private static Silence silence(PodFacts pod, ConnectionChoice chosen, ServerException e) {
         if (!e.nothingListens()) {
             return Silence.SILENT;
         }
-        return way.choice().guessed() && pod.reach().listening().server() ? Silence.LOST : Silence.CLOSED;
+        return chosen.guessed() && pod.reach().listening().server() ? Silence.LOST : Silence.CLOSED;
     }
 }

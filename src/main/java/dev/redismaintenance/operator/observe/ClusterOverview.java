@@ -8,27 +8,21 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
-import dev.redismaintenance.operator.connect.Connections;
-import dev.redismaintenance.operator.connect.FoundPasswords;
-import dev.redismaintenance.operator.connect.InvalidConnection;
-import dev.redismaintenance.operator.connect.PasswordFinder;
+import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
-import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Servers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /** Reads the state of a cluster for display. Decisions use {@link Observer}, which reads more. */
 public final class ClusterOverview {
     private final Kubernetes kubernetes;
-    private final Servers servers;
-    private final Executor executor;
-    private final Connections connections;
-    private final PasswordFinder passwordFinder;
+    private final ClusterDiscovery discovery;
 
     /**
      * The state of one cluster.
@@ -49,10 +43,7 @@ public final class ClusterOverview {
     /** @param executor runs the queries to the servers in parallel */
     public ClusterOverview(Kubernetes kubernetes, Servers servers, Executor executor) {
         this.kubernetes = kubernetes;
-        this.servers = servers;
-        this.executor = executor;
-        this.connections = new Connections(kubernetes);
-        this.passwordFinder = new PasswordFinder(kubernetes);
+        this.discovery = new ClusterDiscovery(kubernetes, servers, executor);
     }
 
     /** @param nodes selects pods of the cluster; the other members are discovered from them */
@@ -67,37 +58,37 @@ public final class ClusterOverview {
         boolean cacheMiss = kubernetes.selectsPods() && cached.stream().noneMatch(nodes);
         List<PodFacts> selected = (cacheMiss ? kubernetes.pods(namespace, uncached) : cached)
                 .stream().filter(nodes).toList();
-        try {
-            ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, Optional.empty(), selected);
-            ConnectionSettings settings = connections.read(namespace, chosen);
-            PodSearch search = new PodSearch(
-                    kubernetes,
-                    namespace,
-                    PodQuery.named(selected.stream().map(PodFacts::name).toList()));
-            FoundPasswords found = passwordFinder.in(namespace);
-            Survey survey;
-            do {
-                selected = search.pods().stream().filter(nodes).toList();
-                survey = new Survey(
-                        servers,
-                        executor,
-                        search.pods(),
-                        chosen.port(),
-                        settings,
-                        new SilentAddresses(),
-                        found.with(chosen));
-                survey.ask(selected);
-                survey.follow();
-                found.requireSecretsRead();
-            } while (search.widen(survey.leads()));
-            ClusterView view = ViewBuilder.build(survey.probes(), Map.of());
-            return new Seen(
-                    selected, view, view.blind() ? Optional.of(whyBlind(selected, survey, chosen)) : Optional.empty());
-        } catch (InvalidConnection e) {
-            return new Seen(
-                    selected,
-                    new ClusterView(Map.of(), List.of(), List.of()),
-                    Optional.of(new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage())));
+        ClusterDiscovery.Found found = discovery.find(
+                namespace, Optional.empty(), PodQuery.named(selected.stream().map(PodFacts::name).toList()), new Selected(nodes), new ServerAnswers());
+        List<PodFacts> pods = found.pods().values().stream().filter(nodes).toList();
+        ClusterView view = ViewBuilder.build(found.survey().probes(), Map.of());
+        return new Seen(pods, view, found.invalid().or(() -> view.blind() ? Optional.of(whyBlind(pods, found.survey(), found.chosen())) : Optional.empty()));
+    }
+
+    /** Begins the search at all selected pods. */
+    private static final class Selected implements ClusterDiscovery.Start {
+        private final Predicate<PodFacts> nodes;
+        private List<PodFacts> selected = List.of();
+
+        Selected(Predicate<PodFacts> nodes) {
+            this.nodes = nodes;
+        }
+
+        @Override
+        public List<PodFacts> begin(Map<String, PodFacts> pods) {
+            selected = pods.values().stream().filter(nodes).toList();
+            return selected;
+        }
+
+        @Override
+        public void ask(Survey survey) {
+            survey.ask(selected);
+            survey.follow();
+        }
+
+        @Override
+        public PodQuery leads(Survey survey) {
+            return survey.leads(Set.of());
         }
     }
 

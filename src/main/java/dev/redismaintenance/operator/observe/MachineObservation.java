@@ -15,7 +15,7 @@ public record MachineObservation(
         MachineSituation situation,
         List<NodeMaintenance> all,
         List<NodeMaintenance> children,
-        Map<String, Ahead.Look> ahead) {
+        Map<String, PendingPods.Look> ahead) {
     public MachineObservation with(MachineSituation other) {
         return new MachineObservation(other, all, children, ahead);
     }

@@ -3,19 +3,25 @@ package dev.redismaintenance.operator.observe;
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.memory.ClusterMemory;
+import dev.redismaintenance.operator.memory.KnownClusters;
+import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.MachineSituation;
@@ -28,24 +34,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Observes the maintenance of a Kubernetes Node: the NodeMaintenances that were created for its pods, and where those pods run. The servers
- * are asked ({@link Ahead}) only when the next pod may begin, when all have begun, or for a dry run of the end.
+ * are asked ({@link PendingPods}) only when another pod may begin, when none is about to fail over, or for a dry run of the end.
  */
 public final class MachineObserver {
     private final Kubernetes kubernetes;
-    private final Ahead ahead;
+    private final OperatorMemory memory;
+    private final PendingPods pending;
     private final PodLocations locations;
     private final Duration tooLong;
     private final EvictionSettings settings;
 
     /** @param tooLong the time after which a pod that makes no progress counts as overdue */
     public MachineObserver(
-            Kubernetes kubernetes, Observer observer, Census census, Duration tooLong, EvictionSettings settings) {
+            Kubernetes kubernetes, Observer observer, Census census, OperatorMemory memory, Executor executor, Duration tooLong, EvictionSettings settings) {
         this.kubernetes = kubernetes;
-        this.ahead = new Ahead(kubernetes, observer, census, settings);
+        this.memory = memory;
+        this.pending = new PendingPods(kubernetes, observer, census, settings, executor);
         this.locations = new PodLocations(kubernetes);
         this.tooLong = tooLong;
         this.settings = settings;
@@ -72,13 +84,11 @@ public final class MachineObserver {
         List<Part> parts =
                 children.stream().map(child -> part(child, resource, located)).toList();
         EvictionPolicy evictions = locations.evicting(resource, children, located, settings, now);
-        Ahead.Coming coming;
+        PendingPods.Found coming;
         if (!Intent.wants(resource)) {
-            coming = Intent.dryRun(resource) ? ahead.back(resource, all, parts, now) : Ahead.Coming.NONE;
-        } else if (cordon.isPresent() && parts.stream().allMatch(p -> p.state().out() || p.hasLeft(machine))) {
-            coming = ahead.in(resource, all, parts, evictions, now);
+            coming = Intent.dryRun(resource) ? pending.returning(resource, all, parts, now) : PendingPods.Found.unobserved(List.of());
         } else {
-            coming = Ahead.Coming.known(resource, parts);
+            coming = entering(new PendingPods.Entering(resource, all, evictions, now), parts, cordon.isPresent());
         }
         boolean closed = Reported.closed(resource);
         boolean over = ConditionList.find(resource, ConditionType.Ready)
@@ -97,7 +107,7 @@ public final class MachineObserver {
                         .toList(),
                 coming.ignored(),
                 coming.troubles(),
-                coming.rehearsal(),
+                coming.clusters(),
                 closed,
                 closed || over,
                 ConditionList.find(resource, ConditionType.Restored).isPresent(),
@@ -107,6 +117,26 @@ public final class MachineObserver {
                 evictions,
                 Automatic.is(resource));
         return new MachineObservation(situation, all, children, coming.looks());
+    }
+
+    private PendingPods.Found entering(PendingPods.Entering e, List<Part> parts, boolean workerExists) throws KubernetesException {
+        String machine = e.resource().getSpec().getNodeName();
+        List<String> known = Optional.ofNullable(e.resource().getStatus()).map(NodeMaintenanceStatus::getNodes).orElse(List.of()).stream()
+                .filter(node -> node.getMaintenance() == null)
+                .map(NodeStatus::getPodName)
+                .filter(pod -> parts.stream().noneMatch(p -> p.pod().equals(pod)))
+                .toList();
+        KnownClusters clusters = memory.of(e.namespace()).clusters();
+        Set<ClusterMemory> busy = parts.stream()
+                .filter(p -> p.holdsUpCluster(machine))
+                .flatMap(p -> clusters.ofPod(p.pod()).stream())
+                .collect(Collectors.toSet());
+        List<String> waiting = known.stream().filter(pod -> clusters.ofPod(pod).filter(busy::contains).isPresent()).toList();
+        List<Part> underWay = parts.stream().filter(p -> !p.stage().servesNothing() && !p.hasLeft(machine)).toList();
+        boolean needless = Intent.dryRun(e.resource())
+                ? !underWay.isEmpty()
+                : waiting.size() == known.size() && underWay.stream().anyMatch(p -> p.stage() == Stage.ENTERING);
+        return needless || !workerExists ? PendingPods.Found.unobserved(known) : pending.entering(e, waiting);
     }
 
     private List<String> labelledPods(NodeMaintenance resource) throws KubernetesException {
@@ -131,45 +161,18 @@ public final class MachineObserver {
 
     private static Part part(NodeMaintenance child, NodeMaintenance owner, Map<String, PodLocation> located) {
         String pod = child.getSpec().getPodName();
-        Optional<Condition> ready = ConditionList.find(child, ConditionType.Ready);
-        Optional<Reason> reason = Stream.of(Reason.values())
-                .filter(r -> ready.isPresent() && r.name().equals(ready.get().getReason()))
-                .findFirst();
-        Part.State state = state(child, reason);
-        boolean entering = state == Part.State.ENTERING || state == Part.State.STALLED;
-        boolean toStop = entering
-                && !Intent.wants(owner)
-                && Intent.dryRun(owner)
-                && !child.getSpec().isDryRun();
-        return new Part(
+        Function<Boolean, Part> part = told -> new Part(
                 pod,
-                state,
-                Children.knows(child, owner) && !toStop,
-                reason,
-                ready.map(Condition::getMessage).orElse("it has just been created"),
+                StageReader.of(child),
+                child.getMetadata().getDeletionTimestamp() != null,
+                told,
+                StageReader.reason(child),
+                ConditionList.find(child, ConditionType.Ready).map(Condition::getMessage).orElse("it has just been created"),
                 Children.scope(child) == Scope.MOVE,
                 Optional.ofNullable(located.get(pod)));
-    }
-
-    private static Part.State state(NodeMaintenance child, Optional<Reason> reason) {
-        boolean answered = Reported.answered(child);
-        boolean stalled =
-                answered && ConditionList.find(child, ConditionType.Stalled).isPresent();
-        if (child.getMetadata().getDeletionTimestamp() != null) {
-            return stalled ? Part.State.ENDING_STALLED : Part.State.ENDING;
-        }
-        if (!Intent.wants(child)) {
-            return Part.State.OFF;
-        }
-        if (stalled) {
-            return Part.State.STALLED;
-        }
-        if (answered && Reported.is(child, ConditionType.Ready) && reason.equals(Optional.of(Reason.InMaintenance))) {
-            return Part.State.IN;
-        }
-        if (Reported.hasLeft(child)) {
-            return Part.State.LEFT;
-        }
-        return answered && reason.equals(Optional.of(Reason.Planned)) ? Part.State.PLANNED : Part.State.ENTERING;
+        Part known = part.apply(Children.knows(child, owner));
+        // a dry run of the end stops a pod that is still on its way in
+        boolean toStop = known.entering() && !Intent.wants(owner) && Intent.dryRun(owner) && !child.getSpec().isDryRun();
+        return toStop ? part.apply(false) : known;
     }
 }

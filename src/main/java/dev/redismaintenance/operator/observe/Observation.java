@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
@@ -29,6 +30,7 @@ import java.util.Optional;
  * @param wanted    the snapshot that {@code takeSnapshot} requests
  * @param copies    the progress of the replicas' synchronisation
  * @param blocked   why nothing can be decided: the snapshot or the connection settings are unusable
+ * @param cluster   the cluster that was found
  */
 public record Observation(
         Situation situation,
@@ -38,7 +40,8 @@ public record Observation(
         List<Transfer> guests,
         Optional<WantedSnapshot> wanted,
         Copies copies,
-        Optional<Trouble> blocked) {
+        Optional<Trouble> blocked,
+        ClusterMemory cluster) {
 
     /** Returns the request with the present name of the pod, which may have been recreated under another name. */
     public Request request(NodeMaintenance resource, Instant now) {

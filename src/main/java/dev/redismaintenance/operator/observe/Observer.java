@@ -23,13 +23,11 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
-import dev.redismaintenance.operator.connect.Connections;
-import dev.redismaintenance.operator.connect.FoundPasswords;
-import dev.redismaintenance.operator.connect.InvalidConnection;
-import dev.redismaintenance.operator.connect.PasswordFinder;
 import dev.redismaintenance.operator.connect.UnlistedPod;
+import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
@@ -43,10 +41,8 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
 import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.Trouble;
-import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
-import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.snapshot.NodeLocator;
 import dev.redismaintenance.snapshot.Snapshot;
@@ -58,9 +54,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -72,9 +65,9 @@ import org.slf4j.LoggerFactory;
  * Takes one look at the cluster behind a pod.
  *
  * <ol>
- * <li>The other maintenances, the snapshots, and the pods ({@link PodSearch}).</li>
+ * <li>The other maintenances, the snapshots, and the pods. Only the own pod is read from the API server.</li>
  * <li>The cluster is found from any one pod: the target, or, when that is down or knows nobody, a pod that the snapshot
- *     recorded, or one that lists the target; from there a {@link Survey} finds the others.</li>
+ *     recorded, or one that lists the target; from there {@link ClusterDiscovery} finds the others.</li>
  * <li>Pods that a snapshot recorded and no address names are asked as well. Whoever was found counts when the others know it by its id.</li>
  * <li>Every asked pod answers with a report or a reason; one view is built from all.</li>
  * <li>What the account may not run is asked of all that answered, unless the maintenance is settled.</li>
@@ -86,45 +79,43 @@ public final class Observer {
 
     private final Kubernetes kubernetes;
     private final Servers servers;
-    private final Executor executor;
+    private final ClusterDiscovery discovery;
     private final OperatorMemory operatorMemory;
-    private final Connections connections;
-    private final PasswordFinder passwordFinder;
+
     private final RequestedSnapshots requested;
     private final AnnouncedNames names;
 
     /**
-     * @param executor      runs the questions to the servers of one cluster side by side
      * @param snapshotsKept how many snapshots that were made ahead of one pod are kept; 0: all
      */
-    public Observer(Kubernetes kubernetes, Servers servers, OperatorMemory memory, Executor executor, int snapshotsKept) {
+    public Observer(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery, int snapshotsKept) {
         this.kubernetes = kubernetes;
         this.servers = servers;
-        this.executor = executor;
+        this.discovery = discovery;
         this.operatorMemory = memory;
-        this.connections = new Connections(kubernetes);
-        this.passwordFinder = new PasswordFinder(kubernetes);
+
         this.requested = new RequestedSnapshots(kubernetes, snapshotsKept);
         this.names = new AnnouncedNames();
     }
 
     /** @param preflight whether to ask what the account may not run */
     public Observation look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now) throws KubernetesException {
-        return look(self, all, preflight, now, new SilentAddresses());
+        return look(self, all, preflight, now, new ServerAnswers());
     }
 
-    Observation look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now, SilentAddresses silent)
+    /** @param answers those that other observations have got from the servers; it receives the new ones */
+    public Observation look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now, ServerAnswers answers)
             throws KubernetesException {
-        Observation seen = new Look(self, all, preflight, now, silent).take();
-        return seen.situation().lost().isEmpty() ? seen : new Look(self, all, preflight, now, new SilentAddresses()).take();
+        Observation seen = new Look(self, all, preflight, now, answers).take();
+        return seen.situation().lost().isEmpty() ? seen : new Look(self, all, preflight, now, new ServerAnswers()).take();
     }
 
-    private final class Look {
+    private final class Look implements ClusterDiscovery.Start {
         private final NodeMaintenance self;
         private final List<NodeMaintenance> all;
         private final boolean preflight;
         private final Instant now;
-        private final SilentAddresses silent;
+        private final ServerAnswers answers;
         private final String namespace;
         /** As the request names it; its pod may have been made anew under another name. */
         private final String podName;
@@ -134,8 +125,8 @@ public final class Observer {
         private ConnectionChoice chosen;
         private Survey survey;
 
-        Look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now, SilentAddresses silent) {
-            this.silent = silent;
+        Look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now, ServerAnswers answers) {
+            this.answers = answers;
             this.self = self;
             this.all = all;
             this.preflight = preflight;
@@ -149,14 +140,10 @@ public final class Observer {
             // a move that ends while the servers are asked is half done in what they say
             Optional<SlotsSeen> moving = Optional.of(memory.workers().seen(podName, SlotRanges.NONE, now)).filter(SlotsSeen::moving);
             snapshots = kubernetes.snapshots(namespace);
-            PodSearch search = new PodSearch(kubernetes, namespace, recordedPods());
-            Optional<Trouble> blocked = survey(search.pods());
-            while (search.widen(survey.leads().and(PodQuery.named(List.of(called()))))) {
-                blocked = survey(search.pods());
-            }
-            if (memory.othersAtWork().since(pods.values())) {
-                memory.foreignFailovers().forget();
-            }
+            ClusterDiscovery.Found found = discovery.find(namespace, Optional.ofNullable(self.getSpec().getConnection()), recordedPods(), this,
+                    answers);
+            survey = found.survey();
+            chosen = found.chosen();
             Optional<NodeId> answered = survey.report(called()).map(NodeReport::id);
             SnapshotChoice choice = choice(answered).inPod(podName, called());
             Optional<NodeId> known = answered.or(() -> choice.recorded().map(Recorded::placement).map(Placement::node));
@@ -167,16 +154,22 @@ public final class Observer {
             ClusterView view = ViewBuilder.build(survey.probes(), ids);
             boolean begun = choice.recorded().filter(Recorded::thisActivation).isPresent();
             Map<NodeId, Endpoint> endpoints = survey.endpoints(view);
-            Map<NodeId, Denied> denied = preflight ? denied(view) : Map.of();
+            Map<NodeId, Denied> denied = preflight ? denied(view, endpoints) : Map.of();
+            ClusterMemory cluster = memory.clusters().identify(view,
+                    choice.recorded().filter(Recorded::thisActivation).map(r -> r.placement().positions().keySet()).orElse(Set.of()),
+                    memory.clusterOf(self).orElseGet(memory.clusters()::unknown), now);
+            if (cluster.othersAtWork().since(view.all().stream().flatMap(m -> m.pod().stream()).toList())) {
+                cluster.foreignFailovers().forget();
+            }
             SlotRanges ours = choice.recorded().map(r -> r.ours(view)).orElse(SlotRanges.NONE);
-            SlotRanges left = memory.leftSlots().look(view, ours, endpoints, servers::keysInSlot, now);
+            SlotRanges left = cluster.leftSlots().look(view, ours, endpoints, servers::keysInSlot, now);
             TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble(view, node, begun),
                     Children.owner(self, all).map(owner -> owner.getSpec().getNodeName()));
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
-            List<Peer> peers = Peers.of(self, all, List.copyOf(pods.values()), snapshots, view).stream()
+            List<Peer> peers = new PeerReader(self, all, pods, snapshots, view, memory.drains().withoutTurn()).read().stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();
             OtherOperations beside = new OtherOperations(peers, lentByOthers(), guests,
-                    rollouts(view), memory.foreignFailovers().look(view, now));
+                    rollouts(view), cluster.foreignFailovers().look(view, now));
             Permissions rights = new Permissions(lacking(denied, Denied::always), lacking(denied, Denied::slots),
                     OverrideRequest.of(overrider(choice)),
                     Intent.keyLoss(self));
@@ -185,7 +178,7 @@ public final class Observer {
             Situation withClients = new ClientSurvey(servers, memory.listedClients(), self, now).addTo(situation, endpoints);
             return new Observation(UsageSurvey.addTo(withClients, servers, endpoints, preflight), endpoints, ofOtherPods(), going(),
                     guests(view), requested.look(self, all), survey.copies(),
-                    blocked.or(choice::trouble).or(() -> MissedSnapshot.trouble(self, pod, choice)));
+                    found.invalid().or(choice::trouble).or(() -> MissedSnapshot.trouble(self, pod, choice)), cluster);
         }
 
         /** Returns the pods that are known to be of the cluster before any server is asked. */
@@ -194,29 +187,26 @@ public final class Observer {
             // a snapshot names only a controller that may recreate the pod under another name, as "kind name"
             List<Reach.Controller> controllers = ofThisPod().flatMap(p -> p.controller().stream()).map(text -> text.split(" ", 2))
                     .filter(words -> words.length == 2).map(words -> new Reach.Controller(words[0], words[1], false)).toList();
-            return PodQuery.named(Stream.concat(Stream.of(podName), members).toList()).and(PodQuery.ownedBy(controllers));
+            return PodQuery.fresh(List.of(podName)).and(PodQuery.named(members.toList())).and(PodQuery.ownedBy(controllers));
         }
 
-        /** Asks the servers among these pods, and returns why they cannot be asked, if so. */
-        private Optional<Trouble> survey(List<PodFacts> candidates) throws KubernetesException {
-            pods = candidates.stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
+        @Override
+        public List<PodFacts> begin(Map<String, PodFacts> known) {
+            pods = known;
             pod = find(name -> Optional.empty());
-            FoundPasswords found = passwordFinder.in(namespace);
-            try {
-                chosen = ConnectionChoice.of(kubernetes, namespace, Optional.ofNullable(self.getSpec().getConnection()),
-                        Stream.concat(pod.stream(), podsOfSnapshots()).toList());
-                survey = new Survey(servers, executor, pods.values(), chosen.port(), connections.read(namespace, chosen), silent,
-                        found.with(chosen));
-            } catch (InvalidConnection e) {
-                survey = new Survey(servers, executor, List.of(), 0, ConnectionSettings.PLAIN);
-                return Optional.of(new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage()));
-            }
-            ask();
-            found.requireSecretsRead();
-            return Optional.empty();
+            return Stream.concat(pod.stream(), podsOfSnapshots()).toList();
         }
 
-        private void ask() {
+        @Override
+        public PodQuery leads(Survey done) {
+            Set<NodeId> recorded = snapshots.stream().flatMap(s -> s.placement().stream()).flatMap(p -> p.positions().values().stream())
+                    .filter(p -> pods.containsKey(p.podName())).map(Position::id).collect(Collectors.toSet());
+            return done.leads(recorded).and(PodQuery.fresh(List.of(called())));
+        }
+
+        @Override
+        public void ask(Survey started) {
+            survey = started;
             // a pod that is still down costs a timeout, and so do the others on its worker: they are waited for together
             boolean down = begun().flatMap(Snapshot::placement).filter(Placement::wasDown).isPresent()
                     && pod.filter(PodFacts::ready).isEmpty();
@@ -411,22 +401,9 @@ public final class Observer {
             }
         }
 
-        private Map<NodeId, Denied> denied(ClusterView view) {
-            Map<NodeId, CompletableFuture<Denied>> answers = new TreeMap<>();
-            view.all().stream().filter(Member::reachable).forEach(m -> answers.put(m.id(),
-                    CompletableFuture.supplyAsync(() -> denied(survey.endpointOf(m).orElseThrow()), executor)));
-            Map<NodeId, Denied> denied = new TreeMap<>();
-            answers.forEach((id, answer) -> denied.put(id, answer.join()));
-            return denied;
-        }
-
-        private Denied denied(Endpoint endpoint) {
-            try {
-                return servers.denied(endpoint);
-            } catch (ServerException e) {
-                // it answered a moment ago; the next look shows what happened to it
-                return Denied.NOTHING;
-            }
+        private Map<NodeId, Denied> denied(ClusterView view, Map<NodeId, Endpoint> endpoints) {
+            return discovery.denied(view.all().stream().filter(Member::reachable).map(Member::id)
+                    .collect(Collectors.toMap(id -> id, endpoints::get)), answers);
         }
 
         private static Map<NodeId, List<String>> lacking(Map<NodeId, Denied> denied, Function<Denied, List<String>> part) {

@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -12,18 +13,18 @@ import java.util.Optional;
 final class ServerIdentifier {
     private ServerIdentifier() {}
 
-    static NodeReport of(Servers servers, Endpoint server) throws ServerException {
+    static NodeReport of(Servers servers, ServerAnswers answers, Endpoint server) throws ServerException {
         ConnectionSettings settings = server.settings();
         if (settings.password().isPresent()) {
             ConnectionSettings anonymous = new ConnectionSettings(Optional.empty(), Optional.empty(), settings.tls());
             try {
-                return servers.report(new Endpoint(server.host(), server.port(), anonymous));
+                return answers.report(servers, new Endpoint(server.host(), server.port(), anonymous));
             } catch (ServerException e) {
                 if (e.kind() != Kind.AuthenticationFailed && e.kind() != Kind.NotPermitted) {
                     throw e;
                 }
             }
         }
-        return servers.report(server);
+        return answers.report(servers, server);
     }
 }

@@ -12,10 +12,12 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.Logins;
+import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -30,7 +32,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,12 +56,15 @@ import java.util.stream.Stream;
  * </ol>
  */
 final class Survey {
+    /** A pod's address is gone before its status says so, and a connection to it waits for the whole timeout. */
+    private static final Duration STOPPING = Duration.ofMillis(150);
+
     private final Servers servers;
     private final Executor executor;
     private final Collection<PodFacts> pods;
     private final int port;
     private final ConnectionSettings settings;
-    private final SilentAddresses silentAddresses;
+    private final ServerAnswers answers;
     private final Logins logins;
     /** Every node names every other: who is where is looked for once. */
     private final Map<String, List<PodFacts>> places = new HashMap<>();
@@ -84,13 +92,13 @@ final class Survey {
 
     /** @param port of those of which no other is known */
     Survey(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings) {
-        this(servers, executor, pods, port, settings, new SilentAddresses(), Logins.CONFIGURED);
+        this(servers, executor, pods, port, settings, new ServerAnswers(), Logins.CONFIGURED);
     }
 
     Survey(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings,
-            SilentAddresses silentAddresses, Logins logins) {
+            ServerAnswers answers, Logins logins) {
         this.logins = logins;
-        this.silentAddresses = silentAddresses;
+        this.answers = answers;
         this.servers = servers;
         this.executor = executor;
         this.pods = pods;
@@ -331,13 +339,26 @@ final class Survey {
     }
 
     private void askAll(List<Question> questions) {
-        List<CompletableFuture<Asked>> answers = new ArrayList<>();
-        questions.forEach(q -> answers.add(CompletableFuture.supplyAsync(() -> answer(q), executor)));
-        answers.forEach(answer -> {
-            Asked a = answer.join();
-            asked.put(a.probe().pod().name(), a);
-        });
+        List<CompletableFuture<Asked>> pending = questions.stream().map(this::send).toList();
+        pending.stream().map(CompletableFuture::join).forEach(a -> asked.put(a.probe().pod().name(), a));
         told = Optional.empty();
+    }
+
+    /** A pod in maintenance that is being deleted gets little time, so that it delays no failover of another shard. */
+    private CompletableFuture<Asked> send(Question q) {
+        CompletableFuture<Asked> answer = CompletableFuture.supplyAsync(() -> answer(q), executor);
+        if (!q.pod().terminating() || !q.pod().closed() || q.hosts().isEmpty()) {
+            return answer;
+        }
+        Endpoint place = new Endpoint(q.hosts().get(0), q.ports().get(0), settings);
+        return answer.orTimeout(STOPPING.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> {
+            if (!(late instanceof TimeoutException)) {
+                throw new CompletionException(late);
+            }
+            ServerException silence = new ServerException(ServerException.Kind.Unreachable, place + " does not answer, and its pod is being deleted");
+            answers.noteSilence(place, silence);
+            return new Asked(Probe.silent(q.pod(), silence.getMessage()), place, Optional.of(silence));
+        });
     }
 
     private Asked answer(Question q) {
@@ -352,8 +373,8 @@ final class Survey {
         Optional<ServerException> error = Optional.empty();
         for (Endpoint place : places) {
             try {
-                NodeReport report = allowed.ask(q.pod(), place, login -> silentAddresses.ask(place,
-                        () -> q.stranger() && login.equals(place) ? ServerIdentifier.of(servers, login) : servers.report(login)));
+                NodeReport report = allowed.ask(q.pod(), place, login -> q.stranger() && login.equals(place)
+                        ? ServerIdentifier.of(servers, answers, login) : answers.report(servers, login));
                 if (place.equals(first) || q.expected().filter(id -> !id.equals(report.id())).isEmpty()) {
                     return new Asked(Probe.answered(q.pod(), report), logins.used(q.pod(), place), Optional.empty());
                 }
@@ -372,10 +393,12 @@ final class Survey {
     /**
      * Returns the pods that this survey rests on or lacks: those that were asked, the others of the members' controllers, and those at
      * which a node that has not answered may be. A failed node without slots is not looked for, since such entries can stay for ever.
+     *
+     * @param recorded the nodes whose pods are known by name; looking for a pod by its address costs a request
      */
-    PodQuery leads() {
+    PodQuery leads(Set<NodeId> recorded) {
         List<NodeRow> sought = silent().values().stream().filter(r -> !r.handshake() && !(r.failed() && r.slots().isEmpty())).toList();
-        List<String> addresses = sought.stream().filter(r -> !r.addressUnknown())
+        List<String> addresses = sought.stream().filter(r -> !r.addressUnknown() && !recorded.contains(r.id()))
                 .filter(r -> at(r.address().host(), r.address().port()).filter(PodFacts::running).isEmpty())
                 .map(r -> r.address().host()).toList();
         return PodQuery.named(asked.keySet()).and(PodQuery.ownedBy(controllers())).and(PodQuery.at(addresses))

@@ -66,7 +66,7 @@ final class ClientReport {
                         .isPresent();
     }
 
-    /** Joins what the pods of a worker report, and what a dry run foresees for those that have not begun. */
+    /** Quotes what the pods of a worker report, and what a dry run foresees for those that have not begun. */
     static void ofMachine(ConditionList conditions, NodeMaintenance resource, MachineObservation seen) {
         List<Condition> stale = reported(seen, ConditionType.StaleClients).toList();
         List<Condition> named = stale.stream().filter(ClientReport::isTrue).toList();
@@ -83,11 +83,10 @@ final class ClientReport {
                     ConditionType.StaleClients,
                     ConditionStatus.True,
                     Finding.OldSlotMap,
-                    joined(named.stream().flatMap(ConditionList::sentences)));
+                    joined(named.stream().map(Condition::getMessage)));
         }
-        Stream<Effect> foreseen = seen.situation().ahead().filter(ahead -> Intent.dryRun(resource)).stream()
-                .flatMap(ahead -> ahead.parts().stream())
-                .filter(pod -> seen.ahead().containsKey(pod.pod()))
+        Stream<Effect> foreseen = seen.situation().rehearsed().stream()
+                .filter(pod -> Intent.dryRun(resource) && seen.ahead().containsKey(pod.pod()))
                 .flatMap(pod -> ClientEffects.foreseen(
                         seen.ahead().get(pod.pod()).observation().situation(),
                         pod.rehearsal().last(),
@@ -105,7 +104,7 @@ final class ClientReport {
     private static Stream<Effect> effects(Condition reported) {
         return Stream.of(ClientEffects.Kind.values())
                 .filter(kind -> kind.name().equals(reported.getReason()))
-                .flatMap(kind -> ConditionList.sentences(reported).map(sentence -> new Effect(kind, sentence)));
+                .map(kind -> new Effect(kind, reported.getMessage()));
     }
 
     private static void affected(ConditionList conditions, Stream<Effect> effects) {

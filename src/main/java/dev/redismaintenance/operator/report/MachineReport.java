@@ -21,8 +21,10 @@ import dev.redismaintenance.operator.observe.MachineObservation;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PodFindings;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.machine.MachinePlanner;
 import dev.redismaintenance.plan.machine.MachineSituation;
@@ -68,7 +70,7 @@ public final class MachineReport {
         this.now = now;
         this.overdueAfter = overdueAfter;
         this.conditions = new ConditionList(previous.getConditions(), resource.getMetadata().getGeneration(), now);
-        this.outcomes = Outcomes.of(conditions.before(ConditionType.Restored), seen.children());
+        this.outcomes = Outcomes.of(resource, seen.children());
     }
 
     /**
@@ -80,6 +82,11 @@ public final class MachineReport {
         return new MachineReport(resource, seen, decision, stuck, overdueAfter, now).build();
     }
 
+    /** Returns what has to be stored before the status is written. */
+    public static List<PodFindings.Entry> findings(NodeMaintenance resource, List<NodeMaintenance> children) {
+        return Stream.concat(LostKeysReport.ofMachine(resource, children).stream(), Outcomes.of(resource, children).entries().stream()).toList();
+    }
+
     private NodeMaintenanceStatus build() {
         NodeMaintenanceStatus status = new NodeMaintenanceStatus();
         status.setObservedGeneration(resource.getMetadata().getGeneration());
@@ -89,7 +96,7 @@ public final class MachineReport {
         restored();
         overdue().ifPresent(message -> conditions.add(ConditionType.Overdue, True, Finding.ClosedForLong, message));
         RiskReport.ofMachine(conditions, seen, entering);
-        LostKeysReport.ofMachine(conditions, seen.children(), entering);
+        LostKeysReport.add(conditions, LostKeysReport.ofMachine(resource, seen.children()));
         ClientReport.ofMachine(conditions, resource, seen);
         status.setConditions(conditions.list());
         List<NodeStatus> nodes = nodes();
@@ -272,7 +279,7 @@ public final class MachineReport {
             return decision.gates().stream().map(PlanReport::gate).toList();
         }
         List<NodeMaintenance> all = children().toList();
-        Set<String> busy = Set.copyOf(s.parts().stream().filter(p -> p.begun() && p.state() != Part.State.IN).map(Part::pod).toList());
+        Set<String> busy = Set.copyOf(s.parts().stream().filter(p -> p.begun() && p.stage() != Stage.RELEASED).map(Part::pod).toList());
         return all.stream().filter(c -> busy.contains(c.getSpec().getPodName())).findFirst()
                 .or(() -> all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1))).map(c -> c.getStatus().getGates()).orElse(List.of());
     }

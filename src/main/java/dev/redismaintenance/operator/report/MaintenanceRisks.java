@@ -201,11 +201,14 @@ final class MaintenanceRisks {
                 .count();
     }
 
-    /** Only the shards of this maintenance count: those on its machine, and those that have lent it a replica. */
+    /**
+     * Only the shards of this maintenance count: those on its worker, and those that have lent it a replica. In the maintenance of a whole
+     * worker, each pod names only its own shard, because the worker's status quotes all of them.
+     */
     private Stream<Risk> fewerReplicas() {
         Stream<NodeId> lenders = s.loans().stream().flatMap(loan -> loan.former().stream());
         Stream<NodeId> leaving =
-                Stream.concat(Stream.of(recorded.node()), down.stream().sorted());
+                Stream.concat(Stream.of(recorded.node()), down.stream().filter(node -> s.subject().machine().isEmpty()).sorted());
         return Stream.concat(leaving, lenders)
                 .flatMap(node -> s.view().primaryOf(node).stream())
                 .filter(primary -> primary.voter() && !down.contains(primary.id()))

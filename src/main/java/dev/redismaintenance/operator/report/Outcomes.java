@@ -9,61 +9,63 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PodFindings;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Which pods of a Kubernetes Node came back otherwise than as recorded? Each NodeMaintenance is gone when it has ended, so its owner
- * notes what it says in its own condition {@code Restored}, from look to look, and it does not go before that.
- *
- * @param worst of all that have ended so far
- * @param told  what they say, each with its pod; nothing where all is as recorded
+ * The pods of a worker that came back otherwise than as recorded. The NodeMaintenance of a pod is gone when it has ended, so the worker's
+ * notes its outcome in {@link PodFindings}, and the pod's stays until then.
  */
-public record Outcomes(Finding worst, String told) {
-    private static final List<Finding> WORST_FIRST = List.of(Finding.LeftInPlace, Finding.EndedElsewhere, Finding.WithDifferences, Finding.AsRecorded);
+public record Outcomes(List<PodFindings.Entry> entries) {
+    private static final List<Finding> WORST_FIRST = List.of(Finding.LeftInPlace, Finding.EndedElsewhere, Finding.WithDifferences);
 
-    /** @param before the owner's condition at the look before */
-    public static Outcomes of(Optional<Condition> before, List<NodeMaintenance> children) {
-        Outcomes outcomes = before.flatMap(c -> differs(c).map(worst -> new Outcomes(worst, c.getMessage()))).orElse(new Outcomes(Finding.AsRecorded, ""));
-        for (NodeMaintenance child : children) {
-            Optional<Condition> restored = ended(child, child.getStatus());
-            if (restored.isPresent() && !outcomes.told().contains(words(child, restored.get()))) {
-                Finding own = differs(restored.get()).orElseThrow();
-                outcomes = new Outcomes(WORST_FIRST.indexOf(own) < WORST_FIRST.indexOf(outcomes.worst()) ? own : outcomes.worst(),
-                        outcomes.told() + (outcomes.told().isEmpty() ? "" : "; ") + words(child, restored.get()));
-            }
-        }
-        return outcomes;
+    static Outcomes of(NodeMaintenance worker, List<NodeMaintenance> children) {
+        Stream<PodFindings.Entry> ended = children.stream().flatMap(child -> ended(child, child.getStatus()).stream());
+        Stream<PodFindings.Entry> all = Stream.concat(PodFindings.of(worker, ConditionType.Restored, WORST_FIRST).stream(), ended);
+        return new Outcomes(Intent.wants(worker) ? List.of() : PodFindings.firstOfEachPod(all));
     }
 
     boolean asRecorded() {
-        return told.isEmpty();
+        return entries.isEmpty();
     }
 
-    /** Does it end, and otherwise than as recorded? */
+    Finding worst() {
+        return entries.stream().map(PodFindings.Entry::reason).min(Comparator.comparing(WORST_FIRST::indexOf)).orElse(Finding.AsRecorded);
+    }
+
+    String told() {
+        return entries.stream().map(PodFindings.Entry::text).collect(Collectors.joining("; "));
+    }
+
+    /** Returns whether the maintenance of a pod has ended otherwise than as recorded. */
     public static boolean differ(NodeMaintenance m, NodeMaintenanceStatus status) {
         return ended(m, status).isPresent();
     }
 
-    /** May such a one go? Its owner, where it has one that comes back as well, has noted what it says, or has no room left for it. */
-    public static boolean noted(NodeMaintenance child, NodeMaintenanceStatus status, List<NodeMaintenance> all) {
-        String words = words(child, ended(child, status).orElseThrow());
-        Optional<NodeMaintenance> leaving = Children.owner(child, all).filter(o -> !Intent.wants(o));
-        return leaving.isEmpty() || leaving.flatMap(o -> ConditionList.find(o, ConditionType.Restored)).filter(c -> c.getMessage().contains(words) || Condition.isCut(c.getMessage())).isPresent();
+    /** Returns whether such a maintenance may go: its worker's does not end, has noted the outcome, or has no room for it. */
+    public static boolean noted(NodeMaintenance child, List<NodeMaintenance> all) {
+        return Children.owner(child, all)
+                .filter(worker -> !Intent.wants(worker))
+                .map(worker -> PodFindings.stored(worker).stream().filter(e -> WORST_FIRST.contains(e.reason())).toList())
+                .map(noted -> PodFindings.isFull(noted) || noted.stream().anyMatch(e -> e.pod().equals(child.getSpec().getPodName())))
+                .orElse(true);
     }
 
-    /** What one says that has ended otherwise than as recorded. */
-    private static Optional<Condition> ended(NodeMaintenance child, NodeMaintenanceStatus status) {
-        boolean over = child.getMetadata().getDeletionTimestamp() != null && status != null
-                && ConditionList.find(status.getConditions(), ConditionType.Ready).filter(c -> c.getStatus() == ConditionStatus.True && ConditionList.tellsTheEnd(c)).isPresent();
-        return over ? ConditionList.find(status.getConditions(), ConditionType.Restored).filter(c -> differs(c).isPresent()) : Optional.empty();
-    }
-
-    private static Optional<Finding> differs(Condition c) {
-        return WORST_FIRST.stream().filter(f -> f != Finding.AsRecorded && f.name().equals(c.getReason())).findFirst();
-    }
-
-    private static String words(NodeMaintenance child, Condition restored) {
-        return "pod " + child.getSpec().getPodName() + ": " + restored.getMessage();
+    private static Optional<PodFindings.Entry> ended(NodeMaintenance child, NodeMaintenanceStatus status) {
+        boolean over = child.getMetadata().getDeletionTimestamp() != null
+                && status != null
+                && ConditionList.find(status.getConditions(), ConditionType.Ready)
+                        .filter(c -> c.getStatus() == ConditionStatus.True && ConditionList.tellsTheEnd(c))
+                        .isPresent();
+        String pod = child.getSpec().getPodName();
+        Optional<Condition> restored = over ? ConditionList.find(status.getConditions(), ConditionType.Restored) : Optional.empty();
+        return restored.flatMap(c -> WORST_FIRST.stream()
+                .filter(reason -> reason.name().equals(c.getReason()))
+                .findFirst()
+                .map(reason -> new PodFindings.Entry(pod, reason, "pod " + pod + ": " + c.getMessage())));
     }
 }

@@ -74,10 +74,10 @@ final class RiskReport {
         }
     }
 
-    /** Joins what the pods of a worker report, and what is foreseen for those that have not begun. */
+    /** Quotes what the pods of a worker report, and what is foreseen for those that have not begun. */
     static void ofMachine(ConditionList conditions, MachineObservation seen, boolean entering) {
-        List<Situation> ends = seen.situation().ahead().filter(ahead -> entering).stream()
-                .flatMap(ahead -> ahead.parts().stream())
+        List<Situation> ends = seen.situation().rehearsed().stream()
+                .filter(pod -> entering)
                 .map(pod -> pod.rehearsal().last())
                 .toList();
         join(
@@ -103,7 +103,7 @@ final class RiskReport {
     private static Stream<Risk> risks(Condition reported) {
         return Stream.of(Finding.values())
                 .filter(kind -> kind.name().equals(reported.getReason()))
-                .flatMap(kind -> ConditionList.sentences(reported).map(sentence -> new Risk(kind, sentence)));
+                .map(kind -> new Risk(kind, reported.getMessage()));
     }
 
     private static List<Risk> risks(List<TakeoverNotes.Note> notes) {

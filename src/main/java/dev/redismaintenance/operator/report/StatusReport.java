@@ -141,7 +141,7 @@ public final class StatusReport {
         } else {
             RiskReport.leaving(conditions, s, decision);
         }
-        LostKeysReport.ofPod(conditions, s.remembered().lostKeys(), entering && decision.reason() == Reason.TakingSnapshot);
+        LostKeysReport.add(conditions, LostKeysReport.ofPod(resource, s, decision));
         ClientReport.ofPod(conditions, s, considered, entering);
         status.setConditions(conditions.list());
         status.setGates(gates());

@@ -9,7 +9,9 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ReportedErrors;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PodFindings;
 import dev.redismaintenance.plan.Reason;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -49,6 +51,23 @@ public record StatusWriter(Kubernetes kubernetes) {
             tell(resource, told, status);
         }
         return true;
+    }
+
+    /** Stores the findings from which the next status is written, if they have changed. */
+    public void store(NodeMaintenance resource, List<PodFindings.Entry> findings) throws KubernetesException {
+        if (findings.equals(PodFindings.stored(resource))) {
+            return;
+        }
+        try {
+            if (findings.isEmpty()) {
+                kubernetes.removeAnnotation(resource, PodFindings.ANNOTATION);
+            } else {
+                kubernetes.annotateMaintenance(resource, PodFindings.ANNOTATION, PodFindings.write(findings));
+            }
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            LOG.warn("the findings are only in the status: {}", e.getMessage());
+        }
     }
 
     private void tellInvalid(NodeMaintenance resource, KubernetesException e, boolean first) throws KubernetesException {

@@ -41,11 +41,6 @@ public final class ConditionList {
         return Stream.of(Reason.Restored, Reason.OpenedWithoutRestore, Reason.EndedElsewhere).map(Reason::name).anyMatch(ready.getReason()::equals);
     }
 
-    /** Returns the sentences of a message that lists several findings. */
-    public static Stream<String> sentences(Condition condition) {
-        return Stream.of(condition.getMessage().split("\\. "));
-    }
-
     public Optional<Condition> before(ConditionType type) {
         return find(previous, type);
     }

@@ -45,8 +45,8 @@ public final class EvictionNotes {
     }
 
     /** Returns the annotation with this eviction at the present time. */
-    public static String renewed(NodeMaintenance resource, String pod, String uid, Purpose purpose, Instant now) {
-        String others = Arrays.stream(text(resource).split(","))
+    public static String renewed(String before, String pod, String uid, Purpose purpose, Instant now) {
+        String others = Arrays.stream(before.split(","))
                 .filter(entry -> !entry.startsWith(prefix(pod, uid, purpose)))
                 .collect(Collectors.joining(","));
         return with(others, pod, uid, purpose, now);
@@ -56,7 +56,7 @@ public final class EvictionNotes {
         return purpose + "/" + pod + "/" + uid + "/";
     }
 
-    private static String text(NodeMaintenance resource) {
+    public static String text(NodeMaintenance resource) {
         return Intent.annotation(resource, ANNOTATION).orElse("");
     }
 

@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads the status of a NodeMaintenance. Other maintenances, and the operator after a restart, learn its progress from there. */
+/** Reads single facts from the status of a NodeMaintenance. {@link StageReader} derives its progress. */
 public final class Reported {
     /** The reasons of refusals that depend on the counted contents of slots. */
     private static final Set<String> REFUSALS_FROM_COUNTS =
@@ -50,7 +50,9 @@ public final class Reported {
 
     /** Returns whether the present spec was refused for good. Nothing is done until someone changes it. */
     public static boolean givenUp(NodeMaintenance m) {
-        return hasReadyReason(m, Reason.GivenUp);
+        return answered(m)
+                && m.getMetadata().getDeletionTimestamp() == null
+                && ConditionList.find(m, ConditionType.Ready).map(Condition::getReason).equals(Optional.of(Reason.GivenUp.name()));
     }
 
     /** Returns whether the status says since when the Kubernetes Node or the pod is closed. */
@@ -68,27 +70,6 @@ public final class Reported {
     /** Returns whether the cluster was restored, or was left as it is on purpose. */
     public static boolean restored(NodeMaintenance m) {
         return is(m, ConditionType.Restored);
-    }
-
-    /** Returns whether the pod serves nothing and waits for the other pods of its worker. */
-    public static boolean hasLeft(NodeMaintenance m) {
-        return hasReadyReason(m, Reason.WaitingForRelease);
-    }
-
-    /** Returns whether the node serves again, and only its primary role waits for the update of the other pods. */
-    public static boolean awaitsUpdate(NodeMaintenance m) {
-        return answered(m)
-                && ConditionList.find(m, ConditionType.Ready)
-                        .filter(c -> c.getReason().equals(Reason.WaitingForUpdate.name()))
-                        .isPresent();
-    }
-
-    private static boolean hasReadyReason(NodeMaintenance m, Reason reason) {
-        return answered(m)
-                && m.getMetadata().getDeletionTimestamp() == null
-                && ConditionList.find(m, ConditionType.Ready)
-                        .filter(c -> c.getReason().equals(reason.name()))
-                        .isPresent();
     }
 
     /** Returns whether the condition exists and is True. */

@@ -86,7 +86,7 @@ public final class InServiceKeeper {
             return false;
         }
         List<PodFacts> pods = kubernetes.pods(namespace, PodQuery.ownedBy(pod.reach().controller().stream().toList())
-                .and(PodQuery.named(List.of(pod.name()))));
+                .and(PodQuery.fresh(List.of(pod.name()))));
         return possible.stream().flatMap(s -> NodeLocator.of(s, pods, name -> Optional.empty()).stream())
                 .anyMatch(p -> p.name().equals(pod.name()));
     }

@@ -4,20 +4,26 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.kubernetes.watch.InformerState;
 import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.Stage;
 import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.health.InformerHealthIndicator;
 import io.javaoperatorsdk.operator.health.InformerWrappingEventSourceHealthIndicator;
+import io.javaoperatorsdk.operator.processing.event.Event;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.AbstractEventSource;
 import io.javaoperatorsdk.operator.processing.event.source.ResourceEventAware;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * Starts and stops the {@link Informers} with the operator, together with the readiness gates that they drive.
- * It passes on what the SDK's informer reports of NodeMaintenances, so that they need no second one. It triggers no reconciliation.
+ * It passes on what the SDK's informer reports of NodeMaintenances, so that they need no second one.  The maintenance of a worker is
+ * reconciled when that of one of its pods comes to rest or is gone.
  */
 public final class InformerSource extends AbstractEventSource<Void, NodeMaintenance>
         implements ResourceEventAware<NodeMaintenance> {
@@ -83,24 +89,46 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
                 : InformerState.Phase.CONNECTING;
     }
 
+    /** Has the resource reconciled at once. */
+    void trigger(ResourceID resource) {
+        if (isRunning()) {
+            getEventHandler().handleEvent(new Event(resource));
+        }
+    }
+
     @Override
     public void onResourceCreated(NodeMaintenance resource) {
-        changed(resource);
+        changed(resource, true);
     }
 
     @Override
     public void onResourceUpdated(NodeMaintenance resource, NodeMaintenance before) {
-        changed(resource);
+        Stage stage = StageReader.of(resource);
+        boolean progress = stage != StageReader.of(before)
+                || !Objects.equals(resource.getMetadata().getGeneration(), before.getMetadata().getGeneration());
+        changed(resource, progress);
+        if (progress && (stage.settled() || stage == Stage.COPYING)) {
+            triggerOwner(resource);
+        }
     }
 
     @Override
     public void onResourceDeleted(NodeMaintenance resource) {
-        changed(resource);
+        changed(resource, true);
+        triggerOwner(resource);
     }
 
-    private void changed(NodeMaintenance resource) {
+    private void triggerOwner(NodeMaintenance resource) {
+        resource.getMetadata().getOwnerReferences().stream()
+                .filter(owner -> owner.getKind().equals(resource.getKind()))
+                .forEach(owner -> trigger(new ResourceID(owner.getName(), resource.getMetadata().getNamespace())));
+    }
+
+    /** @param progress the stage or the spec has changed. Other changes of a worker's maintenance concern no cluster */
+    private void changed(NodeMaintenance resource, boolean progress) {
         String namespace = resource.getMetadata().getNamespace();
-        informers.maintenanceChanged(namespace);
+        Optional<String> own = Optional.ofNullable(resource.getSpec()).map(NodeMaintenanceSpec::getPodName);
+        informers.maintenanceChanged(namespace, own.or(() -> Optional.of("").filter(all -> progress)));
         Optional.ofNullable(resource.getSpec())
                 .map(NodeMaintenanceSpec::getPodName)
                 .filter(pod -> informers.isGated(namespace, pod))

@@ -68,8 +68,9 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
     @Override
     public List<EventSource<?, NodeMaintenance>> prepareEventSources(EventSourceContext<NodeMaintenance> context) {
         timer.every(SWEEP, "the check of all readiness gates", informers::checkAllGates);
-        return List.of(new RecheckTrigger(timer, Duration.ofSeconds(1), "ready-check", () -> loop.outdated().stream()),
-                new RecheckTrigger(timer, SWEEP, "sweep", context.getPrimaryCache()::keys), informers.of(context));
+        loop.wakeThrough(informers::trigger);
+        timer.every(Duration.ofSeconds(1), "the check of Ready", loop::checkReady);
+        return List.of(new RecheckTrigger(timer, SWEEP, "sweep", context.getPrimaryCache()::keys), informers.of(context));
     }
 
     @Override

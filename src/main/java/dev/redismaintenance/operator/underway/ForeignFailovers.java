@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 /**
  * Has a shard of this cluster failed over a moment ago, or is it just failing over, and not because we asked for it?
  *
- * <p>Remembers of each cluster who owned what at the last look at which all were of one mind. What differs at the next one was somebody's
+ * <p>Remembers who owned what at the last look at which all were of one mind. What differs at the next one was somebody's
  * {@code CLUSTER FAILOVER} or an election. It is reported for twice the node timeout, as long as the voters do not vote again in that
  * shard and as long as a failure takes to be agreed on: whoever fails over one shard after another, or whatever made one primary fail, shows
  * again by then. Each is waited for once and no longer than {@link #LONGEST}.
  *
  * <p>What is under way is told by Valkey (the primary holds back writes: {@code paused_reason:failover_in_progress}); of Redis it only shows
  * that the epoch of an election has come up (8.1, 9.1 and 8.0 measured while one was held up; 7.0 after one). Pacing only: a new process has
- * nothing to compare with and waits for nothing. To be called by one turn of the namespace at a time.
+ * nothing to compare with and waits for nothing. 
  */
 public final class ForeignFailovers {
     static final Duration LONGEST = Duration.ofSeconds(60);
@@ -36,7 +36,7 @@ public final class ForeignFailovers {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
 
     private final Map<NodeId, Instant> ours = new HashMap<>();
-    private List<Cluster> clusters = List.of();
+    private Optional<Cluster> last = Optional.empty();
 
     /** @param change empty for an election of which nothing else is known */
     private record Noted(Optional<Ownership.Change> change, Instant at) {
@@ -46,38 +46,34 @@ public final class ForeignFailovers {
     }
 
     /** To be told before the failover is asked for. */
-    void asked(Step.Handover handover, Instant now) {
+    synchronized void asked(Step.Handover handover, Instant now) {
         ours.put(handover.to(), now);
     }
 
     /** A predecessor may have asked for a failover of this node's shard, to it or away from it. */
-    void inherited(NodeId node, Instant now) {
+    synchronized void inherited(NodeId node, Instant now) {
         ours.putIfAbsent(node, now);
     }
 
     /** Another process acts there, or has: what happened meanwhile is not for us to judge. */
-    public void forget() {
-        clusters = List.of();
+    public synchronized void forget() {
+        last = Optional.empty();
     }
 
-    public List<Takeover> look(ClusterView view, Instant now) {
+    public synchronized List<Takeover> look(ClusterView view, Instant now) {
         Ownership seen = Ownership.of(view);
         ours.values().removeIf(at -> at.plus(FRESH).isBefore(now));
-        List<Cluster> others = new ArrayList<>(clusters);
-        others.removeIf(c -> c.at().plus(FRESH).isBefore(now));
-        Optional<Cluster> known = others.stream().filter(c -> c.seen().sharesNodesWith(seen)).findFirst();
-        known.ifPresent(others::remove);
+        Optional<Cluster> known = last.filter(c -> !c.at().plus(FRESH).isBefore(now) && c.seen().sharesNodesWith(seen));
         Duration quiet = quiet(view);
         List<Noted> noted = new ArrayList<>(known.map(Cluster::noted).orElse(List.of()));
         noted.removeIf(n -> !n.at().plus(quiet).isAfter(now));
-        if (view.agreed() && !view.all().isEmpty()) {
+        // the maintenance of a worker observes beside those of its pods, so its view may arrive after a newer one
+        boolean outdated = known.filter(k -> seen.lastChange() < k.seen().lastChange()).isPresent();
+        // while views differ nothing is learnt, and the next look at which they agree is compared with the last one at which they did
+        if (view.agreed() && !view.all().isEmpty() && !outdated) {
             known.ifPresent(k -> noted.addAll(news(k.seen(), seen, now)));
-            others.add(new Cluster(seen, now, noted));
-        } else {
-            // while they differ nothing is learnt, and the next look at which they agree is compared with the last one at which they did
-            known.ifPresent(k -> others.add(new Cluster(k.seen(), k.at(), noted)));
+            last = Optional.of(new Cluster(seen, now, noted));
         }
-        clusters = List.copyOf(others);
         Stream<Takeover> past = noted.stream().map(n -> takeover(n, Duration.between(now, n.at().plus(quiet))));
         return Stream.concat(ours.isEmpty() ? underWay(view) : Stream.empty(), past).toList();
     }

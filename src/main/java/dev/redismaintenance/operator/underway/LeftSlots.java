@@ -62,7 +62,7 @@ public final class LeftSlots {
                 left.add(open.slot());
             }
         }
-        // those of other clusters in the namespace stay
+        // a view in which no server answers shows no slot
         sightings.keySet().removeIf(end -> view.member(end.open().node()).isPresent());
         sightings.putAll(fresh);
         return SlotRanges.of(left);

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * replicas without leader election, an old process that does not end, another tool that honours the Lease) one acts at a time.
  *
  * <ol>
- * <li>One Lease a namespace, and not one a cluster: the loop takes one step at a time in a namespace anyway, a cluster never spans two, and
+ * <li>One Lease a namespace, and not one a cluster: a cluster never spans two namespaces, and
  *     a cluster has no name on which two processes would agree before both have seen all of it.</li>
  * <li>It is taken before the first step, renewed at the turns while something is under way, and given up when nothing is: an operator
  *     that only watches writes nothing.</li>
@@ -34,6 +34,7 @@ public final class NamespaceLease {
     public static final String NAME = "redis-maintenance";
     /** Automatic drains claim the Lease under this name, which no resource can have. */
     public static final String DRAINS = "automatic drains";
+    private static final Duration RECENT = Duration.ofMillis(500);
     private static final String OURS = "redis-maintenance-operator_";
 
     private final Kubernetes kubernetes;
@@ -42,6 +43,8 @@ public final class NamespaceLease {
     private final Set<String> users = ConcurrentHashMap.newKeySet();
     private volatile Optional<Long> renewed = Optional.empty();
     private Optional<Sighting> sighting = Optional.empty();
+    private Optional<Holder> recentOther = Optional.empty();
+    private long recentOtherAt;
     private volatile boolean ended;
 
     /**
@@ -143,6 +146,16 @@ public final class NamespaceLease {
             }
             throw e;
         }
+    }
+
+    /** The same, from an answer of the last half second: every maintenance that stands by asks this. */
+    public synchronized Optional<Holder> recentOtherOperator() throws KubernetesException {
+        long now = self.nanos().getAsLong();
+        if (holds() || recentOther.isEmpty() || now - recentOtherAt >= RECENT.toNanos()) {
+            recentOther = otherOperator();
+            recentOtherAt = now;
+        }
+        return recentOther;
     }
 
     /** Takes none any more. */

@@ -9,9 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Has another process of this operator been at work in a namespace since the last look, and is through with it by now? Its marks show: it
- * closes a pod before a shard leaves it, and opens the pod before the shard comes back. The Lease would only show it while it is held. To be asked
- * by one turn of the namespace at a time.
+ * Has another process of this operator been at work in a cluster since the last look, and is through with it by now? Its marks show: it
+ * closes a pod before a shard leaves it, and opens the pod before the shard comes back. The Lease would only show it while it is held. 
  */
 public final class OthersAtWork {
     private final BooleanSupplier acting;
@@ -28,7 +27,7 @@ public final class OthersAtWork {
         return pod.mark().map(mark -> mark.drainable(false));
     }
 
-    public boolean since(Collection<PodFacts> pods) {
+    public synchronized boolean since(Collection<PodFacts> pods) {
         Optional<Map<String, Mark>> before = marks;
         marks = Optional.of(pods.stream().filter(p -> p.mark().isPresent()).collect(Collectors.toMap(PodFacts::uid, p -> acted(p).get())));
         return !acting.getAsBoolean()

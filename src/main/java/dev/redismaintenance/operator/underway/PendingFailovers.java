@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Follows the failover that this process has requested in a namespace, and all recent elections there. */
+/** Follows the failover that this process has requested in a cluster, and all recent elections there. */
 public final class PendingFailovers {
     private final ForeignFailovers foreign;
     private final Consumer<Boolean> results;
@@ -30,7 +30,7 @@ public final class PendingFailovers {
     }
 
     /** Records a failover just before it is requested. */
-    public void begin(String maintenance, Step.Handover handover, Instant now) {
+    public synchronized void begin(String maintenance, Step.Handover handover, Instant now) {
         elections = elections.after(handover.from(), handover.to(), now);
         pending.flatMap(Failover::handover).ifPresent(unseen -> results.accept(false));
         foreign.asked(handover, now);
@@ -41,13 +41,15 @@ public final class PendingFailovers {
     }
 
     /** Records a failover to or from this node that, by the status, an earlier process was about to request. */
-    public void inherit(String maintenance, NodeId node, boolean takesBack, Instant now) {
+    public synchronized void inherit(String maintenance, NodeId node, boolean takesBack, ClusterView view, Instant now) {
         foreign.inherited(node, now);
-        pending = pending.or(() -> Optional.of(new Failover(maintenance, Optional.empty(), node, takesBack, now, 0)));
+        // one that has happened must not hide that of another maintenance
+        pending = pending.or(() -> Optional.of(new Failover(maintenance, Optional.empty(), node, takesBack, now, 0))
+                .filter(failover -> !view.agreed() || !hasHappened(failover, view)));
     }
 
     /** Learns from a view whether the pending failover has happened, and which shards have a new primary. */
-    public void observe(ClusterView view, Instant now) {
+    public synchronized void observe(ClusterView view, Instant now) {
         if (!view.agreed()) {
             return;
         }
@@ -71,11 +73,11 @@ public final class PendingFailovers {
         return view.member(f.watched()).filter(m -> m.voter() == f.serves()).isPresent();
     }
 
-    public Optional<Failover> pending() {
+    public synchronized Optional<Failover> pending() {
         return pending;
     }
 
-    public ElectionPause elections() {
+    public synchronized ElectionPause elections() {
         return elections;
     }
 }

@@ -1,10 +1,12 @@
 package dev.redismaintenance.plan.machine;
 
-/** One change to the automatic maintenances of a namespace. The next one is planned from a new observation. */
+import dev.redismaintenance.plan.DrainTarget;
+
+/** One change to the automatic maintenances of a namespace. */
 public sealed interface DrainAction {
 
-    /** Creates a NodeMaintenance for the Kubernetes Node, or for a pod ({@link DrainPlanner#ofPod}). */
-    record Begin(String machine, String why) implements DrainAction {}
+    /** Creates a NodeMaintenance for the worker or the pod. */
+    record Begin(DrainTarget target, String why) implements DrainAction {}
 
     /**
      * Deletes an automatic NodeMaintenance, which restores the cluster.

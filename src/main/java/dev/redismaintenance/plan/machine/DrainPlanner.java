@@ -1,30 +1,30 @@
 package dev.redismaintenance.plan.machine;
 
+import dev.redismaintenance.plan.ClusterId;
+import dev.redismaintenance.plan.DrainTarget;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Decides which automatic maintenance of a namespace starts or ends next. This is a pure function.
+ * Decides which automatic maintenances of a namespace start or end. This is a pure function.
  *
  * <ol>
+ * <li>Each worker or pod that is to leave gets its maintenance at once. Its pods then wait, cluster by cluster, for the maintenances that
+ * they conflict with. The safety check NoOtherOperation decides that, because it takes a view of the servers.</li>
  * <li>An automatic maintenance that a person has deleted is not created again during the same cordon.</li>
  * <li>A maintenance ends when its worker is schedulable again or gone, and the drained pods return. It also ends when all its pods run
- * elsewhere, and then they stay there. That happens after {@link #AWAY}, or at once if the worker will be removed or another worker is
- * waiting: these pods must serve before the next ones can leave.</li>
+ * elsewhere, and then they stay there. That happens after {@link #AWAY}, or at once if the worker will be removed.</li>
+ * <li>A pod that runs elsewhere serves again at once if another pod of its cluster is waiting.</li>
  * <li>A maintenance whose pods were scaled away ends without a restore: nothing is left to give roles or slots back to.</li>
- * <li>Maintenances run one after another. The next starts when the pods of the previous one have left their worker, and those that were
- * scheduled elsewhere are ready.</li>
- * <li>Drain tools choose their own order of workers and do not publish it. So if no pod is evicted for {@link #TURN} while other workers
- * wait, the maintenance ends and the next starts. Each fruitless turn of a worker doubles the length of its next one.</li>
+ * <li>Drain tools choose their own order of workers and do not publish it. So if no pod is evicted for {@link #TURN} while a real request
+ * waits in the same cluster, the maintenance ends. Each fruitless turn of a worker doubles the length of its next one.</li>
  * </ol>
- *
- * <p>A pod that was asked to leave alone takes its turn like a worker, under the name that {@link #ofPod} gives it.
  */
 public final class DrainPlanner {
     /** How long a worker keeps its turn unused. Drains retry every few seconds; cluster-autoscaler gives up after two minutes. */
@@ -39,37 +39,41 @@ public final class DrainPlanner {
     /** How long to wait for an evicted pod to be scheduled. That takes seconds if a worker has room. */
     static final Duration SCHEDULING_TIME = Duration.ofSeconds(10);
 
+    /** How long a single eviction keeps its turn against others of its kind, unless it is repeated. VPA repeats it every minute. */
+    static final Duration EVICTION_PAUSE = Duration.ofSeconds(90);
+
     /** The pause between two turns of a worker. A deletion becomes visible before the note that a person has declined the maintenance. */
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     /** The number of doublings is bounded only to keep the arithmetic in range: this turn lasts about a year. */
     private static final int MOST_DOUBLINGS = 20;
 
-    /** No name of a Kubernetes Node contains a space. */
-    private static final String POD = "pod ";
-
     private final List<Leaving> leaving;
     private final List<Running> running;
     private final Set<String> declined;
 
+    /** What shows that pods are to leave. */
+    public enum Signal {
+        /** The webhook has seen no eviction, so at most a taint announces the drain. */
+        ANNOUNCEMENT,
+        /** Single pods are evicted while their worker stays in service. */
+        EVICTION,
+        /** A drain or an update asks for the pods. Without the webhook, a cordon or a taint has to be taken for that. */
+        REQUEST
+    }
+
     /**
-     * A Kubernetes Node that is about to be drained.
+     * A worker or a pod that is about to be drained.
      *
-     * @param why     the reason, for messages
-     * @param certain the worker will be removed, not only serviced
-     * @param since   how long it has been about to be drained
-     * @param pods    whether it runs pods that opt in to automatic maintenance
-     * @param taken   whether a person's NodeMaintenance names it
-     * @param waited  the time since its last turn
+     * @param why the reason, for messages
+     * @param certain it will be removed, not only serviced
+     * @param since how long it has been about to be drained
+     * @param needed it has pods that opt in and still have to leave, and no person's NodeMaintenance names it
+     * @param waited the time since its last turn
+     * @param clusters those of its pods, as far as they are known
      */
     public record Leaving(
-            String machine,
-            String why,
-            boolean certain,
-            Duration since,
-            boolean pods,
-            boolean taken,
-            Duration waited) {}
+            DrainTarget target, String why, Signal signal, boolean certain, Duration since, boolean needed, Duration waited, Set<ClusterId> clusters) {}
 
     /** The location of the pods of an automatic maintenance. */
     public enum Pods {
@@ -79,50 +83,43 @@ public final class DrainPlanner {
         UNPLACED,
         /** A scale-down has removed all pods that are still in maintenance, and the maintenance would wait for them. */
         SCALED_AWAY,
-        /** All are on other machines, and not all are ready. */
+        /** All are on other workers, and not all are ready. */
         ARRIVING,
-        /** All are on other machines, and ready unless they were down before. */
-        ELSEWHERE
+        /** All are on other workers, and ready unless they were down before. */
+        ELSEWHERE;
+
+        /** Returns whether conflicting maintenances still wait for such a pod. After that, the safety checks count it as down. */
+        public boolean areAwaited(Duration away) {
+            return switch (this) {
+                case HERE, ELSEWHERE -> true;
+                case UNPLACED, SCALED_AWAY -> away.compareTo(SCHEDULING_TIME) < 0;
+                case ARRIVING -> away.compareTo(AWAY) < 0;
+            };
+        }
     }
+
+    /**
+     * One pod of an automatic maintenance.
+     *
+     * @param maintenance the pod's own, or its worker's while it has none
+     * @param waits it cannot go on: it waits for its turn, or is refused
+     * @param begun it has a snapshot, and was not asked to end
+     */
+    public record PodTurn(String maintenance, ClusterId cluster, boolean waits, boolean begun, Pods where) {}
 
     /**
      * An automatic maintenance.
      *
-     * @param quiet  how long it has been Ready or has waited for a person; zero while it makes progress
-     * @param away   the time since the last pod left the worker
+     * @param quiet how long none of its pods has made progress
+     * @param silence the time since its last request
+     * @param away the time since the last pod left the worker
      * @param ending whether it is being deleted
      * @param fruitless how many earlier turns of the worker have ended without an eviction
-     * @param lapsed why it ends when its worker is not leaving any more
+     * @param lapsed why it ends when its target is not leaving any more
      */
     public record Running(
-            String maintenance,
-            String machine,
-            Duration quiet,
-            Pods pods,
-            Duration away,
-            boolean ending,
-            int fruitless,
-            String lapsed) {
-        public Running(String maintenance, String machine, Duration quiet, Pods pods, Duration away, boolean ending) {
-            this(maintenance, machine, quiet, pods, away, ending, 0, schedulable(machine));
-        }
-
-        boolean turnIsOver() {
-            return pods == Pods.HERE
-                    && quiet.compareTo(TURN.multipliedBy(1L << Math.min(fruitless, MOST_DOUBLINGS))) >= 0;
-        }
-
-        /** Returns whether the next maintenance must wait for this one. */
-        boolean blocksNext() {
-            return ending
-                    || switch (pods) {
-                        case HERE -> true;
-                        case UNPLACED, SCALED_AWAY -> away.compareTo(SCHEDULING_TIME) < 0;
-                        case ARRIVING -> away.compareTo(AWAY) < 0;
-                        case ELSEWHERE -> false;
-                    };
-        }
-    }
+            String maintenance, DrainTarget target, Duration quiet, Duration silence, Pods pods, Duration away, boolean ending, int fruitless,
+            String lapsed, List<PodTurn> turns) {}
 
     private DrainPlanner(List<Leaving> leaving, List<Running> running, Set<String> declined) {
         this.leaving = leaving;
@@ -131,114 +128,111 @@ public final class DrainPlanner {
     }
 
     /**
-     * @param declined  the Kubernetes Nodes whose automatic maintenance a person has deleted
+     * Returns actions that do not depend on each other.
+     *
+     * @param declined the workers whose automatic maintenance a person has deleted
      * @param cordonFor how long a cordon must last before a maintenance starts
      */
-    public static Optional<DrainAction> next(
-            List<Leaving> leaving, List<Running> running, Set<String> declined, Duration cordonFor) {
+    public static List<DrainAction> next(List<Leaving> leaving, List<Running> running, Set<String> declined, Duration cordonFor) {
         DrainPlanner p = new DrainPlanner(leaving, running, declined);
-        return Stream.<Supplier<Optional<DrainAction>>>of(
-                        p::forgetDeclined, p::endScaledAway, p::endFinished, () -> p.takeTurns(cordonFor))
-                .flatMap(step -> step.get().stream())
-                .findFirst();
-    }
-
-    /** Returns the name under which a single pod takes its turn. */
-    public static String ofPod(String pod) {
-        return POD + pod;
-    }
-
-    /** Returns the pod if the name is one of {@link #ofPod}. */
-    public static Optional<String> podOf(String name) {
-        return name.startsWith(POD) ? Optional.of(name.substring(POD.length())) : Optional.empty();
+        return Stream.of(p.forgetDeclined(), running.stream().flatMap(p::end), p.begin(cordonFor)).flatMap(actions -> actions).toList();
     }
 
     public static String schedulable(String machine) {
         return "Kubernetes Node " + machine + " is schedulable again, or gone";
     }
 
-    private static String text(String name) {
-        return podOf(name).isPresent() ? name : "Kubernetes Node " + name;
+    private Stream<DrainAction> forgetDeclined() {
+        return declined.stream().filter(machine -> find(new DrainTarget.Worker(machine)).isEmpty()).sorted().map(DrainAction.Forget::new);
     }
 
-    private Optional<DrainAction> forgetDeclined() {
-        return declined.stream()
-                .filter(machine -> findLeaving(machine).isEmpty())
-                .sorted()
-                .findFirst()
-                .map(DrainAction.Forget::new);
-    }
-
-    private Optional<DrainAction> endScaledAway() {
-        return running.stream()
-                .filter(r -> r.pods() == Pods.SCALED_AWAY)
-                .findFirst()
-                .map(r -> new DrainAction.EndWithoutRestore(r.maintenance(), "a scale-down has removed its pods"));
-    }
-
-    private Optional<DrainAction> endFinished() {
-        for (Running r : running) {
-            Optional<String> why = r.ending() ? Optional.empty() : reasonToEnd(r);
-            if (why.isPresent()) {
-                boolean stay = findLeaving(r.machine()).isPresent();
-                return Optional.of(new DrainAction.End(r.maintenance(), why.get(), stay));
-            }
+    private Stream<DrainAction> end(Running r) {
+        if (r.pods() == Pods.SCALED_AWAY) {
+            return Stream.of(new DrainAction.EndWithoutRestore(r.maintenance(), "a scale-down has removed its pods"));
         }
-        return Optional.empty();
-    }
-
-    private Optional<String> reasonToEnd(Running r) {
-        Optional<Leaving> machine = findLeaving(r.machine());
-        if (machine.isEmpty()) {
-            return Optional.of(r.lapsed());
+        if (r.ending()) {
+            return Stream.empty();
         }
-        boolean permanent = machine.get().certain() || r.away().compareTo(AWAY) >= 0;
-        return r.pods() == Pods.ELSEWHERE && permanent
-                ? Optional.of(
-                        podOf(r.machine()).isPresent()
-                                ? "the pod was replaced"
-                                : "all its pods run on other Kubernetes Nodes")
-                : Optional.empty();
+        Optional<Leaving> target = find(r.target());
+        if (target.isEmpty()) {
+            return Stream.of(new DrainAction.End(r.maintenance(), r.lapsed(), false));
+        }
+        if (r.pods() == Pods.ELSEWHERE && (target.get().certain() || r.away().compareTo(AWAY) >= 0)) {
+            String why = r.target() instanceof DrainTarget.Pod ? "the pod was replaced" : "all its pods run on other Kubernetes Nodes";
+            return Stream.of(new DrainAction.End(r.maintenance(), why, true));
+        }
+        List<DrainAction> moved = endMovedPods(r);
+        return moved.isEmpty() ? endUnusedTurn(r, target.get().signal()).stream() : moved.stream();
     }
 
-    private Optional<DrainAction> takeTurns(Duration cordonFor) {
-        Optional<Leaving> next = leaving.stream()
-                .filter(l -> l.pods() && !l.taken() && !declined.contains(l.machine()))
+    /** These pods must serve before the next ones of their cluster can leave. Those of other clusters may still return to their worker. */
+    private List<DrainAction> endMovedPods(Running r) {
+        Map<PodTurn, Running> awaited = new LinkedHashMap<>();
+        r.turns().stream()
+                .filter(turn -> turn.begun() && turn.where() == Pods.ELSEWHERE)
+                .forEach(turn -> waitingIn(turn.cluster(), r.target()).findFirst().ifPresent(other -> awaited.put(turn, other)));
+        if (!awaited.isEmpty() && awaited.size() == r.turns().size()) {
+            String why = "all its pods run on other Kubernetes Nodes, and " + isWaiting(awaited.values().iterator().next());
+            return List.of(new DrainAction.End(r.maintenance(), why, true));
+        }
+        return awaited.entrySet().stream()
+                .<DrainAction>map(e -> new DrainAction.End(e.getKey().maintenance(), "its pod runs on another Kubernetes Node, and " + isWaiting(e.getValue()), true))
+                .toList();
+    }
+
+    private Optional<DrainAction> endUnusedTurn(Running r, Signal signal) {
+        boolean unused = r.quiet().compareTo(TURN.multipliedBy(1L << Math.min(r.fruitless(), MOST_DOUBLINGS))) >= 0;
+        // an announced drain that has changed nothing loses nothing, and would otherwise go first because it is older
+        boolean onlyAnnounced = signal == Signal.ANNOUNCEMENT && r.turns().stream().noneMatch(PodTurn::begun);
+        boolean comesBack = signal == Signal.EVICTION && r.silence().compareTo(EVICTION_PAUSE) < 0 && r.turns().stream().noneMatch(PodTurn::waits);
+        return r.turns().stream()
+                .filter(turn -> onlyAnnounced || (unused && turn.begun() && turn.where() == Pods.HERE))
+                .flatMap(turn -> waitingIn(turn.cluster(), r.target()))
+                .filter(other -> signalOf(other) == Signal.REQUEST || (signalOf(other) == Signal.EVICTION && !comesBack))
+                .findFirst()
+                .map(other -> new DrainAction.End(
+                        r.maintenance(),
+                        "no pod was evicted from it, and " + isWaiting(other) + ". This one gets another turn later",
+                        false,
+                        !onlyAnnounced));
+    }
+
+    private Stream<DrainAction> begin(Duration cordonFor) {
+        return leaving.stream()
+                .filter(l -> l.needed() && !(l.target() instanceof DrainTarget.Worker && declined.contains(l.target().name())))
                 .filter(l -> l.certain() || l.since().compareTo(cordonFor) >= 0)
                 .filter(l -> l.waited().compareTo(PAUSE) >= 0)
-                .filter(l -> running.stream().noneMatch(r -> r.machine().equals(l.machine())))
-                .min(Comparator.comparing(Leaving::waited)
-                        .reversed()
+                .filter(l -> running.stream().noneMatch(r -> r.target().equals(l.target())))
+                .filter(l -> l.signal() != Signal.ANNOUNCEMENT || !isRequestWaiting(l))
+                .sorted(Comparator.comparing((Leaving l) -> l.signal() == Signal.ANNOUNCEMENT)
+                        .thenComparing(Comparator.comparing(Leaving::waited).reversed())
                         .thenComparing(l -> !l.certain())
                         .thenComparing(Comparator.comparing(Leaving::since).reversed())
-                        .thenComparing(Leaving::machine));
-        if (next.isEmpty()) {
-            return Optional.empty();
-        }
-        String waiting = text(next.get().machine()) + " is waiting";
-        if (running.stream().noneMatch(r -> r.pods() == Pods.ELSEWHERE || r.blocksNext())) {
-            return next.map(l -> new DrainAction.Begin(l.machine(), l.why()));
-        }
-        return end(r -> r.pods() == Pods.ELSEWHERE, "all its pods run on other Kubernetes Nodes, and " + waiting, true)
-                .or(() -> running.stream()
-                        .filter(r -> !r.ending() && r.turnIsOver())
-                        .findFirst()
-                        .map(r -> new DrainAction.End(
-                                r.maintenance(),
-                                "no pod was evicted from it, and " + waiting + ". This one gets another turn later",
-                                false,
-                                true)));
+                        .thenComparing(l -> l.target().name()))
+                .map(l -> new DrainAction.Begin(l.target(), l.why()));
     }
 
-    private Optional<DrainAction> end(Predicate<Running> which, String why, boolean stay) {
+    private boolean isRequestWaiting(Leaving announced) {
+        return announced.clusters().stream()
+                .flatMap(cluster -> waitingIn(cluster, announced.target()))
+                .anyMatch(other -> signalOf(other) != Signal.ANNOUNCEMENT);
+    }
+
+    private Stream<Running> waitingIn(ClusterId cluster, DrainTarget besides) {
         return running.stream()
-                .filter(r -> !r.ending())
-                .filter(which)
-                .findFirst()
-                .map(r -> new DrainAction.End(r.maintenance(), why, stay));
+                .filter(other -> !other.ending() && !other.target().equals(besides) && find(other.target()).isPresent())
+                .filter(other -> other.turns().stream().anyMatch(turn -> turn.waits() && turn.cluster().equals(cluster)));
     }
 
-    private Optional<Leaving> findLeaving(String machine) {
-        return leaving.stream().filter(l -> l.machine().equals(machine)).findFirst();
+    private static String isWaiting(Running other) {
+        return other.target().text() + " is waiting";
+    }
+
+    private Signal signalOf(Running r) {
+        return find(r.target()).orElseThrow().signal();
+    }
+
+    private Optional<Leaving> find(DrainTarget target) {
+        return leaving.stream().filter(l -> l.target().equals(target)).findFirst();
     }
 }

@@ -9,8 +9,8 @@ import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.EvictionRecord.Purpose;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.machine.Part.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,23 +33,17 @@ final class EvictionPlanner {
         this.s = situation;
     }
 
-    Optional<Decision> move() {
-        return s.parts().stream()
-                .filter(p -> p.moves() && !p.state().ending())
-                .findFirst()
-                .flatMap(this::move);
-    }
-
-    private Optional<Decision> move(Part p) {
+    /** Returns the next step for a pod that has to move first, or empty while its own maintenance is on its way. */
+    Optional<Decision> move(Part p) {
         Optional<EvictionRecord> asked = request(p, Purpose.MOVE);
         // a drain may have evicted the pod before the operator did
         boolean moved =
                 asked.isPresent() ? !stillExists(p, asked.get()) : p.seat().isPresent() && !isHere(p);
         if (!moved) {
-            if (p.state() == State.LEFT && isLeftToDrain(p, asked)) {
+            if (p.stage() == Stage.VACATED && isLeftToDrain(p, asked)) {
                 return Optional.of(EvictionPolicy.waitForDrain(p.pod()));
             }
-            return p.state() == State.LEFT
+            return p.stage() == Stage.VACATED
                     ? evict(
                             p,
                             Purpose.MOVE,
@@ -128,13 +122,13 @@ final class EvictionPlanner {
                     why + "; uncordoning Kubernetes Node " + s.kubernetesNode() + ", so that it can return");
         }
         for (Part p : MachineReturn.lastFirst(s.parts())) {
-            if (!p.state().ending() && isReady(p)) {
+            if (!p.ending() && isReady(p)) {
                 return Decisions.act(
                         new Step.EndPod(p.pod()),
                         Reason.NotReadyElsewhere,
                         why + "; pod " + p.pod() + " returns to service");
             }
-            if (!p.state().ending() && isElsewhere(p) && !wasEvicted(p, Purpose.RETURN)) {
+            if (!p.ending() && isElsewhere(p) && !wasEvicted(p, Purpose.RETURN)) {
                 return evict(p, Purpose.RETURN, "it does not become ready on its Kubernetes Node, and may return")
                         .orElseThrow();
             }
@@ -158,14 +152,10 @@ final class EvictionPlanner {
                                         + foreign));
     }
 
-    Optional<Decision> evictAll() {
+    List<Decision> evictAll() {
         return s.parts().stream()
                 .filter(p -> isHere(p) && s.evicting().empties(p.pod()) && !wasEvicted(p, Purpose.EMPTY))
-                .findFirst()
-                .flatMap(p -> evict(
-                        p,
-                        Purpose.EMPTY,
-                        "it is in maintenance, and all pods must leave Kubernetes Node " + s.kubernetesNode()));
+                .flatMap(p -> evict(p, Purpose.EMPTY, "it is in maintenance, and all pods must leave Kubernetes Node " + s.kubernetesNode()).stream()).toList();
     }
 
     /** Evicts a moved pod before its maintenance ends. If the pod does not become ready, that maintenance ends anyway and reports it. */

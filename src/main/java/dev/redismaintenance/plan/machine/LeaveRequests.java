@@ -3,6 +3,7 @@ package dev.redismaintenance.plan.machine;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
+import dev.redismaintenance.plan.DrainTarget;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -31,11 +32,9 @@ public record LeaveRequests(
 
     /** A pod with a request that counts. */
     public record Asked(PodFacts pod, LeaveRequest.Kind kind, Instant at) {
-        /** Returns the name under which {@link DrainPlanner} gives it a turn. */
-        public String turn() {
-            return kind == LeaveRequest.Kind.Drain
-                    ? pod.kubernetesNode().orElseThrow()
-                    : DrainPlanner.ofPod(pod.name());
+        /** A drain asks for the whole worker. */
+        public DrainTarget target() {
+            return kind == LeaveRequest.Kind.Drain ? new DrainTarget.Worker(pod.kubernetesNode().orElseThrow()) : new DrainTarget.Pod(pod.name());
         }
     }
 
@@ -43,14 +42,14 @@ public record LeaveRequests(
         return recorded().stream().filter(this::counts).toList();
     }
 
-    /** Returns a pod whose request is over, so that it does not count again with the next cordon or update. */
-    public Optional<PodFacts> lapsed() {
+    /** Returns the pods whose request is over, so that it does not count again with the next cordon or update. */
+    public List<PodFacts> lapsed() {
         return recorded().stream()
                 .filter(asked -> !counts(asked))
                 .filter(asked ->
                         asked.kind() != LeaveRequest.Kind.Update || age(asked).compareTo(STATUS_LAG) >= 0)
                 .map(Asked::pod)
-                .findFirst();
+                .toList();
     }
 
     private List<Asked> recorded() {

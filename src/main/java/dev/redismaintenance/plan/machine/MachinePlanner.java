@@ -7,76 +7,88 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.machine.Part.State;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The next step for a whole Kubernetes Node. The cluster nodes on it go one after another, each by a NodeMaintenance of its own, which
- * {@code EnterPlanner} and {@code LeavePlanner} decide about; here is decided whose turn it is, and about the cordon.
+ * Decides the next steps for a whole worker. Each of its cluster nodes has a NodeMaintenance of its own, about which {@code EnterPlanner}
+ * and {@code LeavePlanner} decide. This class decides when those begin and end, and about the cordon.
  *
- * <p>In:
+ * <p>Entering:
  * <ol>
- * <li>What the request says now is handed on to those that have begun.</li>
- * <li>Before anything is changed: all are rehearsed one after the other. When one would be refused, all are.</li>
- * <li>The Kubernetes Node is cordoned, unless somebody else has done so. When somebody uncordons it later, that is theirs to decide.
- * An automatic maintenance never cordons, nor shares a cordon: nobody who may patch the Kubernetes Node has asked for it.</li>
- * <li>One after another, in the order of the rehearsal; the next when the one before is in maintenance. Where a shard has no copy
- * elsewhere, one of its pods moves to another machine first ({@link EvictionPlanner}).</li>
+ * <li>A changed request is handed on to the pods that have begun.</li>
+ * <li>The pods of each cluster are rehearsed before anything is changed. If one would be refused, a manual maintenance changes nothing,
+ * and an automatic one changes nothing in that cluster.</li>
+ * <li>The worker is cordoned, unless somebody else has done so. Somebody who uncordons it later is not overruled. An automatic maintenance
+ * never cordons, nor shares a cordon: nobody who may patch the worker has asked for it.</li>
+ * <li>The clusters go on independently. In each, the pods that need at most a failover begin together, and the others follow in the order
+ * of the rehearsal. Where a shard has no copy elsewhere, one of its pods moves to another worker first ({@link EvictionPlanner}).</li>
  * </ol>
- * Out:
+ * Leaving:
  * <ol>
- * <li>The same handing on.</li>
- * <li>The Kubernetes Node is opened first, for a pod that was drained has to be able to come back; only if it was closed for this
- * maintenance and no other one needs it closed.</li>
- * <li>One after another in the opposite order, so that each finds the cluster as it left it. One that a person has to help does not
- * hold up the others.</li>
+ * <li>A changed request is handed on in the same way.</li>
+ * <li>The worker is uncordoned first, so that drained pods can come back; only if it was cordoned for this maintenance and no other one
+ * needs that.</li>
+ * <li>The pods return side by side ({@link ReturnPlanner}).</li>
  * </ol>
  * A dry run of either changes nothing: it says what would be done.
  *
- * <p>Properties: a pure function; each step may be cut and repeated anywhere.
+ * <p>The result is a list of decisions that do not depend on each other, with the most telling one first. Each step may be cut and
+ * repeated anywhere.
  */
 public final class MachinePlanner {
+    private static final int NAMED = 10;
+
     private final MachineSituation s;
 
     private MachinePlanner(MachineSituation situation) {
         this.s = situation;
     }
 
-    public static Decision enter(MachineSituation situation, boolean dryRun) {
+    public static List<Decision> enter(MachineSituation situation, boolean dryRun) {
         MachinePlanner p = new MachinePlanner(situation);
         EvictionPlanner evictions = new EvictionPlanner(situation);
-        Supplier<Optional<Decision>> tell = () -> p.tell(Reason.EnteringNodes, Part::begun);
-        Stream<Supplier<Optional<Decision>>> steps = dryRun
-                ? Stream.of(p::exists, tell, () -> p.underWay(true), p::troubled, p::rehearsed, p::planned, p::awaitRelease)
-                : Stream.of(p::exists, evictions::rollBack, p::closeAgain, tell, evictions::move, () -> p.underWay(false), p::troubled,
-                        p::rehearsed, p::cordon, p::next, p::awaitRelease, evictions::evictAll);
-        return steps.flatMap(step -> step.get().stream()).findFirst().orElseGet(p::in);
+        Supplier<List<Decision>> tell = () -> p.tell(Reason.EnteringNodes, Part::begun);
+        return dryRun
+                ? first(p::in, List.of(one(p::exists), tell, one(p::awaitedByDryRun), one(p::planned), one(p::awaitRelease)))
+                : first(p::in, List.of(one(p::exists), one(evictions::rollBack), one(p::closeAgain), tell, p::advance, one(p::awaitRelease),
+                        evictions::evictAll));
+    }
+
+    private static List<Decision> first(Supplier<Decision> otherwise, List<Supplier<List<Decision>>> steps) {
+        return steps.stream().map(Supplier::get).filter(found -> !found.isEmpty()).findFirst().orElseGet(() -> List.of(otherwise.get()));
+    }
+
+    private static Supplier<List<Decision>> one(Supplier<Optional<Decision>> step) {
+        return () -> step.get().stream().toList();
     }
 
     /**
      * @param restore what becomes of the shards is asked for, not skipped
      * @param dryRun  nothing is undone; only what is still on its way in is handed the request, so that it stops where it is
      */
-    public static Decision leave(MachineSituation situation, boolean restore, boolean dryRun) {
+    public static List<Decision> leave(MachineSituation situation, boolean restore, boolean dryRun) {
         MachinePlanner p = new MachinePlanner(situation);
-        Stream<Supplier<Optional<Decision>>> steps = dryRun
-                ? Stream.of(() -> p.tell(Reason.LeavingNodes, part -> part.state() == State.ENTERING || part.state() == State.STALLED), p::counted, () -> p.leavingPlanned(restore), p::comeBack)
-                : Stream.of(() -> p.tell(Reason.LeavingNodes, Part::begun), p::uncordon, p::comeBack);
-        return steps.flatMap(step -> step.get().stream()).findFirst().orElseGet(() -> p.out(restore));
+        Supplier<List<Decision>> comeBack = () -> ReturnPlanner.next(situation);
+        return first(() -> p.out(restore), dryRun
+                ? List.of(() -> p.tell(Reason.LeavingNodes, Part::entering), one(p::counting), one(() -> p.leavingPlanned(restore)), comeBack)
+                : List.of(() -> p.tell(Reason.LeavingNodes, Part::begun), one(p::uncordon), comeBack));
     }
 
     /** What a dry run foresees, in this order; what is left to do at a pod that has begun is told by its own NodeMaintenance. */
     public static List<MachineStep> foreseen(MachineSituation situation, boolean entering) {
         MachinePlanner p = new MachinePlanner(situation);
         return entering ? Stream.concat(p.ofTheWhole(p.toCordon()), p.toBegin()).toList()
-                : Stream.of(p.toTell(), p.ofTheWhole(p.uncordon()), MachineReturn.foreseen(situation.parts(), situation.ahead())).flatMap(steps -> steps).toList();
+                : Stream.of(p.toTell(), p.ofTheWhole(p.uncordon()), MachineReturn.foreseen(situation.parts(), situation.rehearsed())).flatMap(steps -> steps).toList();
     }
 
     private Stream<MachineStep> ofTheWhole(Optional<Decision> cordon) {
@@ -88,7 +100,7 @@ public final class MachinePlanner {
     }
 
     private Stream<MachineStep> toBegin() {
-        List<MachineRehearsal.One> parts = s.ahead().map(MachineRehearsal::parts).orElse(List.of());
+        List<MachineRehearsal.One> parts = s.rehearsed();
         Stream<MachineStep> begun = parts.stream().flatMap(one ->
                 Stream.concat(Stream.of(new MachineStep(new Step.BeginPod(one.pod(), one.moves()), one.pod(),
                 "a NodeMaintenance is created for pod "
@@ -133,30 +145,74 @@ public final class MachinePlanner {
                 : Optional.of(Decisions.act(new Step.CordonNode(), Reason.Cordoning, "cordoning Kubernetes Node " + s.kubernetesNode()));
     }
 
-    private Optional<Decision> tell(Reason phase, Predicate<Part> whom) {
-        return s.parts().stream().filter(p -> whom.test(p) && !p.told()).findFirst().map(p -> Decisions.act(new Step.TellPod(p.pod()), phase, handingOn(p)));
+    private List<Decision> tell(Reason phase, Predicate<Part> whom) {
+        return s.parts().stream().filter(p -> whom.test(p) && !p.told()).map(p -> Decisions.act(new Step.TellPod(p.pod()), phase,
+                handingOn(p))).toList();
     }
 
     private static String handingOn(Part p) {
         return "applying the changed spec to the NodeMaintenance of pod " + p.pod();
     }
 
-    private Optional<Decision> underWay(boolean dryRun) {
-        for (Part p : s.parts().stream().filter(part -> !part.hasLeft(s.kubernetesNode()) || part.state().ending()).toList()) {
-            String told = turn(p, p.message());
-            if (p.state() == State.STALLED || p.state() == State.ENDING_STALLED) {
-                return Optional.of(Decisions.refuse(p.reason().orElse(Reason.GateRefused), told));
-            } else if (p.state() == State.OFF) {
-                return Optional.of(Decisions.refuse(Reason.SwitchedOff, "the NodeMaintenance of pod " + p.pod()
-                        + " was switched off by hand. Set its mode to On, or delete it: the operator creates it again"));
-            } else if (p.state() == State.PLANNED && !dryRun) {
-                return Optional.of(Decisions.refuse(Reason.SwitchedOff, "the NodeMaintenance of pod " + p.pod()
-                        + " was changed to a dry run by hand. Set its dryRun to false"));
-            } else if (p.state() == State.ENTERING || p.state() == State.ENDING) {
-                return Optional.of(Decisions.wait(Reason.EnteringNodes, told));
+    /** Returns the next decision of each pod that is under way, and of each cluster that can go on. */
+    private List<Decision> advance() {
+        EvictionPlanner evictions = new EvictionPlanner(s);
+        Stream<Decision> underWay = s.parts().stream()
+                .flatMap(p -> (p.moves() && !p.ending() ? evictions.move(p) : Optional.<Decision>empty()).or(() -> underWay(p, false)).stream());
+        List<Decision> all = Stream.of(underWay, troubled().stream(), s.ahead().stream().flatMap(this::advance)).flatMap(some -> some)
+                .sorted(Comparator.comparing(MachinePlanner::rank)).toList();
+        if (!s.automatic() && !s.begun()) {
+            // a count may still show that a pod is refused
+            List<Decision> refusals = all.stream().filter(Decision.Refuse.class::isInstance).limit(1).toList();
+            List<Decision> counts = all.stream().filter(d -> d.reason() == Reason.CountingSlots).toList();
+            if (!refusals.isEmpty() || !counts.isEmpty()) {
+                return refusals.isEmpty() ? counts : refusals;
             }
         }
-        return Optional.empty();
+        boolean begins = all.stream().anyMatch(d -> d instanceof Decision.Act act && act.step() instanceof Step.BeginPod);
+        return cordon().filter(step -> begins || all.isEmpty()).map(List::of).orElse(all);
+    }
+
+    /** Steps come first, then what a person has to know, then what other workers have to know. */
+    private static int rank(Decision decision) {
+        if (decision instanceof Decision.Wait) {
+            return decision.reason() == Reason.WaitingForTurn ? 2 : 3;
+        }
+        return decision instanceof Decision.Act ? 0 : 1;
+    }
+
+    private Stream<Decision> advance(ClusterRehearsal cluster) {
+        List<Part> begun = s.parts().stream().filter(p -> p.begun() && cluster.pods().contains(p.pod())).toList();
+        if (begun.stream().anyMatch(p -> p.holdsUpCluster(s.kubernetesNode())) || s.troubles().keySet().stream().anyMatch(cluster.pods()::contains)) {
+            return Stream.empty();
+        }
+        Optional<Decision> stop = stop(cluster.rehearsal());
+        // the rehearsal does not foresee the end of a copy, which may be all that the next pod lacks
+        boolean copying = begun.stream().anyMatch(p -> p.stage() == Stage.COPYING && !p.hasLeft(s.kubernetesNode()));
+        return stop.isPresent() ? stop.filter(d -> !copying).stream() : cluster.rehearsal().next().stream().map(this::begin);
+    }
+
+    private Optional<Decision> awaitedByDryRun() {
+        return s.parts().stream().flatMap(p -> underWay(p, true).stream()).findFirst().or(this::troubled)
+                .or(() -> s.ahead().stream().flatMap(cluster -> stop(cluster.rehearsal()).stream())
+                        .min(Comparator.comparing((Decision d) -> !(d instanceof Decision.Refuse)).thenComparing(MachinePlanner::rank)));
+    }
+
+    private Optional<Decision> underWay(Part p, boolean dryRun) {
+        if (!p.begun() || p.stage().servesNothing() || (p.hasLeft(s.kubernetesNode()) && !p.ending())) {
+            return Optional.empty();
+        }
+        if (p.switchedOff()) {
+            return Optional.of(Decisions.refuse(Reason.SwitchedOff, "the NodeMaintenance of pod " + p.pod()
+                    + " was switched off by hand. Set its mode to On, or delete it: the operator creates it again"));
+        }
+        if (p.stage() == Stage.PLANNED) {
+            return dryRun ? Optional.empty() : Optional.of(Decisions.refuse(Reason.SwitchedOff, "the NodeMaintenance of pod " + p.pod()
+                    + " was changed to a dry run by hand. Set its dryRun to false"));
+        }
+        String told = turn(p, p.message());
+        return Optional.of(p.stage().stalled() ? Decisions.refuse(p.reason().orElse(Reason.GateRefused), told)
+                : Decisions.wait(p.stage() == Stage.QUEUED && s.automatic() ? Reason.WaitingForTurn : Reason.EnteringNodes, told));
     }
 
     private String turn(Part p, String message) {
@@ -169,8 +225,8 @@ public final class MachinePlanner {
     }
 
     /** Where it cannot be foreseen how one goes on, that shows when its turn has come; its own gates are asked then as well. */
-    private Optional<Decision> rehearsed() {
-        Optional<MachineRehearsal.One> stop = s.ahead().flatMap(MachineRehearsal::stop);
+    private Optional<Decision> stop(MachineRehearsal cluster) {
+        Optional<MachineRehearsal.One> stop = cluster.stop();
         if (stop.isEmpty()) {
             return Optional.empty();
         }
@@ -181,31 +237,32 @@ public final class MachinePlanner {
             return Optional.of(new Decision.Refuse(end.reason(), told + (s.begun() || s.ours() ? "" : "; nothing was "
                     + "changed"), end.gates()));
         }
-        boolean atOnce = rehearsal.steps().isEmpty() && s.ahead().get().parts().size() == 1;
-        return counted().or(() -> atOnce ? Optional.of(new Decision.Wait(end.reason(), told, end.gates())) : Optional.empty());
+        boolean atOnce = rehearsal.steps().isEmpty() && cluster.parts().size() == 1;
+        return counting(stop.get()).or(() -> atOnce ? Optional.of(new Decision.Wait(end.reason(), told, end.gates())) : Optional.empty());
     }
 
     /** What is to move is counted in truth, for all that comes after it to be foreseen. */
-    private Optional<Decision> counted() {
-        return s.ahead().flatMap(MachineRehearsal::stop).flatMap(one -> {
-            Decision end = one.rehearsal().end();
-            String told = PodText.about(one.pod(), end.message());
-            if (end instanceof Decision.Act act && act.step() instanceof Step.CountSlots) {
-                return Optional.of(new Decision.Act(act.step(), act.reason(), told, act.gates()));
-            }
-            return end.reason() == Reason.CountingSlots ? Optional.of(new Decision.Wait(end.reason(), told, end.gates()))
-                    : Optional.empty();
-        });
+    private Optional<Decision> counting() {
+        return s.stops().stream().flatMap(one -> counting(one).stream()).findFirst();
+    }
+
+    private static Optional<Decision> counting(MachineRehearsal.One one) {
+        Decision end = one.rehearsal().end();
+        String told = PodText.about(one.pod(), end.message());
+        if (end instanceof Decision.Act act && act.step() instanceof Step.CountSlots) {
+            return Optional.of(new Decision.Act(act.step(), act.reason(), told, act.gates()));
+        }
+        return end.reason() == Reason.CountingSlots ? Optional.of(new Decision.Wait(end.reason(), told, end.gates())) : Optional.empty();
     }
 
     /** Nothing to tell of where all is as it was asked for. */
     private Optional<Decision> planned() {
         long steps = count(foreseen(s, true));
-        List<String> halfway = names(State.PLANNED);
+        List<String> halfway = names(Stage.PLANNED);
         if (steps == 0 && halfway.isEmpty()) {
             return Optional.empty();
         }
-        List<String> ahead = names(State.AHEAD);
+        List<String> ahead = names(Stage.PENDING);
         String so = "dry run: nothing was changed" + (steps == 0 ? "" : inPlan(steps) + (s.ahead().isEmpty() ? "" : " for "
                 + counted(ahead)));
         if (!halfway.isEmpty()) {
@@ -213,7 +270,7 @@ public final class MachinePlanner {
                     + (ahead.isEmpty() ? "" : ". The steps for " + counted(ahead) + " are planned after that");
         }
         String told = so;
-        return Optional.of(s.ahead().flatMap(MachineRehearsal::stop)
+        return Optional.of(s.stops().stream().findFirst()
                 .map(one -> Decisions.planned(told + ". The next steps for pod " + one.pod() + " depend on the result: "
                         + one.rehearsal().end().message()))
                 .orElseGet(() -> Decisions.planned(told + ". To carry out the plan, set dryRun: false")));
@@ -224,16 +281,17 @@ public final class MachinePlanner {
         if (steps == 0) {
             return Optional.empty();
         }
-        List<String> ending = s.parts().stream().filter(p -> p.state().ending()).map(Part::pod).toList();
+        List<String> ending = s.parts().stream().filter(Part::ending).map(Part::pod).toList();
         String already = ending.isEmpty() ? "" : ". " + pods(ending) + " already returning to service: a deletion is never a dry run";
         String so = "dry run: nothing was changed" + inPlan(steps);
-        Optional<MachineRehearsal.One> helpless = s.ahead().flatMap(a -> a.refused(MachineReturn.toEnd(s.parts())::contains));
+        Optional<MachineRehearsal.One> helpless = s.ahead().stream()
+                .flatMap(a -> a.rehearsal().refused(MachineReturn.toEnd(s.parts())::contains).stream()).findFirst();
         if (helpless.isPresent()) {
             Decision end = helpless.get().rehearsal().end();
             return Optional.of(new Decision.Refuse(end.reason(), so + ". After that the maintenance would stall: pod "
                     + helpless.get().pod() + ": " + end.message() + already, end.gates()));
         }
-        return Optional.of(Decisions.planned(so + s.ahead().flatMap(MachineRehearsal::stop)
+        return Optional.of(Decisions.planned(so + s.stops().stream().findFirst()
                 .map(one -> ". The next steps for pod " + one.pod() + " depend on the result: " + one.rehearsal().end().message() + already)
                 .orElseGet(() -> ". Result: " + end(restore).message() + already + ". To carry out the plan, set dryRun: false")));
     }
@@ -258,16 +316,15 @@ public final class MachinePlanner {
         return !s.ours() && (shared || open) ? cordonNode() : Optional.empty();
     }
 
-    private Optional<Decision> next() {
-        return s.ahead().flatMap(a -> a.parts().stream().findFirst())
-                .map(one -> new Decision.Act(new Step.BeginPod(one.pod(), one.moves()), Reason.EnteringNodes,
-                turn(s.parts().stream().filter(p -> p.pod().equals(one.pod())).findFirst().orElseThrow(),
-                        "its maintenance starts"), one.rehearsal().end().gates()));
+    private Decision begin(MachineRehearsal.One one) {
+        Part part = s.parts().stream().filter(p -> p.pod().equals(one.pod())).findFirst().orElseThrow();
+        return new Decision.Act(new Step.BeginPod(one.pod(), one.moves()), Reason.EnteringNodes, turn(part, "its maintenance starts"),
+                one.rehearsal().end().gates());
     }
 
     /** All have left, and what each of them saw when it was looked at last is not enough for the machine to go down. */
     private Optional<Decision> awaitRelease() {
-        return s.parts().stream().filter(p -> p.state() == State.LEFT && !p.hasLeft(s.kubernetesNode())).findFirst()
+        return s.parts().stream().filter(p -> p.stage() == Stage.VACATED && !p.hasLeft(s.kubernetesNode())).findFirst()
                 .map(p -> s.standsStill()
                 ? Decisions.refuse(Reason.NoLongerSafe, turn(p, p.message()))
                 : Decisions.wait(Reason.EnteringNodes, turn(p, p.message())));
@@ -288,7 +345,7 @@ public final class MachinePlanner {
 
     /** A pod that has left does not keep the machine from being serviced, but the cause of its stall should be seen here too. */
     private String stalledElsewhere() {
-        return s.parts().stream().filter(p -> p.state() == State.STALLED).findFirst()
+        return s.parts().stream().filter(p -> p.stage() == Stage.STALLED).findFirst()
                 .map(p -> ". The maintenance of a pod that has left it is stalled: " + PodText.about(p.pod(), p.message())).orElse("");
     }
 
@@ -299,16 +356,14 @@ public final class MachinePlanner {
     }
 
     private String ignored() {
-        return IgnoredPods.text(s.ignored());
+        String more = s.ignored().size() > NAMED ? " and " + (s.ignored().size() - NAMED) + " more" : "";
+        return s.ignored().isEmpty() ? "" : "; ignored, because they are not cluster nodes: "
+                + s.ignored().stream().sorted().limit(NAMED).collect(Collectors.joining(", ")) + more;
     }
 
     private Optional<Decision> uncordon() {
         return s.ours() ? Optional.of(Decisions.act(new Step.UncordonNode(), Reason.Uncordoning, "uncordoning Kubernetes Node " + s.kubernetesNode()))
                 : Optional.empty();
-    }
-
-    private Optional<Decision> comeBack() {
-        return ReturnPlanner.next(s);
     }
 
     private Decision out(boolean restore) {
@@ -330,8 +385,8 @@ public final class MachinePlanner {
                         + "are", List.of());
     }
 
-    private List<String> names(State state) {
-        return s.parts().stream().filter(p -> p.state() == state).map(Part::pod).toList();
+    private List<String> names(Stage stage) {
+        return s.parts().stream().filter(p -> p.stage() == stage).map(Part::pod).toList();
     }
 
     private static String counted(List<String> names) {

@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * In which order do the cluster nodes on a Kubernetes Node go, and what would be done for each?
+ * In which order do the nodes of one cluster on a worker go, and what would be done for each?
  * <ol>
- * <li>Three orders are tried in thought: primaries first, replicas first, and the one in which each place goes to the node whose turn
+ * <li>Four orders are tried in thought: those first that need at most a failover, primaries first, replicas first, and the one in which each place goes to the node whose turn
  * leaves most safety then.</li>
  * <li>Each node is rehearsed ({@link Rehearsal}) on the cluster as the ones before it would leave it, until one does not get there.</li>
  * <li>The order counts in which more get there; of such the one after whose worst step most failures are survived; then the one
@@ -38,6 +38,8 @@ import java.util.stream.Stream;
  * A pure function.
  */
 public record MachineRehearsal(List<One> parts) {
+    private static final Set<Step.Kind> QUICK = Set.of(Step.Kind.TakeSnapshot, Step.Kind.WriteMark, Step.Kind.SetSetting,
+            Step.Kind.Meet, Step.Kind.Handover);
     static final Comparator<MachineRehearsal> BETTER = Comparator.comparing(MachineRehearsal::arriving).thenComparing(MachineRehearsal::leastSurvived)
             .thenComparing(Comparator.comparing(MachineRehearsal::bytes).reversed());
 
@@ -64,10 +66,16 @@ public record MachineRehearsal(List<One> parts) {
             return rehearsal.end() instanceof Decision.Done || rehearsal.end().reason() == Reason.WaitingForRelease;
         }
 
+        /** It needs at most a failover, so it takes seconds and uses nothing that another shard needs. */
+        boolean quick() {
+            return !moves && arrives() && rehearsal.steps().stream().allMatch(step -> QUICK.contains(step.step().kind()));
+        }
+
         /** When all have left, there is nobody else to wait for. */
         private One last() {
             Decision end = rehearsal.end();
-            return end.reason() != Reason.WaitingForRelease ? this : new One(pod, new Rehearsal(rehearsal.steps(),
+            boolean awaitsSibling = rehearsal.last().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && !p.settled());
+            return end.reason() != Reason.WaitingForRelease || awaitsSibling ? this : new One(pod, new Rehearsal(rehearsal.steps(),
                     new Decision.Refuse(Reason.GateRefused, end.message(), end.gates()), rehearsal.survivesInMaintenance(),
                     rehearsal.last()));
         }
@@ -88,7 +96,22 @@ public record MachineRehearsal(List<One> parts) {
         Comparator<Candidate> primariesFirst = Comparator.comparing(Candidate::urgency).thenComparing(Candidate::replica)
                 .thenComparing(byName);
         List<Candidate> byPrimaries = candidates.stream().sorted(primariesFirst).toList();
-        return best(Stream.of(inOrder(byPrimaries), inOrder(candidates.stream().sorted(replicasFirst).toList()), placeByPlace(byPrimaries)));
+        MachineRehearsal plain = inOrder(byPrimaries);
+        if (plain.parts().stream().allMatch(One::quick)) {
+            // no order copies less or keeps more voters, and trying all costs the square of the pods
+            return plain;
+        }
+        Set<String> quick = byPrimaries.stream().map(new MachineRehearsal(List.of())::then).map(alone -> alone.parts().get(0))
+                .filter(One::quick).map(One::pod).collect(Collectors.toSet());
+        Comparator<Candidate> quickFirst = Comparator.comparing(Candidate::urgency).thenComparing(c -> !quick.contains(c.request().podName()));
+        return best(Stream.of(inOrder(byPrimaries.stream().sorted(quickFirst).toList()), plain,
+                inOrder(candidates.stream().sorted(replicasFirst).toList()), placeByPlace(byPrimaries)));
+    }
+
+    /** Returns the pods that may begin now: the quick ones at the head of the order together, or else the first alone. */
+    List<One> next() {
+        List<One> quick = parts.stream().takeWhile(One::quick).toList();
+        return quick.isEmpty() ? parts.stream().limit(1).toList() : quick;
     }
 
     /**
@@ -218,7 +241,7 @@ public record MachineRehearsal(List<One> parts) {
         peers.removeIf(p -> p.podName().equals(before.pod()) && !p.released());
         peers.add(new Peer(before.pod(), before.pod(), last.node(), last.began(), Peer.Is.of(Map.of(Peer.Is.WANTING, true, Peer.Is.EARLIER,
                 true,
-                Peer.Is.BEGUN, true, Peer.Is.SETTLED, true, Peer.Is.RELEASED, before.rehearsal().end() instanceof Decision.Done))));
+                Peer.Is.BEGUN, true, Peer.Is.SETTLED, true, Peer.Is.SIBLING, true, Peer.Is.RELEASED, before.rehearsal().end() instanceof Decision.Done))));
         Set<NodeId> lent = new HashSet<>(s.lent());
         last.recorded().stream().flatMap(r -> r.loans().stream()).map(Loan::spare).forEach(lent::add);
         SlotRanges guests = s.guests().plus(last.recorded().map(Recorded::told).orElse(SlotRanges.NONE));

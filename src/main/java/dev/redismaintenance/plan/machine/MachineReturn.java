@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 /**
  * In which order do the cluster nodes of a Kubernetes Node come back, and what would be done for each?
  * <ol>
- * <li>They come one after another, and each is rehearsed ({@link Rehearsal}) on the cluster as the ones before it would leave it.</li>
+ * <li>They come side by side. The plan lists them one after another: each is rehearsed ({@link Rehearsal}) on the cluster as the ones before it would leave it.</li>
  * <li>One that is refused does not hold up the others: they are rehearsed beside it, and whenever one of them is back it is tried again.
  * (A replica is refused as long as the slots of its shard are on loan elsewhere, for the sake of its primary.)</li>
- * <li>Behind one that waits for what only the real cluster can show nothing is foreseen, for nobody's turn comes before it is back.</li>
+ * <li>Behind one that waits for what only the real cluster can show nothing is foreseen.</li>
  * </ol>
  * A pure function.
  */
@@ -52,20 +52,20 @@ public final class MachineReturn {
 
     /** Pods in the order in which they come back: whoever does so already, whatever is asked for, then the others. One that has come to a stop is awaited by nobody. */
     public static List<String> order(List<Part> parts) {
-        Stream<Part> ending = lastFirst(parts).stream().filter(p -> p.state() == Part.State.ENDING);
+        Stream<Part> ending = lastFirst(parts).stream().filter(p -> p.ending() && !p.stage().stalled());
         return Stream.concat(ending.map(Part::pod), toEnd(parts).stream()).distinct().toList();
     }
 
     /** Pods that nobody has told to come back yet. */
     static List<String> toEnd(List<Part> parts) {
-        return lastFirst(parts).stream().filter(p -> !p.state().ending()).map(Part::pod).toList();
+        return lastFirst(parts).stream().filter(p -> !p.ending()).map(Part::pod).toList();
     }
 
     /** Behind what is foreseen all others come as well; the steps of those that come already are not of this plan. */
-    static Stream<MachineStep> foreseen(List<Part> parts, Optional<MachineRehearsal> rehearsal) {
+    static Stream<MachineStep> foreseen(List<Part> parts, List<MachineRehearsal.One> rehearsed) {
         List<String> pods = new ArrayList<>(toEnd(parts));
         List<MachineStep> steps = new ArrayList<>();
-        for (MachineRehearsal.One one : rehearsal.map(MachineRehearsal::parts).orElse(List.of())) {
+        for (MachineRehearsal.One one : rehearsed) {
             if (pods.remove(one.pod())) {
                 steps.add(end(one.pod(), one.rehearsal().steps()));
             } else if (toEnd(parts).contains(one.pod())) {

@@ -26,12 +26,12 @@ import java.util.Optional;
  * @param automatic      the operator has made it: it never cordons, and only pods that ask for automatic maintenance are looked at
  */
 public record MachineSituation(String kubernetesNode, String self, Optional<Cordon> cordon, List<Part> parts, List<String> ignored,
-                               Map<String, Trouble> troubles, Optional<MachineRehearsal> ahead, boolean closed, boolean undone,
+                               Map<String, Trouble> troubles, List<ClusterRehearsal> ahead, boolean closed, boolean undone,
                                boolean wasLeaving, boolean uncordoned, List<String> marked, boolean standsStill, EvictionPolicy evicting,
                                boolean automatic) {
     /** Returns the situation of a Kubernetes Node of which only the NodeMaintenances of its pods are known. */
     public static MachineSituation unknown(String kubernetesNode, List<Part> parts, boolean automatic) {
-        return new MachineSituation(kubernetesNode, "", Optional.empty(), parts, List.of(), Map.of(), Optional.empty(), false, false, false,
+        return new MachineSituation(kubernetesNode, "", Optional.empty(), parts, List.of(), Map.of(), List.of(), false, false, false,
                 false, List.of(), false, EvictionPolicy.NEVER, automatic);
     }
 
@@ -40,6 +40,17 @@ public record MachineSituation(String kubernetesNode, String self, Optional<Cord
         ignored = List.copyOf(ignored);
         troubles = Map.copyOf(troubles);
         marked = List.copyOf(marked);
+        ahead = List.copyOf(ahead);
+    }
+
+    /** Returns the rehearsal of each pod that has one, cluster by cluster. */
+    public List<MachineRehearsal.One> rehearsed() {
+        return ahead.stream().flatMap(cluster -> cluster.rehearsal().parts().stream()).toList();
+    }
+
+    /** Returns the pods whose rehearsal does not reach its end, at most one of each cluster. */
+    public List<MachineRehearsal.One> stops() {
+        return ahead.stream().flatMap(cluster -> cluster.rehearsal().stop().stream()).toList();
     }
 
     /** For who may not open the Kubernetes Node. */

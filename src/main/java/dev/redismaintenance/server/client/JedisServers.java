@@ -32,7 +32,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** {@link Servers} over the network: a new connection for each call, closed after it. Safe for any number of threads. */
+/** {@link Servers} over the network: each command that changes something has a new connection. Safe for any number of threads. */
 public final class JedisServers implements Servers {
     private static final Command WHO_AM_I = Command.of("ACL", "WHOAMI");
     private static final Command NODES = Command.of("CLUSTER", "NODES");
@@ -55,12 +55,21 @@ public final class JedisServers implements Servers {
      * @param readTimeout    for each wait for an answer; all answers of an exchange together get twice that
      */
     public JedisServers(Duration connectTimeout, Duration readTimeout) {
-        this.exchange = new Exchange(connectTimeout, readTimeout);
+        this(new Exchange(connectTimeout, readTimeout));
+    }
+
+    private JedisServers(Exchange exchange) {
+        this.exchange = exchange;
+    }
+
+    /** Returns one whose observations share their connections while they follow each other within two seconds. */
+    public static JedisServers keepingConnections() {
+        return new JedisServers(new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(3), Duration.ofSeconds(2)));
     }
 
     @Override
     public NodeReport report(Endpoint server) throws ServerException {
-        List<Reply> replies = exchange.with(server, ProfileQuestions.first(server.settings().user().orElse("default")),
+        List<Reply> replies = exchange.read(server, ProfileQuestions.first(server.settings().user().orElse("default")),
                 first -> new ProfileQuestions(first).second());
         if (ReportQuestions.ofSentinel(replies)) {
             throw new ServerException(Kind.Sentinel, server + " is a sentinel, which has no data to move: name the pod of a server in "
@@ -105,7 +114,7 @@ public final class JedisServers implements Servers {
         String user = whoAmI(server, always);
         NeededCommand[] needed = NeededCommand.values();
         List<Command> dryRuns = NeededCommand.dryRuns(user);
-        List<Reply> replies = exchange.with(server, dryRuns);
+        List<Reply> replies = exchange.read(server, dryRuns, first -> List.of());
         for (int i = 0; i < needed.length; i++) {
             Set<String> denied = needed[i].always() ? always : slots;
             Reply reply = replies.get(i);
@@ -133,7 +142,7 @@ public final class JedisServers implements Servers {
 
     /** The name that the settings give, where the server will not tell: the connection has no other. */
     private String whoAmI(Endpoint server, Set<String> denied) throws ServerException {
-        Reply reply = exchange.with(server, List.of(WHO_AM_I)).get(0);
+        Reply reply = exchange.read(server, List.of(WHO_AM_I), first -> List.of()).get(0);
         if (reply instanceof Reply.Text name) {
             return name.text();
         }

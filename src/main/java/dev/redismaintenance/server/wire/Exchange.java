@@ -9,6 +9,7 @@ import dev.redismaintenance.server.reply.Command;
 import dev.redismaintenance.server.reply.Refusals;
 import dev.redismaintenance.server.reply.Reply;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,11 +30,18 @@ import redis.clients.jedis.exceptions.JedisDataException;
 public final class Exchange {
     private final Duration connectTimeout;
     private final Duration readTimeout;
+    private final IdleConnections idle;
     private final AcceptedPasswords accepted = new AcceptedPasswords();
     private final ClusterNodesText nodesParser = new ClusterNodesText();
 
     /** @param readTimeout bounds each read; the whole exchange, once connected, gets twice that */
     public Exchange(Duration connectTimeout, Duration readTimeout) {
+        this(connectTimeout, readTimeout, Duration.ZERO);
+    }
+
+    /** @param keptFor how long the connection of a {@link #read} stays open for the next one */
+    public Exchange(Duration connectTimeout, Duration readTimeout, Duration keptFor) {
+        this.idle = new IdleConnections(keptFor);
         this.connectTimeout = connectTimeout;
         this.readTimeout = readTimeout;
     }
@@ -67,20 +75,64 @@ public final class Exchange {
 
     /** Also sends, on the same connection, the commands that {@code then} makes of the first replies. Their replies follow. */
     public List<Reply> with(Endpoint server, List<Command> first, Function<List<Reply>, List<Command>> then) throws ServerException {
+        try (Transport transport = Transport.open(server, connectTimeout, readTimeout)) {
+            return talk(server, transport, Optional.empty(), first, then).replies();
+        }
+    }
+
+    /** The same for commands that change nothing. They may use a connection that was kept, and are repeated if that has ended. */
+    public List<Reply> read(Endpoint server, List<Command> first, Function<List<Reply>, List<Command>> then) throws ServerException {
+        Optional<IdleConnections.Session> kept = idle.take(server);
+        if (kept.isPresent()) {
+            try {
+                return read(server, kept.get().transport(), kept, first, then);
+            } catch (ServerException e) {
+                // a server that is silent on this connection would be silent on a new one too
+                if (ServerException.causes(e).anyMatch(SocketTimeoutException.class::isInstance)) {
+                    throw e;
+                }
+            }
+        }
+        return read(server, Transport.open(server, connectTimeout, readTimeout), Optional.empty(), first, then);
+    }
+
+    private List<Reply> read(Endpoint server, Transport transport, Optional<IdleConnections.Session> kept, List<Command> first,
+            Function<List<Reply>, List<Command>> then) throws ServerException {
+        Optional<Talk> done = Optional.empty();
+        try {
+            done = Optional.of(talk(server, transport, kept, first, then));
+            return done.get().replies();
+        } finally {
+            // a server that refuses the first command may not have accepted the login
+            done.filter(talk -> !(talk.replies().get(0) instanceof Reply.Failure))
+                    .ifPresentOrElse(talk -> idle.giveBack(server, talk.session()), transport::close);
+        }
+    }
+
+    private record Talk(IdleConnections.Session session, List<Reply> replies) {
+    }
+
+    private Talk talk(Endpoint server, Transport transport, Optional<IdleConnections.Session> kept, List<Command> first,
+            Function<List<Reply>, List<Command>> then) throws ServerException {
         List<Command> commands = new ArrayList<>(first);
         List<Reply> replies = new ArrayList<>();
-        try (Transport transport = Transport.open(server, connectTimeout, readTimeout);
-                Deadline deadline = transport.deadline(readTimeout.multipliedBy(2))) {
+        try (Deadline deadline = transport.deadline(readTimeout.multipliedBy(2))) {
             try {
                 // not closed: it holds nothing but the socket, and its closing may fail after all answers are there
-                Connection connection = new Connection(transport::socket, Line.NOTHING_OF_ITS_OWN);
-                logIn(server, connection);
-                ask(connection, commands.stream().map(Command::words).toList(), replies);
+                IdleConnections.Session session = kept.orElseGet(() -> new IdleConnections.Session(transport,
+                        new Connection(transport::socket, Line.NOTHING_OF_ITS_OWN), System.nanoTime()));
+                if (kept.isEmpty()) {
+                    logIn(server, session.connection());
+                }
+                ask(session.connection(), commands.stream().map(Command::words).toList(), replies);
                 List<Command> second = then.apply(replies);
                 commands.addAll(second);
-                ask(connection, second.stream().map(Command::words).toList(), replies);
-                return replies;
+                ask(session.connection(), second.stream().map(Command::words).toList(), replies);
+                return new Talk(session, replies);
             } catch (JedisConnectionException e) {
+                if (kept.isPresent() && ServerException.causes(e).noneMatch(SocketTimeoutException.class::isInstance)) {
+                    throw new ServerException(Kind.Unreachable, server + " has closed a connection that was kept", e);
+                }
                 throw ended(server, transport, deadline.passed(), commands, replies, e);
             }
         }

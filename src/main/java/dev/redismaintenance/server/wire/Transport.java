@@ -74,6 +74,11 @@ final class Transport implements AutoCloseable {
         Deadline.closeQuietly(raw);
     }
 
+    /** Closes below TLS, which never waits for the peer. */
+    void abort() {
+        Deadline.closeQuietly(raw);
+    }
+
     /**
      * Why did the connection end before all answers were there?
      *

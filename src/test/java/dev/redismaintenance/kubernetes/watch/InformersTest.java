@@ -44,12 +44,26 @@ class InformersTest {
     void a_version_that_is_in_use_changes_only_with_its_own_namespace() {
         long before = version("cache");
         for (int i = 0; i < 3; i++) {
-            informers.maintenanceChanged("other");
+            informers.maintenanceChanged("other", Optional.empty());
             informers.expire();
             assertEquals(before, version("cache"));
         }
-        informers.maintenanceChanged("cache");
+        informers.maintenanceChanged("cache", Optional.empty());
         assertNotEquals(before, version("cache"));
+    }
+
+    @Test
+    void the_version_of_a_cluster_changes_with_its_own_pods_and_with_workers_but_not_with_its_neighbour() {
+        Set<String> pods = Set.of("cache-0", "cache-1");
+        List<Long> first = informers.versions("cache", pods);
+        informers.maintenanceChanged("cache", Optional.of("queue-0"));
+        informers.maintenanceChanged("cache", Optional.empty());
+        assertEquals(first, informers.versions("cache", pods));
+        informers.maintenanceChanged("cache", Optional.of("cache-1"));
+        List<Long> second = informers.versions("cache", pods);
+        assertNotEquals(first, second);
+        informers.maintenanceChanged("cache", Optional.of(""));
+        assertNotEquals(second, informers.versions("cache", pods));
     }
 
     @Test

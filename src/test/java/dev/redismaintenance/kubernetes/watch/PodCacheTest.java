@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class PodCacheTest {
     private final List<String> changes = new ArrayList<>();
     private final PodCache cache =
-            new PodCache((namespace, pod) -> changes.add(pod.map(PodFacts::name).orElse("gone")));
+            new PodCache((namespace, name, pod) -> changes.add(pod.map(PodFacts::name).orElse("gone")));
     private final ItemStore<Pod> store = cache.cache().store(Optional.empty(), () -> true);
 
     private static PodBuilder pod(String name, String image, String... args) {

@@ -14,8 +14,8 @@ import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
-import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +42,13 @@ class ReadyMonitorTest {
                 });
     }
 
+    private List<String> outdated() {
+        List<String> woken = new ArrayList<>();
+        operator.wakeThrough(resource -> woken.add(resource.getName()));
+        operator.checkReady();
+        return woken;
+    }
+
     private void settle() {
         world.kubernetes.apply("patch", "cache-1", spec -> {});
         world.untilReady(operator, "patch", Reason.InMaintenance);
@@ -58,7 +65,7 @@ class ReadyMonitorTest {
             world.turn(operator);
         }
         assertTrue(lists.get() <= 11, () -> lists + " full looks in ten minutes");
-        assertEquals(List.of(), operator.outdated());
+        assertEquals(List.of(), outdated());
     }
 
     @Test
@@ -69,7 +76,7 @@ class ReadyMonitorTest {
         world.cluster.personMovesSlots("cache-0", "cache-1", SlotRanges.of(0, 9));
         assertEquals(
                 List.of("patch"),
-                operator.outdated().stream().map(ResourceID::getName).toList());
+                outdated());
         operator.reconcile(InMemoryKubernetes.NAMESPACE, "patch");
         assertTrue(world.ready("patch").startsWith("False"), world.ready("patch"));
     }

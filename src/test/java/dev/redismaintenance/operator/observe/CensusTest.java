@@ -198,7 +198,7 @@ class CensusTest {
             connection.setPort(port);
             resource.getSpec().setConnection(connection);
         }
-        return new Census(kubernetes(), servers(), Runnable::run).on(resource, pods);
+        return new Census(kubernetes(), new ClusterDiscovery(kubernetes(), servers(), Runnable::run)).on(resource, pods);
     }
 
     private static Kubernetes kubernetes() {

@@ -77,7 +77,7 @@ class OverdueTest {
         m.setStatus(new NodeMaintenanceStatus());
         m.getStatus().setSince("2026-11-24T08:00:00Z");
         MachineSituation situation = new MachineSituation("worker-2", "cache/patch", Optional.of(new Cordon(true, Set.of("cache/patch"))), List.of(), List.of(), Map.of(),
-                Optional.empty(), true, true, false, false, List.of(), false, EvictionPolicy.NEVER, false);
+                List.of(), true, true, false, false, List.of(), false, EvictionPolicy.NEVER, false);
         NodeMaintenanceStatus status = MachineReport.of(m, new MachineObservation(situation, List.of(m), List.of(), Map.of()),
                 new Decision.Done(Reason.InMaintenance, "cordoned", List.of()), false, FOUR_HOURS, now);
         return ConditionList.find(status.getConditions(), ConditionType.Overdue);

@@ -211,14 +211,13 @@ class LoopTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cache-0 cache-1", "cache-1 cache-0"})
-    void of_two_maintenances_at_once_the_second_waits_and_is_judged_with_the_first_gone(String order) {
+    void two_maintenances_of_different_shards_work_side_by_side(String order) {
         String[] pods = order.split(" ");
         world.kubernetes.apply("a", pods[0], spec -> { });
         world.kubernetes.apply("b", pods[1], spec -> { });
-        world.until(operator, "both settled", () -> {
-            assertTrue(!inWork("a") || !inWork("b"), () -> "both at work at once: " + world.ready("a") + " " + world.message("a") + " | " + world.ready("b") + " " + world.message("b"));
-            return world.ready("a").equals("True InMaintenance") && (world.ready("b").equals("True InMaintenance") || world.stalled("b"));
-        });
+        world.until(operator, "both at work", () -> inWork("a") && inWork("b"));
+        world.untilReady(operator, "a", Reason.InMaintenance);
+        world.untilReady(operator, "b", Reason.InMaintenance);
         leave("b");
         leave("a");
         assertEquals(before, world.state());

@@ -7,6 +7,7 @@ import static dev.redismaintenance.operator.simulation.world.MachineScene.change
 import static dev.redismaintenance.operator.simulation.world.MachineScene.enter;
 import static dev.redismaintenance.operator.simulation.world.MachineScene.leave;
 import static dev.redismaintenance.operator.simulation.world.MachineScene.turns;
+import static dev.redismaintenance.operator.simulation.world.MachineScene.untilWithout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,7 +26,6 @@ import dev.redismaintenance.plan.Step;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,7 +86,8 @@ class MachineDryRunTest {
                 .filter(step -> !step.equals(Step.Kind.CountSlots.name())).toList();
         applyNode(foreseen, "patch", NODE, spec -> { });
         foreseen.untilReady(loop, "patch", Reason.InMaintenance);
-        assertEquals(plan, done);
+        // the plan lists pod after pod, and the pods take their steps side by side
+        assertEquals(plan.stream().sorted().toList(), done.stream().sorted().toList());
         assertTrue(plan.contains(replicas == 0 ? "MoveSlots" : "Handover"), plan::toString);
     }
 
@@ -135,7 +136,7 @@ class MachineDryRunTest {
         String stopped = all();
         turns(world, operator, 20);
         assertEquals(stopped, all());
-        assertEquals(List.of("UncordonNode " + NODE, "EndPod cache-0"), ofTheWhole());
+        assertEquals(List.of("UncordonNode " + NODE, "EndPod cache-4", "EndPod cache-0"), ofTheWhole());
         apply(world, spec -> spec.setMode(Mode.Off));
         world.until(operator, "restored", () -> {
             assertEquals(Role.PRIMARY, world.cluster.role("cache-0"), "it went on");
@@ -148,7 +149,8 @@ class MachineDryRunTest {
     @Test
     void withdrawn_as_a_dry_run_one_that_had_come_to_a_stop_does_not_go_on_when_it_could() {
         apply(world, spec -> { });
-        world.until(operator, "second begun", () -> world.kubernetes.get("patch-cache-4").isPresent());
+        untilWithout(world, operator, "patch-cache-4", () -> world.kubernetes.get("patch-cache-0").isPresent()
+                && world.ready("patch-cache-0").equals("True InMaintenance"));
         world.cluster.deny("cache-4", "config|set");
         world.until(operator, "stopped", () -> world.stalled("patch"));
         apply(world, spec -> dry(spec, Mode.Off));
@@ -166,27 +168,26 @@ class MachineDryRunTest {
     @Test
     void a_dry_run_on_the_way_out_lets_those_come_back_that_are_deleted_and_keeps_the_others() {
         enter(world, operator);
-        apply(world, spec -> spec.setMode(Mode.Off));
-        world.until(operator, "one is deleted", () -> world.kubernetes.get("patch-cache-4").filter(m -> m.getMetadata().getDeletionTimestamp() != null).isPresent());
         apply(world, spec -> dry(spec, Mode.Off));
+        world.kubernetes.delete("patch-cache-4");
         world.turn(operator);
         assertTrue(world.message("patch").contains(". pod cache-4 is already returning to service"), world.message("patch"));
         world.until(operator, "back", () -> world.kubernetes.get("patch-cache-4").isEmpty());
         turns(world, operator, 20);
         assertEquals(List.of("patch", "patch-cache-0"), world.kubernetes.names());
-        assertEquals(List.of("EndPod cache-0"), ofTheWhole());
+        assertEquals(List.of("UncordonNode " + NODE, "EndPod cache-0"), ofTheWhole());
         assertEquals("False Planned", world.ready("patch"));
     }
 
     @Test
     void so_it_does_with_those_that_are_left_as_they_are_and_tells_of_them_at_the_end() {
         enter(world, operator);
-        apply(world, MachineDryRunTest::unrestored);
-        world.until(operator, "one is deleted", () -> world.kubernetes.get("patch-cache-4").filter(m -> m.getMetadata().getDeletionTimestamp() != null).isPresent());
         apply(world, spec -> {
             unrestored(spec);
             spec.setDryRun(true);
         });
+        change(world, "patch-cache-4", spec -> spec.setSkipShardsRestore(true));
+        world.kubernetes.delete("patch-cache-4");
         world.until(operator, "back", () -> world.kubernetes.get("patch-cache-4").isEmpty());
         turns(world, operator, 20);
         assertEquals(List.of("patch", "patch-cache-0"), world.kubernetes.names());
@@ -250,7 +251,7 @@ class MachineDryRunTest {
         String stopped = all();
         turns(world, operator, 20);
         assertEquals(stopped, all());
-        assertEquals("dry run: nothing was changed. pod cache-0 is partly in maintenance; status.plan has the remaining steps. The steps for pod cache-4 are planned after that."
+        assertEquals("dry run: nothing was changed. 2 pods cache-0, cache-4 are partly in maintenance; status.plan has the remaining steps."
                 + " To carry out the plan, set dryRun: false", world.message("patch"));
         List<String> steps = world.kubernetes.get("patch").orElseThrow().getStatus().getPlan().stream().map(PlanStep::getStep).toList();
         assertTrue(steps.contains("Handover") && !steps.contains("BeginPod"), steps.toString());

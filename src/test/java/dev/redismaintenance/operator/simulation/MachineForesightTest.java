@@ -18,6 +18,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.tier.Seeds;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -33,7 +34,7 @@ class MachineForesightTest {
     private static final String NODE = "worker-0";
     private static final Set<String> NOT_FORESEEN = Set.of(Step.Kind.CountSlots.name(), Step.Kind.Meet.name());
 
-    private record Done(String step, String message) {
+    private record Done(String pod, String step, String message) {
     }
 
     /** A Kubernetes Node, and each step that is taken for it. */
@@ -51,7 +52,8 @@ class MachineForesightTest {
 
         private void decided(NodeMaintenance resource, Decision decision) {
             if (decision instanceof Decision.Act act && !NOT_FORESEEN.contains(act.step().kind().name())) {
-                done.add(new Done(act.step().kind().name(), act.message()));
+                String pod = act.step() instanceof Step.EndPod end ? end.pod() : resource.getSpec().getPodName();
+                done.add(new Done(pod, act.step().kind().name(), act.message()));
             }
         }
 
@@ -86,6 +88,9 @@ class MachineForesightTest {
 
         /** The whole Kubernetes Node's steps say of each pod what its own then say. */
         void isWhatIsDone(List<PlanStep> plan) {
+            // the plan lists pod after pod, and the pods take their steps side by side
+            List<String> pods = plan.stream().filter(step -> step.getStep().equals("EndPod")).map(PlanStep::getTo).toList();
+            done.sort(Comparator.comparing(step -> step.pod() == null ? -1 : pods.indexOf(step.pod())));
             assertEquals(plan.stream().map(PlanStep::getStep).toList(), done.stream().map(Done::step).toList());
             for (int i = 0; i < done.size(); i++) {
                 boolean whole = Set.of("BeginPod", "EndPod", "TellPod").contains(done.get(i).step());

@@ -8,6 +8,7 @@ import static dev.redismaintenance.operator.simulation.world.MachineScene.enter;
 import static dev.redismaintenance.operator.simulation.world.MachineScene.leave;
 import static dev.redismaintenance.operator.simulation.world.MachineScene.told;
 import static dev.redismaintenance.operator.simulation.world.MachineScene.turns;
+import static dev.redismaintenance.operator.simulation.world.MachineScene.untilWithout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -96,7 +97,8 @@ class MachinePartsTest {
         assertEquals("True LeftInPlace", world.condition("patch", ConditionType.Restored).orElseThrow());
         assertEquals(List.of("patch"), world.kubernetes.names());
         String told = told(world, ConditionType.Restored);
-        assertTrue(told.startsWith("pod cache-0: Put back into service without restoring") && !told.contains("pod cache-4: "), told);
+        assertTrue(told.startsWith("pod cache-0: Put back into service without restoring"), told);
+        assertFalse(told.contains("pod cache-4: Put back into service without"), told);
         assertTrue(world.message("patch").contains(told), world.message("patch"));
     }
 
@@ -167,7 +169,8 @@ class MachinePartsTest {
     @Test
     void one_that_comes_to_a_stop_when_others_are_in_is_told_and_those_stay_in() {
         apply(world, spec -> { });
-        world.until(operator, "second begun", () -> world.kubernetes.get("patch-cache-4").isPresent());
+        untilWithout(world, operator, "patch-cache-4", () -> world.kubernetes.get("patch-cache-0").isPresent()
+                && world.ready("patch-cache-0").equals("True InMaintenance"));
         world.cluster.deny("cache-4", "config|set");
         world.until(operator, "stopped", () -> world.stalled("patch"));
         assertEquals("True InMaintenance", world.ready("patch-cache-0"));

@@ -269,13 +269,13 @@ class OwnEvictionsTest {
     }
 
     @Test
-    void each_pod_has_its_own_ten_seconds_before_it_is_deleted() {
+    void a_pod_is_not_deleted_while_the_one_before_it_starts() {
         startSpread();
         scheduler.budget(0);
         apply(world, spec -> spec.setEvictPods(EvictPods.Always));
         untilReason(Reason.BudgetRefuses);
         assertEquals(10, until("first", () -> deletions.size() == 1));
-        assertTrue(until("second", () -> deletions.size() == 2) > 10);
+        assertTrue(until("second", () -> deletions.size() == 2) > 1);
     }
 
     @Test

@@ -117,7 +117,7 @@ class RestartedTogetherTest {
         Situation situation = Situation.NOTHING_SEEN;
         Observation seen = new Observation(situation, Map.of(meant, new Endpoint(ip, 6379, ConnectionSettings.PLAIN),
                 world.cluster.id("cache-0"), new Endpoint(world.cluster.ip("cache-0"), 6379, ConnectionSettings.PLAIN)), List.of(), List.of(), List.of(), Optional.empty(), Copies.NONE,
-                Optional.empty());
+                Optional.empty(), world.operator().memory().of(InMemoryKubernetes.NAMESPACE).clusters().unknown());
         NodeMaintenance resource = new NodeMaintenance();
         resource.setMetadata(new ObjectMetaBuilder().withName("patch").withNamespace(InMemoryKubernetes.NAMESPACE).withUid("u").build());
         resource.setSpec(new NodeMaintenanceSpec());

@@ -13,9 +13,11 @@ import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.report.MachineReport;
 import dev.redismaintenance.operator.report.Outcomes;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Finding;
+import dev.redismaintenance.operator.resource.PodFindings;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
@@ -50,26 +52,38 @@ class StatusBoundsTest {
         return new Condition(type, ConditionStatus.True, 1L, "2026-01-01T00:00:00Z", reason, message);
     }
 
-    private boolean noted(String byOwner) {
-        owner.setStatus(ended(byOwner));
+    private void note(String pod, String text) {
+        owner.getMetadata().setAnnotations(Map.of(PodFindings.ANNOTATION,
+                PodFindings.write(List.of(new PodFindings.Entry(pod, Finding.WithDifferences, text)))));
         child.getMetadata().setDeletionTimestamp("2026-01-01T00:00:00Z");
-        return Outcomes.noted(child, ended("a replica is gone"), List.of(owner, child));
+        child.setStatus(ended("a replica is gone"));
+    }
+
+    private boolean noted(String pod, String text) {
+        note(pod, text);
+        return Outcomes.noted(child, List.of(owner, child));
     }
 
     @Test
     void a_pod_of_a_kubernetes_node_goes_when_its_owner_has_noted_its_end_or_has_no_room_for_it() {
-        assertFalse(noted("pod cache-2: a replica is gone"));
-        assertTrue(noted("pod cache-2: a replica is gone; pod cache-1: a replica is gone"));
-        assertTrue(noted("pod cache-2: " + "a replica is gone; ".repeat(4000)));
+        assertFalse(noted("cache-2", "pod cache-1: a replica is gone"));
+        assertTrue(noted("cache-1", "in other words"));
+        assertTrue(noted("cache-2", "a replica is gone; ".repeat(4000)));
     }
 
     @Test
     void what_an_owner_has_no_room_for_does_not_change_what_it_says() {
-        String full = condition(ConditionType.Restored, Finding.WithDifferences.name(), "x".repeat(40_000)).getMessage();
-        child.getMetadata().setDeletionTimestamp("2026-01-01T00:00:00Z");
-        child.setStatus(ended("a replica is gone"));
-        Outcomes outcomes = Outcomes.of(ended(full).getConditions().stream().skip(1).findFirst(), List.of(child));
-        assertEquals(full, condition(ConditionType.Restored, outcomes.worst().name(), outcomes.told()).getMessage());
+        note("cache-2", "x".repeat(40_000));
+        assertEquals(PodFindings.stored(owner), MachineReport.findings(owner, List.of(child)));
+    }
+
+    @Test
+    void the_outcomes_that_an_earlier_version_has_only_in_its_message_stay_also_beside_a_garbled_annotation() {
+        note("cache-2", "");
+        owner.getMetadata().setAnnotations(Map.of(PodFindings.ANNOTATION, "[{"));
+        owner.setStatus(ended("pod cache-2: a spare is gone"));
+        assertEquals(List.of("pod cache-2: a spare is gone", "pod cache-1: a replica is gone"),
+                MachineReport.findings(owner, List.of(child)).stream().map(PodFindings.Entry::text).toList());
     }
 
     @Test

@@ -1,141 +1,176 @@
 package dev.redismaintenance.plan.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.plan.ClusterId;
+import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.machine.DrainPlanner.Leaving;
+import dev.redismaintenance.plan.machine.DrainPlanner.PodTurn;
 import dev.redismaintenance.plan.machine.DrainPlanner.Pods;
 import dev.redismaintenance.plan.machine.DrainPlanner.Running;
+import dev.redismaintenance.plan.machine.DrainPlanner.Signal;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DrainPlannerTest {
     private static final Duration CORDON_FOR = Duration.ofSeconds(5);
     private static final Duration LONG_AGO = Duration.ofDays(1);
+    private static final ClusterId CACHE = new ClusterId(1);
+    private static final ClusterId QUEUE = new ClusterId(2);
 
-    private static Leaving cordoned(String machine, int seconds) {
-        return new Leaving(machine, "it was cordoned", false, Duration.ofSeconds(seconds), true, false, LONG_AGO);
+    private static Leaving leaving(String worker, Signal signal, boolean certain, int seconds, Duration waited) {
+        return new Leaving(new DrainTarget.Worker(worker), "why", signal, certain, Duration.ofSeconds(seconds), true, waited, Set.of(CACHE));
     }
 
-    private static Leaving waited(Leaving l, int seconds) {
-        return new Leaving(
-                l.machine(), l.why(), l.certain(), l.since(), l.pods(), l.taken(), Duration.ofSeconds(seconds));
+    private static Leaving cordoned(String worker, int seconds) {
+        return leaving(worker, Signal.REQUEST, false, seconds, LONG_AGO);
     }
 
-    private static Running at(String machine, int quiet) {
-        return new Running(machine, machine, Duration.ofSeconds(quiet), Pods.HERE, Duration.ZERO, false);
+    private static Leaving tainted(String worker) {
+        return leaving(worker, Signal.ANNOUNCEMENT, true, 0, LONG_AGO);
     }
 
-    private static Running gone(String machine, Pods where, Duration away) {
-        return new Running(machine, machine, away, where, away, false);
+    private static Leaving evicted(String name) {
+        return leaving(name, Signal.EVICTION, true, 0, LONG_AGO);
     }
 
-    private static Optional<DrainAction> next(List<Leaving> leaving, List<Running> running) {
-        return DrainPlanner.next(leaving, running, Set.of(), CORDON_FOR);
+    private static Running running(String worker, Duration time, Pods pods, PodTurn... turns) {
+        return new Running(worker, new DrainTarget.Worker(worker), time, time, pods, time, false, 0, "it is over", List.of(turns));
     }
 
-    private static Optional<DrainAction> begins(String machine) {
-        return Optional.of(new DrainAction.Begin(machine, "it was cordoned"));
+    private static Running released(String worker, int quiet) {
+        return running(worker, Duration.ofSeconds(quiet), Pods.HERE, new PodTurn(worker + "-0", CACHE, false, true, Pods.HERE));
+    }
+
+    private static Running waiting(String worker, ClusterId cluster) {
+        return running(worker, Duration.ZERO, Pods.HERE, new PodTurn(worker, cluster, true, false, Pods.HERE));
+    }
+
+    private static Running gone(String worker, Pods where, Duration away) {
+        return running(worker, away, where, new PodTurn(worker + "-0", CACHE, false, true, where));
+    }
+
+    private static List<DrainAction> next(List<Leaving> leaving, Running... running) {
+        return DrainPlanner.next(leaving, List.of(running), Set.of(), CORDON_FOR);
+    }
+
+    private static List<DrainAction> begins(String... workers) {
+        return Stream.of(workers).<DrainAction>map(worker -> new DrainAction.Begin(new DrainTarget.Worker(worker), "why")).toList();
+    }
+
+    private static void assertEnds(String maintenance, boolean stay, List<DrainAction> actions) {
+        assertEquals(1, actions.size(), actions::toString);
+        DrainAction.End end = (DrainAction.End) actions.get(0);
+        assertEquals(maintenance, end.maintenance());
+        assertEquals(stay, end.stay(), end.why());
     }
 
     @Test
-    void a_maintenance_begins_for_a_machine_that_has_been_cordoned_for_long_enough() {
-        assertEquals(Optional.empty(), next(List.of(cordoned("a", 4)), List.of()));
-        assertEquals(begins("a"), next(List.of(cordoned("a", 5)), List.of()));
+    void a_maintenance_begins_for_a_worker_that_has_been_cordoned_for_long_enough() {
+        assertEquals(List.of(), next(List.of(cordoned("a", 4))));
+        assertEquals(begins("a"), next(List.of(cordoned("a", 5))));
     }
 
     @Test
     void a_removal_is_not_waited_for() {
-        Leaving removed = new Leaving("a", "it was cordoned", true, Duration.ZERO, true, false, LONG_AGO);
-        assertEquals(begins("a"), next(List.of(removed), List.of()));
+        assertEquals(begins("a"), next(List.of(tainted("a"))));
     }
 
     @Test
-    void nothing_begins_where_no_pod_asks_for_it_or_a_person_has_asked_already() {
-        Leaving empty = new Leaving("a", "", true, LONG_AGO, false, false, LONG_AGO);
-        Leaving taken = new Leaving("b", "", true, LONG_AGO, true, true, LONG_AGO);
-        assertEquals(Optional.empty(), next(List.of(empty, taken), List.of()));
+    void nothing_begins_where_it_is_not_needed() {
+        Leaving empty = new Leaving(new DrainTarget.Worker("a"), "", Signal.REQUEST, true, LONG_AGO, false, LONG_AGO, Set.of());
+        assertEquals(List.of(), next(List.of(empty)));
     }
 
     @Test
-    void it_ends_when_the_machine_is_schedulable_again_or_gone() {
-        DrainAction.End end =
-                (DrainAction.End) next(List.of(), List.of(at("a", 0))).orElseThrow();
-        assertEquals("a", end.maintenance());
+    void it_ends_when_the_worker_is_schedulable_again_or_gone() {
+        assertEnds("a", false, next(List.of(), released("a", 0)));
     }
 
     @Test
-    void it_ends_when_all_its_pods_run_elsewhere_and_the_machine_does_not_come_back() {
+    void it_ends_when_all_its_pods_run_elsewhere_and_the_worker_does_not_come_back() {
         Running moved = gone("a", Pods.ELSEWHERE, Duration.ofMinutes(14));
-        assertEquals(Optional.empty(), next(List.of(cordoned("a", 60)), List.of(moved)), "it may be back soon");
-        assertEnds("a", next(List.of(cordoned("a", 60)), List.of(gone("a", Pods.ELSEWHERE, Duration.ofMinutes(15)))));
-        Leaving removed = new Leaving("a", "", true, Duration.ZERO, true, false, LONG_AGO);
-        assertEnds("a", next(List.of(removed), List.of(moved)));
-    }
-
-    private static void assertEnds(String machine, Optional<DrainAction> drain) {
-        DrainAction.End end = (DrainAction.End) drain.orElseThrow();
-        assertEquals(machine, end.maintenance());
-        assertTrue(end.stay(), end.why());
+        assertEquals(List.of(), next(List.of(cordoned("a", 60)), moved), "it may be back soon");
+        assertEnds("a", true, next(List.of(cordoned("a", 60)), gone("a", Pods.ELSEWHERE, Duration.ofMinutes(15))));
+        assertEnds("a", true, next(List.of(tainted("a")), moved));
     }
 
     @Test
-    void of_several_machines_one_goes_after_the_other() {
+    void several_workers_begin_at_once_and_the_oldest_cordon_comes_first() {
         List<Leaving> all = List.of(cordoned("a", 10), cordoned("b", 11), cordoned("c", 12));
-        assertEquals(begins("c"), next(all, List.of()));
-        assertEquals(Optional.empty(), next(all, List.of(at("c", 29))));
+        assertEquals(begins("c", "b", "a"), next(all));
+        assertEquals(begins("b", "a"), next(all, released("c", 29)));
     }
 
     @Test
-    void pods_that_have_left_serve_again_before_those_of_the_next_machine_leave() {
+    void a_pod_that_has_left_is_awaited_for_a_bounded_time() {
+        assertTrue(Pods.UNPLACED.areAwaited(Duration.ofSeconds(9)), "a place may be found");
+        assertFalse(Pods.UNPLACED.areAwaited(Duration.ofSeconds(10)), "there is none");
+        assertTrue(Pods.ARRIVING.areAwaited(Duration.ofMinutes(14)));
+        assertFalse(Pods.ARRIVING.areAwaited(Duration.ofMinutes(15)), "it is not ready for so long");
+    }
+
+    @Test
+    void pods_that_run_elsewhere_serve_again_when_a_pod_of_their_cluster_waits() {
         List<Leaving> all = List.of(cordoned("a", 10), cordoned("b", 11));
-        assertEquals(
-                Optional.empty(),
-                next(all, List.of(gone("b", Pods.UNPLACED, Duration.ofSeconds(9)))),
-                "a place may be found");
-        assertEquals(
-                begins("a"), next(all, List.of(gone("b", Pods.UNPLACED, Duration.ofSeconds(10)))), "there is none");
-        assertEquals(Optional.empty(), next(all, List.of(gone("b", Pods.ARRIVING, Duration.ofMinutes(14)))));
-        assertEquals(
-                begins("a"),
-                next(all, List.of(gone("b", Pods.ARRIVING, Duration.ofMinutes(15)))),
-                "it is not ready for so long");
-        assertEnds("b", next(all, List.of(gone("b", Pods.ELSEWHERE, Duration.ofSeconds(5)))));
+        Running moved = gone("b", Pods.ELSEWHERE, Duration.ofSeconds(5));
+        assertEnds("b", true, next(all, moved, waiting("a", CACHE)));
+        assertEquals(List.of(), next(all, moved, waiting("a", QUEUE)));
     }
 
     @Test
-    void a_worker_without_evictions_gives_its_turn_to_the_next_and_gets_another() {
+    void a_cluster_that_is_stuck_on_a_worker_does_not_keep_the_moved_pod_of_another_in_maintenance() {
+        Running half = running(
+                "b", Duration.ZERO, Pods.HERE, new PodTurn("b-cache-0", CACHE, false, true, Pods.ELSEWHERE), new PodTurn("b", QUEUE, true, false, Pods.HERE));
+        assertEnds("b-cache-0", true, next(List.of(cordoned("a", 10), cordoned("b", 11)), half, waiting("a", CACHE)));
+    }
+
+    @Test
+    void a_worker_without_evictions_gives_its_turn_to_one_that_waits_in_its_cluster_and_gets_another() {
         List<Leaving> all = List.of(cordoned("a", 100), cordoned("b", 100));
-        assertEquals("a", ((DrainAction.End) next(all, List.of(at("a", 30))).orElseThrow()).maintenance());
-        assertEquals(begins("b"), next(List.of(waited(cordoned("a", 101), 1), cordoned("b", 101)), List.of()));
-        assertEquals(
-                begins("a"), next(List.of(waited(cordoned("a", 140), 40), waited(cordoned("b", 140), 1)), List.of()));
+        assertEquals(List.of(), next(all, released("a", 29), waiting("b", CACHE)));
+        assertEnds("a", false, next(all, released("a", 30), waiting("b", CACHE)));
+        assertEquals(List.of(), next(all, released("a", 30), waiting("b", QUEUE)));
+        Leaving again = leaving("a", Signal.REQUEST, false, 140, Duration.ofSeconds(2));
+        assertEquals(begins("a"), next(List.of(again, cordoned("b", 140)), released("b", 1)));
     }
 
     @Test
     void a_maintenance_keeps_its_turn_while_no_other_worker_waits() {
-        assertEquals(Optional.empty(), next(List.of(cordoned("a", 9999)), List.of(at("a", 9999))));
+        assertEquals(List.of(), next(List.of(cordoned("a", 9999)), released("a", 9999)));
+    }
+
+    @Test
+    void a_taint_takes_no_turn_away_and_makes_way_for_a_real_drain() {
+        assertEquals(List.of(), next(List.of(tainted("a"), tainted("b")), released("a", 9999), waiting("b", CACHE)));
+        List<Leaving> drained = List.of(tainted("a"), tainted("b"), cordoned("c", 10));
+        assertEnds("b", false, next(drained, released("a", 1), waiting("b", CACHE), waiting("c", CACHE)));
+        assertEnds("a", false, next(drained, released("a", 30), waiting("c", CACHE)));
+    }
+
+    @Test
+    void an_eviction_that_is_repeated_each_minute_keeps_its_turn_against_other_evictions_but_not_against_a_drain() {
+        assertEquals(List.of(), next(List.of(evicted("a"), evicted("b")), released("a", 89), waiting("b", CACHE)));
+        assertEnds("a", false, next(List.of(evicted("a"), evicted("b")), released("a", 90), waiting("b", CACHE)));
+        assertEnds("a", false, next(List.of(evicted("a"), cordoned("b", 10)), released("a", 30), waiting("b", CACHE)));
     }
 
     @Test
     void one_that_a_person_has_deleted_is_not_made_again_before_the_cordon_is_over() {
-        assertEquals(
-                Optional.empty(), DrainPlanner.next(List.of(cordoned("a", 100)), List.of(), Set.of("a"), CORDON_FOR));
-        assertEquals(
-                Optional.of(new DrainAction.Forget("a")),
-                DrainPlanner.next(List.of(), List.of(), Set.of("a"), CORDON_FOR));
-        assertEquals(
-                Optional.empty(),
-                next(List.of(waited(cordoned("a", 100), 1)), List.of()),
-                "it is not known yet who has ended it");
+        assertEquals(List.of(), DrainPlanner.next(List.of(cordoned("a", 100)), List.of(), Set.of("a"), CORDON_FOR));
+        assertEquals(List.of(new DrainAction.Forget("a")), DrainPlanner.next(List.of(), List.of(), Set.of("a"), CORDON_FOR));
+        assertEquals(List.of(), next(List.of(leaving("a", Signal.REQUEST, false, 100, Duration.ofSeconds(1)))), "it is not known yet who has ended it");
     }
 
     @Test
-    void nothing_begins_while_one_is_ending() {
-        Running ending = new Running("a", "a", Duration.ZERO, Pods.HERE, Duration.ZERO, true);
-        assertEquals(Optional.empty(), next(List.of(cordoned("a", 100), cordoned("b", 100)), List.of(ending)));
+    void a_worker_gets_no_second_maintenance_while_its_first_is_ending() {
+        Running ending = new Running(
+                "a", new DrainTarget.Worker("a"), Duration.ZERO, Duration.ZERO, Pods.HERE, Duration.ZERO, true, 0, "", List.of());
+        assertEquals(begins("b"), next(List.of(cordoned("a", 100), cordoned("b", 100)), ending));
     }
 }

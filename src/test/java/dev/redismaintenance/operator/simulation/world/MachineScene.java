@@ -1,11 +1,15 @@
 package dev.redismaintenance.operator.simulation.world;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.plan.Reason;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** What is done and seen in the tests of a whole Kubernetes Node, by a person and by the operator. */
@@ -43,6 +47,19 @@ public final class MachineScene {
     }
 
     /** At the NodeMaintenance of one pod. */
+    /** Runs all maintenances but one, which is slower than the others, until the condition holds. */
+    public static void untilWithout(World world, MaintenanceLoop operator, String slow, BooleanSupplier reached) {
+        for (int turn = 0; turn < 100 && !reached.getAsBoolean(); turn++) {
+            for (String name : world.kubernetes.names()) {
+                if (!name.equals(slow)) {
+                    assertDoesNotThrow(() -> operator.reconcile(InMemoryKubernetes.NAMESPACE, name));
+                }
+            }
+            world.pass();
+        }
+        assertTrue(reached.getAsBoolean());
+    }
+
     public static void change(World world, String name, Consumer<NodeMaintenanceSpec> more) {
         NodeMaintenance child = world.kubernetes.get(name).orElseThrow();
         more.accept(child.getSpec());

@@ -11,6 +11,7 @@ import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.observe.ClusterDiscovery;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
@@ -88,7 +89,8 @@ final class LargeClusterObservation {
                 NamespaceLease.Candidate.named("bench", Duration.ofSeconds(15), System::nanoTime));
         OperatorMemory memory = new OperatorMemory(
                 name -> NamespaceMemory.empty(name, lease, workers, promoted -> {}), Clock.systemUTC());
-        observer = new Observer(listed(kubernetes, pods), servers(), memory, Runnable::run, 0);
+        Kubernetes listed = listed(kubernetes, pods);
+        observer = new Observer(listed, servers(), memory, new ClusterDiscovery(listed, servers(), Runnable::run), 0);
     }
 
     Observation take() {

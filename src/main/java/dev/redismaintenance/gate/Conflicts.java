@@ -1,0 +1,146 @@
+package dev.redismaintenance.gate;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the maintenances of a cluster that a step has to wait for. It waits only for one that goes first and that it conflicts with.
+ *
+ * <p>A maintenance that has begun goes before one that has not. Among equals the older one goes first, so one always waits for nobody.
+ *
+ * <p>Two maintenances conflict if they change the same shard, or if one of them moves slots. Those of different workers also conflict if a
+ * shard or the majority would not survive with all these workers gone. Failovers need no rule here: one that is pending holds back every
+ * step in its cluster.
+ */
+final class Conflicts {
+    private final Question question;
+    private final ClusterView view;
+
+    /** Another pod of the same worker's maintenance has begun in this cluster. */
+    private final boolean started;
+
+    private Conflicts(Question question) {
+        this.question = question;
+        this.view = question.now();
+        this.started = question.others().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && p.begun());
+    }
+
+    /** Returns the message of the wait, or empty if the step may be taken. */
+    static Optional<String> of(Question question) {
+        return new Conflicts(question).find();
+    }
+
+    private Optional<String> find() {
+        List<Peer> first = question.others().peers().stream().filter(this::goesFirst).toList();
+        if (first.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Peer> strangers = first.stream().filter(p -> !p.is(Peer.Is.SIBLING)).toList();
+        return together(strangers).or(() -> {
+            boolean movesSlots = !slotsOfVoters(view).equals(slotsOfVoters(question.after()));
+            List<Peer> busy = first.stream()
+                    .filter(p -> p.is(Peer.Is.EXCLUSIVE) || (!p.settled() && (movesSlots || sharesShard(p))))
+                    .toList();
+            return busy.isEmpty() ? Optional.empty() : Optional.of(waitingFor(busy));
+        });
+    }
+
+    private boolean goesFirst(Peer peer) {
+        boolean begun = question.begun();
+        if (!begun && peer.is(Peer.Is.HAS_TURN) && (!started || peer.earlier())) {
+            return true;
+        }
+        if (peer.settled()) {
+            return false;
+        }
+        if (peer.begun()) {
+            return !begun || peer.earlier();
+        }
+        // a worker that has started finishes first, or two half-drained workers would wait for each other
+        boolean equals = peer.is(Peer.Is.SIBLING) || peer.is(Peer.Is.STARTED) == started;
+        return !begun && peer.wants() && (equals ? peer.earlier() : !started);
+    }
+
+    /** A peer whose node is unknown may be in any shard. */
+    private boolean sharesShard(Peer peer) {
+        Optional<NodeId> own = question.moving().home();
+        Set<NodeId> shards = Stream.concat(own.stream(), question.touched().stream()).map(this::shardOf).collect(Collectors.toSet());
+        boolean sameWorker = !peer.is(Peer.Is.SIBLING) && own.filter(id -> leavingWith(peer).anyMatch(id::equals)).isPresent();
+        return sameWorker || peer.node().filter(id -> !shards.contains(shardOf(id))).isEmpty();
+    }
+
+    private NodeId shardOf(NodeId node) {
+        return view.primaryOf(node).map(Member::id).orElse(node);
+    }
+
+    /** Returns the message if the cluster cannot lose the workers of these maintenances and this one at once. */
+    private Optional<String> together(List<Peer> strangers) {
+        if (strangers.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<NodeId> theirs = strangers.stream().flatMap(this::leavingWith).collect(Collectors.toSet());
+        Set<NodeId> gone = new TreeSet<>(theirs);
+        gone.addAll(question.away().leaving());
+        question.moving().home().ifPresent(gone::add);
+        return withoutCopy(gone, strangers).or(() -> withoutMajority(theirs, strangers));
+    }
+
+    private Optional<String> withoutCopy(Set<NodeId> gone, List<Peer> strangers) {
+        Optional<NodeId> own = question.moving().home().map(this::shardOf);
+        Optional<Member> lacking = gone.stream()
+                .flatMap(id -> view.primaryOf(id).stream())
+                .filter(primary -> primary.voter() && !keepsCopies(primary, gone))
+                .min(Comparator.comparing((Member primary) -> !own.equals(Optional.of(primary.id()))).thenComparing(Member::name));
+        return lacking.map(primary -> {
+            List<Peer> inShard = strangers.stream()
+                    .filter(p -> leavingWith(p).map(this::shardOf).anyMatch(primary.id()::equals))
+                    .toList();
+            return waitingFor(inShard.isEmpty() ? strangers : inShard) + ". Together they would leave the shard of " + primary.name()
+                    + " (slots " + primary.slots() + ") too few in-sync copies";
+        });
+    }
+
+    private boolean keepsCopies(Member primary, Set<NodeId> gone) {
+        int replicas = primary.setting(Setting.MIN_REPLICAS_TO_WRITE).map(Integer::parseInt).orElse(0);
+        return view.shardOf(primary.id()).filter(m -> !gone.contains(m.id()) && RedundancyKept.isGoodCopy(m)).count() > replicas;
+    }
+
+    /** A primary that has a maintenance hands its vote over. The others go down with their workers. */
+    private Optional<String> withoutMajority(Set<NodeId> theirs, List<Peer> strangers) {
+        Set<NodeId> down = new HashSet<>(theirs);
+        down.addAll(question.away().down());
+        question.moving().home().ifPresent(down::remove);
+        question.others().peers().forEach(p -> p.node().ifPresent(down::remove));
+        return view.survivableFailures(down) >= 0
+                ? Optional.empty()
+                : Optional.of(waitingFor(strangers) + ". Together they would take away the majority of the voting primaries");
+    }
+
+    /** Returns the node of a maintenance, and the others on the worker that it asks for. */
+    private Stream<NodeId> leavingWith(Peer peer) {
+        Optional<String> worker = peer.machine()
+                .or(() -> peer.node().flatMap(view::member).flatMap(Member::machine))
+                .filter(name -> peer.wants() && !peer.is(Peer.Is.ALONE));
+        return Stream.concat(peer.node().stream(), worker.stream().flatMap(name -> view.onMachine(name).stream()));
+    }
+
+    private static Set<SlotRanges> slotsOfVoters(ClusterView cluster) {
+        return cluster.voters().map(Member::slots).collect(Collectors.toSet());
+    }
+
+    private static String waitingFor(List<Peer> peers) {
+        List<String> names = peers.stream().map(p -> "NodeMaintenance " + p.name() + " (pod " + p.podName() + ")").toList();
+        return "waiting for " + ClusterHealthy.some(names) + ", which changes this cluster first";
+    }
+}

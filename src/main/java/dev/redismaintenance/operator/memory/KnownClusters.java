@@ -1,0 +1,85 @@
+package dev.redismaintenance.operator.memory;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.plan.ClusterId;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * The clusters of a namespace that this process has observed. A cluster has no name, so it is known by the IDs of its nodes: two
+ * observations with a node in common are of the same cluster. The names of pods only tell which lock to try before an observation.
+ */
+public final class KnownClusters {
+    private final BooleanSupplier holdsLease;
+    private final Consumer<Boolean> failoverResults;
+    private final Map<ClusterMemory, Members> clusters = new LinkedHashMap<>();
+    private long created;
+
+    private record Members(Set<NodeId> nodes, Set<String> pods, Instant seen) {}
+
+    KnownClusters(BooleanSupplier holdsLease, Consumer<Boolean> failoverResults) {
+        this.holdsLease = holdsLease;
+        this.failoverResults = failoverResults;
+    }
+
+    /** Returns the memory for a cluster that was not observed yet. */
+    public synchronized ClusterMemory unknown() {
+        return new ClusterMemory(new ClusterId(++created), holdsLease, failoverResults);
+    }
+
+    /** Returns the cluster in which the pod was last seen. */
+    public synchronized Optional<ClusterMemory> ofPod(String pod) {
+        return clusters.entrySet().stream().filter(e -> e.getValue().pods().contains(pod)).map(Map.Entry::getKey).findFirst();
+    }
+
+    /**
+     * Returns the cluster of an observation, and notes its members.
+     *
+     * @param recorded the nodes in the snapshot, which count while no server answers
+     * @param assumed the cluster whose lock the caller holds; it stands if no node is known
+     */
+    public synchronized ClusterMemory identify(ClusterView view, Set<NodeId> recorded, ClusterMemory assumed, Instant now) {
+        Set<NodeId> nodes = new HashSet<>(view.members().keySet());
+        nodes.addAll(view.blind() ? recorded : Set.of());
+        if (nodes.isEmpty()) {
+            return assumed;
+        }
+        List<ClusterMemory> matching =
+                clusters.keySet().stream().filter(known -> !Collections.disjoint(clusters.get(known).nodes(), nodes)).toList();
+        // clusters that have joined become one; the one in which another maintenance is at work stays, so that its lock counts
+        ClusterMemory found = matching.stream()
+                .min(Comparator.comparing(known -> known.equals(assumed) || !known.isLocked()))
+                .orElseGet(() -> clusters.containsKey(assumed) ? unknown() : assumed);
+        Set<String> pods = view.all().stream().flatMap(m -> m.pod().stream()).map(PodFacts::name).collect(Collectors.toSet());
+        boolean complete = !view.blind() && pods.size() == nodes.size();
+        for (ClusterMemory known : matching) {
+            Members before = clusters.remove(known);
+            nodes.addAll(view.blind() ? before.nodes() : Set.of());
+            pods.addAll(complete ? Set.of() : before.pods());
+        }
+        clusters.values().forEach(other -> other.pods().removeAll(pods));
+        clusters.put(found, new Members(nodes, pods, now));
+        return found;
+    }
+
+    public synchronized List<ClusterMemory> all() {
+        return List.copyOf(clusters.keySet());
+    }
+
+    /** Forgets the clusters that were last observed before this time. */
+    synchronized void expire(Instant limit) {
+        clusters.values().removeIf(members -> members.seen().isBefore(limit));
+    }
+}

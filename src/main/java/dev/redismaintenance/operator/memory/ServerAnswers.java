@@ -1,0 +1,66 @@
+package dev.redismaintenance.operator.memory;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.server.Denied;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.Servers;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The answers of servers for one round of observations. Each server is asked once, however many pods are observed. A pod on a worker
+ * without power therefore costs one timeout, and not one for each maintenance. Any thread may use it.
+ */
+public final class ServerAnswers {
+    private final Map<Endpoint, NodeReport> reports = new ConcurrentHashMap<>();
+    private final Map<String, ServerException> silent = new ConcurrentHashMap<>();
+    private final Map<Endpoint, Denied> denied;
+
+    public ServerAnswers() {
+        this(new ConcurrentHashMap<>());
+    }
+
+    ServerAnswers(Map<Endpoint, Denied> denied) {
+        this.denied = denied;
+    }
+
+    public NodeReport report(Servers servers, Endpoint server) throws ServerException {
+        NodeReport known = reports.get(server);
+        if (known != null) {
+            return known;
+        }
+        ServerException earlier = silent.get(server.toString());
+        if (earlier != null) {
+            throw earlier;
+        }
+        try {
+            NodeReport report = servers.report(server);
+            reports.put(server, report);
+            return report;
+        } catch (ServerException e) {
+            if (e.kind() == ServerException.Kind.Unreachable) {
+                noteSilence(server, e);
+            }
+            throw e;
+        }
+    }
+
+    public void noteSilence(Endpoint server, ServerException why) {
+        silent.put(server.toString(), why);
+    }
+
+    public Optional<Denied> denied(Endpoint server) {
+        return Optional.ofNullable(denied.get(server));
+    }
+
+    public void noteDenied(Endpoint server, Denied commands) {
+        denied.put(server, commands);
+    }
+
+    void forget(NodeId node) {
+        reports.values().removeIf(report -> report.id().equals(node));
+    }
+}

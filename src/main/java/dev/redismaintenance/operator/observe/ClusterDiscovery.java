@@ -1,0 +1,170 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.api.ConnectionSpec;
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.connect.ConnectionChoice;
+import dev.redismaintenance.operator.connect.Connections;
+import dev.redismaintenance.operator.connect.FoundPasswords;
+import dev.redismaintenance.operator.connect.InvalidConnection;
+import dev.redismaintenance.operator.connect.Logins;
+import dev.redismaintenance.operator.connect.PasswordFinder;
+import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.server.ConnectionSettings;
+import dev.redismaintenance.server.Denied;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.Servers;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the pods of a cluster and asks their servers. Maintenances, reports and the placement monitor all read clusters through it.
+ *
+ * <ol>
+ * <li>It chooses the connection settings and passwords from the request and the first pods.
+ * <li>A {@link Survey} follows what the servers say of each other.
+ * <li>The pods that the answers point to are read ({@link PodSearch}), and the survey is repeated if there are new ones.
+ * </ol>
+ */
+public final class ClusterDiscovery {
+    private final Kubernetes kubernetes;
+    private final Servers servers;
+    private final Executor executor;
+    private final Connections connections;
+    private final PasswordFinder passwordFinder;
+
+    /** Where a search begins. */
+    interface Start {
+        /** Receives the pods that are known so far, and returns those whose connection settings count, the likeliest first. */
+        List<PodFacts> begin(Map<String, PodFacts> pods);
+
+        /** Asks the first servers, and follows their answers. */
+        void ask(Survey survey);
+
+        /** Returns the pods that the result rests on or lacks. */
+        PodQuery leads(Survey survey);
+    }
+
+    /** @param invalid why no server was asked: the connection settings cannot be used */
+    record Found(Map<String, PodFacts> pods, Survey survey, ConnectionChoice chosen, Optional<Trouble> invalid) {}
+
+    /** What one pod's server has said by itself. */
+    sealed interface Reply {
+        record Report(NodeReport report) implements Reply {}
+
+        record Failure(ServerException cause, ConnectionChoice chosen) implements Reply {}
+
+        record NotAsked(Trouble invalid) implements Reply {}
+    }
+
+    private record Route(ConnectionChoice chosen, ConnectionSettings settings, Optional<Trouble> invalid) {}
+
+    /** @param executor runs the questions to the servers side by side */
+    public ClusterDiscovery(Kubernetes kubernetes, Servers servers, Executor executor) {
+        this.kubernetes = kubernetes;
+        this.servers = servers;
+        this.executor = executor;
+        this.connections = new Connections(kubernetes);
+        this.passwordFinder = new PasswordFinder(kubernetes);
+    }
+
+    Found find(String namespace, Optional<ConnectionSpec> requested, PodQuery first, Start start, ServerAnswers answers)
+            throws KubernetesException {
+        PodSearch search = new PodSearch(kubernetes, namespace, first);
+        FoundPasswords passwords = passwordFinder.in(namespace);
+        Found found;
+        do {
+            Map<String, PodFacts> pods = search.pods().stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
+            Route route = route(namespace, requested, start.begin(pods));
+            Collection<PodFacts> asked = route.invalid().isPresent() ? List.of() : pods.values();
+            Survey survey = new Survey(servers, executor, asked, route.chosen().port(), route.settings(), answers, passwords.with(route.chosen()));
+            if (route.invalid().isEmpty()) {
+                start.ask(survey);
+                passwords.requireSecretsRead();
+            }
+            found = new Found(pods, survey, route.chosen(), route.invalid());
+        } while (search.widen(start.leads(found.survey())));
+        return found;
+    }
+
+    /** Asks each pod with its own connection settings. A pod may run anything, so it gets a password only if it demands one. */
+    List<Reply> askEach(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers answers)
+            throws KubernetesException {
+        FoundPasswords passwords = passwordFinder.in(namespace);
+        Map<List<Object>, Route> routes = new HashMap<>();
+        List<CompletableFuture<Reply>> replies = new ArrayList<>();
+        for (PodFacts pod : pods) {
+            List<Object> alike = List.of(pod.connection(), pod.reach().controller(), pod.reach().listening(), pod.connection().map(own -> pod.name()));
+            if (!routes.containsKey(alike)) {
+                routes.put(alike, route(namespace, requested, List.of(pod)));
+            }
+            Route route = routes.get(alike);
+            replies.add(CompletableFuture.supplyAsync(() -> ask(pod, route, passwords, answers), executor));
+        }
+        List<Reply> all = replies.stream().map(CompletableFuture::join).toList();
+        passwords.requireSecretsRead();
+        return all;
+    }
+
+    private Reply ask(PodFacts pod, Route route, FoundPasswords passwords, ServerAnswers answers) {
+        if (route.invalid().isPresent()) {
+            return new Reply.NotAsked(route.invalid().get());
+        }
+        // the annotation is the owner's way to keep a server's password from the operator
+        Logins logins = pod.reach().ignored() ? Logins.CONFIGURED : passwords.with(route.chosen());
+        Endpoint place = new Endpoint(pod.ip().orElseThrow(), route.chosen().port(), route.settings());
+        try {
+            return new Reply.Report(logins.ask(
+                    pod, place, login -> login.equals(place) ? ServerIdentifier.of(servers, answers, login) : answers.report(servers, login)));
+        } catch (ServerException e) {
+            return new Reply.Failure(e, route.chosen());
+        }
+    }
+
+    private Route route(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods) throws KubernetesException {
+        try {
+            ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, requested, pods);
+            return new Route(chosen, connections.read(namespace, chosen), Optional.empty());
+        } catch (InvalidConnection e) {
+            Trouble invalid = new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage());
+            return new Route(ConnectionChoice.defaults(), ConnectionSettings.PLAIN, Optional.of(invalid));
+        }
+    }
+
+    /** Returns the commands that the account may not run on each of these servers. */
+    Map<NodeId, Denied> denied(Map<NodeId, Endpoint> nodes, ServerAnswers answers) {
+        Map<NodeId, CompletableFuture<Denied>> asked = new TreeMap<>();
+        nodes.forEach((id, server) -> asked.put(id, answers.denied(server)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> CompletableFuture.supplyAsync(() -> denied(server, answers), executor))));
+        Map<NodeId, Denied> denied = new TreeMap<>();
+        asked.forEach((id, answer) -> denied.put(id, answer.join()));
+        return denied;
+    }
+
+    private Denied denied(Endpoint server, ServerAnswers answers) {
+        try {
+            Denied denied = servers.denied(server);
+            answers.noteDenied(server, denied);
+            return denied;
+        } catch (ServerException e) {
+            // the server answered a moment ago, and the next observation shows what has happened to it
+            return Denied.NOTHING;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.kubernetes.KubernetesException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Runs reads side by side, and hands out the early results without waiting for the slow ones. Those end in the background. */
+final class ParallelReads<T> {
+    /** The others get this long after the last result. A silent server takes two seconds, and a healthy cluster a fraction of this. */
+    private static final Duration PATIENCE = Duration.ofMillis(500);
+
+    private final Executor executor;
+    private final List<CompletableFuture<T>> reads = new ArrayList<>();
+    private List<CompletableFuture<T>> running = new ArrayList<>();
+
+    interface Read<T> {
+        T get() throws KubernetesException;
+    }
+
+    ParallelReads(Executor executor) {
+        this.executor = executor;
+    }
+
+    void start(Read<T> read) {
+        CompletableFuture<T> result = CompletableFuture.supplyAsync(() -> {
+            try {
+                return read.get();
+            } catch (KubernetesException e) {
+                throw new CompletionException(e);
+            }
+        }, executor);
+        reads.add(result);
+        running.add(result);
+    }
+
+    /** Waits until at least one more read has ended and no other follows soon. Returns all results so far, in the order of their start. */
+    List<T> awaitMore() throws KubernetesException {
+        try {
+            anyRunning().join();
+            int before;
+            do {
+                before = running.size();
+                running = running.stream().filter(read -> !read.isDone()).toList();
+                if (!running.isEmpty() && running.size() < before) {
+                    anyRunning().completeOnTimeout(PATIENCE, PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+                }
+            } while (running.size() < before);
+            return reads.stream().filter(read -> !running.contains(read)).map(CompletableFuture::join).toList();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof KubernetesException failure) {
+                throw failure;
+            }
+            throw e;
+        }
+    }
+
+    boolean complete() {
+        return running.isEmpty();
+    }
+
+    private CompletableFuture<Object> anyRunning() {
+        return CompletableFuture.anyOf(running.toArray(CompletableFuture[]::new));
+    }
+}

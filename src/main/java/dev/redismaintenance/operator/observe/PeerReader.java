@@ -1,0 +1,208 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.gate.Peer;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.snapshot.Snapshot;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the other NodeMaintenances of a cluster, and how each relates to the one that is being decided. */
+final class PeerReader {
+    private static final Comparator<NodeMaintenance> OLDEST_FIRST = Comparator.comparing(
+                    (NodeMaintenance m) -> Optional.ofNullable(m.getMetadata().getCreationTimestamp()).orElse(""))
+            .thenComparing(m -> m.getMetadata().getUid());
+
+    private final NodeMaintenance self;
+    private final List<NodeMaintenance> all;
+    private final Map<String, PodFacts> pods;
+    private final ClusterView view;
+    private final Set<String> withoutTurn;
+    private final Optional<NodeMaintenance> ownWorker;
+
+    /** The snapshots by the UID of the maintenance that took them. */
+    private final Map<String, Snapshot> snapshots = new HashMap<>();
+
+    private final Map<String, NodeId> nodes = new HashMap<>();
+
+    /** @param withoutTurn the automatic maintenances whose pods have been away for too long to be waited for */
+    PeerReader(
+            NodeMaintenance self,
+            List<NodeMaintenance> all,
+            Map<String, PodFacts> pods,
+            List<Snapshot> snapshots,
+            ClusterView view,
+            Set<String> withoutTurn) {
+        this.self = self;
+        this.all = all;
+        this.pods = pods;
+        this.view = view;
+        this.withoutTurn = withoutTurn;
+        this.ownWorker = Children.owner(self, all);
+        snapshots.forEach(s -> s.placement().ifPresent(p -> this.snapshots.putIfAbsent(p.activation(), s)));
+        view.all().forEach(m -> m.pod().ifPresent(pod -> nodes.putIfAbsent(pod.name(), m.id())));
+    }
+
+    List<Peer> read() {
+        List<NodeMaintenance> others = all.stream()
+                .filter(m -> !Intent.hasNodeName(m) && !uid(m).equals(uid(self)))
+                .filter(m -> isOfOwnPod(m) || node(m).flatMap(view::member).isPresent())
+                .toList();
+        Set<String> started = others.stream().filter(this::hasBegun).map(m -> uid(request(m))).collect(Collectors.toSet());
+        Stream<Peer> pending = all.stream()
+                .filter(m -> Intent.hasNodeName(m) && Reported.holds(m) && !Children.ownedBy(self, m))
+                .flatMap(worker -> pending(worker, started.contains(uid(worker))));
+        return Stream.concat(others.stream().map(m -> peer(m, started.contains(uid(request(m))))), pending).toList();
+    }
+
+    /** Returns the pods of a worker's maintenance that have no NodeMaintenance of their own yet. */
+    private Stream<Peer> pending(NodeMaintenance worker, boolean started) {
+        Set<String> created = Children.of(worker, all).stream().map(PeerReader::pod).collect(Collectors.toSet());
+        Set<Peer.Is> is = Peer.Is.of(Map.of(
+                Peer.Is.WANTING, true,
+                Peer.Is.EARLIER, earlier(worker),
+                Peer.Is.STARTED, started,
+                Peer.Is.SETTLED, StageReader.of(worker).settled()));
+        return pods.values().stream()
+                .filter(p -> p.kubernetesNode().equals(Optional.of(worker.getSpec().getNodeName())))
+                .map(PodFacts::name)
+                .filter(pod -> nodes.containsKey(pod) && !created.contains(pod) && !pod.equals(pod(self)) && covers(worker, pod))
+                .map(pod -> new Peer(worker.getMetadata().getName(), pod, Optional.of(nodes.get(pod)), Optional.empty(), is));
+    }
+
+    /** An automatic maintenance leaves out the pods that have not opted in. Its status names the others. */
+    private static boolean covers(NodeMaintenance worker, String pod) {
+        return !Automatic.is(worker)
+                || !Reported.answered(worker)
+                || worker.getStatus().getNodes().stream().anyMatch(node -> node.getPodName().equals(pod));
+    }
+
+    private Peer peer(NodeMaintenance m, boolean started) {
+        Optional<NodeMaintenance> worker = Children.owner(m, all);
+        Stage stage = StageReader.of(m);
+        boolean sibling = ownWorker.filter(own -> Children.ownedBy(m, own)).isPresent();
+        boolean hasTurn = !sibling && hasTurn(m, stage);
+        boolean settled = isSettled(m, stage, sibling);
+        boolean skips = m.getSpec().isSkipShardsRestore();
+        Set<Peer.Is> is = Peer.Is.of(Map.ofEntries(
+                Map.entry(Peer.Is.WANTING, Reported.holds(m)),
+                Map.entry(Peer.Is.EARLIER, earlier(m)),
+                Map.entry(Peer.Is.BEGUN, hasBegun(m)),
+                Map.entry(Peer.Is.SETTLED, settled),
+                Map.entry(Peer.Is.RESTORING, StageReader.restores(m) && Reported.notedBegun(m) && !skips),
+                Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && StageReader.restores(m) && skips),
+                Map.entry(Peer.Is.RELEASED, StageReader.releases(m) && Intent.wants(worker.orElse(m))),
+                Map.entry(Peer.Is.SIBLING, sibling),
+                Map.entry(Peer.Is.STARTED, started),
+                Map.entry(Peer.Is.ALONE, Automatic.ofSinglePod(m)),
+                Map.entry(Peer.Is.HAS_TURN, hasTurn),
+                // an update goes on only when its last pod serves again, so that a bad one stops at its first pod
+                Map.entry(Peer.Is.EXCLUSIVE, (hasTurn && isUpdate(self)) || (!settled && (movedSlots(m) || beganInOwnShard(m)))),
+                Map.entry(Peer.Is.ENTERING, stage == Stage.ENTERING),
+                Map.entry(Peer.Is.CLEANING_UP, stage == Stage.CLEANING_UP)));
+        // a snapshot may be another maintenance's, or be taken after the pod has moved; nodeName cannot change
+        Optional<String> serviced = worker.map(o -> o.getSpec().getNodeName()).or(() -> placement(m).flatMap(Placement::machine));
+        return new Peer(m.getMetadata().getName(), pod(m), node(m), serviced, is);
+    }
+
+    private boolean isSettled(NodeMaintenance m, Stage stage, boolean sibling) {
+        boolean aboutToReturn = sibling && stage.servesNothing() && returns(m);
+        // an update may wait for a pod that cannot be restored, which must not hold up evictions as well
+        boolean queuedUpdate = isUpdate(m) && !isUpdate(self) && stage == Stage.QUEUED && !hasBegun(m);
+        return isOfOwnPod(m) || queuedUpdate || (stage.settled() && !aboutToReturn);
+    }
+
+    /** A single pod that cannot be restored holds up only updates. */
+    private boolean hasTurn(NodeMaintenance m, Stage stage) {
+        boolean stuck = Automatic.ofSinglePod(m) && stage == Stage.RETURN_STALLED && !isUpdate(self);
+        return Automatic.is(self)
+                && Automatic.is(m)
+                && hasBegun(m)
+                && stage != Stage.AWAITING_UPDATE
+                && !stuck
+                && !withoutTurn.contains(uid(m));
+    }
+
+    /** A maintenance of the same pod is part of the same activation, and is not waited for. */
+    private boolean hasBegun(NodeMaintenance m) {
+        boolean marked = Optional.ofNullable(pods.get(pod(m))).flatMap(PodFacts::mark).isPresent();
+        return !isOfOwnPod(m) && (marked || snapshots.containsKey(uid(m)));
+    }
+
+    /** The maintenance of a worker's pod is as old as that of the worker. */
+    private boolean earlier(NodeMaintenance m) {
+        int age = OLDEST_FIRST.compare(request(m), ownWorker.orElse(self));
+        return (age == 0 ? orderOfSiblings().compare(m, self) : age) < 0;
+    }
+
+    /** Pods return in reverse order, so that each finds its shard as it left it. Slots return last, because they take long. */
+    private Comparator<NodeMaintenance> orderOfSiblings() {
+        return Comparator.comparing((NodeMaintenance m) -> !returns(m))
+                .thenComparing(m -> returns(m) && movedSlots(m))
+                .thenComparing(m -> returns(m) ? -Children.turn(m) : Children.turn(m))
+                .thenComparing(PeerReader::uid);
+    }
+
+    private boolean returns(NodeMaintenance m) {
+        return !Intent.wants(m) || (!Intent.wants(request(m)) && !Intent.dryRun(request(m)));
+    }
+
+    private boolean movedSlots(NodeMaintenance m) {
+        return Optional.ofNullable(snapshots.get(uid(m))).filter(s -> !s.transfers().isEmpty()).isPresent();
+    }
+
+    /** The view does not show this once a spare has replaced one of the two nodes. */
+    private boolean beganInOwnShard(NodeMaintenance m) {
+        return recordedSlots(m).intersects(recordedSlots(self));
+    }
+
+    private SlotRanges recordedSlots(NodeMaintenance m) {
+        return placement(m).map(p -> p.shardSlots(p.node())).orElse(SlotRanges.NONE);
+    }
+
+    private Optional<NodeId> node(NodeMaintenance m) {
+        return Optional.ofNullable(nodes.get(pod(m))).or(() -> placement(m).map(Placement::node));
+    }
+
+    private Optional<Placement> placement(NodeMaintenance m) {
+        return Optional.ofNullable(snapshots.get(uid(m))).flatMap(Snapshot::placement);
+    }
+
+    /** Returns the maintenance of the worker, or else the given one. */
+    private NodeMaintenance request(NodeMaintenance m) {
+        return Children.owner(m, all).orElse(m);
+    }
+
+    private boolean isOfOwnPod(NodeMaintenance m) {
+        return pod(m).equals(pod(self));
+    }
+
+    private static boolean isUpdate(NodeMaintenance m) {
+        return Automatic.requestedBy(m).equals(Optional.of(LeaveRequest.Kind.Update));
+    }
+
+    private static String pod(NodeMaintenance m) {
+        return m.getSpec().getPodName();
+    }
+
+    private static String uid(NodeMaintenance m) {
+        return m.getMetadata().getUid();
+    }
+}

@@ -1,0 +1,263 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.api.Mode;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.gate.Peer;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.plan.Request;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.plan.machine.ClusterRehearsal;
+import dev.redismaintenance.plan.machine.EvictionPolicy;
+import dev.redismaintenance.plan.machine.EvictionSettings;
+import dev.redismaintenance.plan.machine.MachineRehearsal;
+import dev.redismaintenance.plan.machine.MachineReturn;
+import dev.redismaintenance.plan.machine.Part;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Observes the pods of a worker as their own NodeMaintenances would, and rehearses them cluster by cluster. While entering, these are the
+ * cluster nodes ({@link Census}) that have no NodeMaintenance yet. For a dry run of the end, they are those whose maintenance goes on.
+ */
+public final class PendingPods {
+    private final Kubernetes kubernetes;
+    private final Observer observer;
+    private final Census census;
+    private final EvictionCandidates movers;
+    private final Executor executor;
+
+    /** @param maintenance the resource that would be created, or as it would be when it is ended */
+    public record Look(NodeMaintenance maintenance, Observation observation) {}
+
+    /** @param pods those that have no NodeMaintenance of their own yet, in the order of the rehearsals */
+    record Found(
+            List<String> pods, List<String> ignored, Map<String, Trouble> troubles, Map<String, Look> looks, List<ClusterRehearsal> clusters) {
+        static Found unobserved(List<String> pods) {
+            return new Found(pods, List.of(), Map.of(), Map.of(), List.of());
+        }
+    }
+
+    /** One maintenance of a worker at one moment. */
+    record Entering(NodeMaintenance resource, List<NodeMaintenance> all, EvictionPolicy evicting, Instant now) {
+        String namespace() {
+            return resource.getMetadata().getNamespace();
+        }
+
+        boolean isHere(PodFacts pod) {
+            return pod.kubernetesNode().equals(Optional.of(resource.getSpec().getNodeName()));
+        }
+    }
+
+    PendingPods(Kubernetes kubernetes, Observer observer, Census census, EvictionSettings settings, Executor executor) {
+        this.kubernetes = kubernetes;
+        this.observer = observer;
+        this.census = census;
+        this.movers = new EvictionCandidates(kubernetes, settings);
+        this.executor = executor;
+    }
+
+    /** @param waiting the pods that are known to wait for another pod of their cluster, and need not be observed */
+    Found entering(Entering e, List<String> waiting) throws KubernetesException {
+        List<PodFacts> pods = withoutMaintenance(e).stream().filter(p -> !waiting.contains(p.name())).toList();
+        ServerAnswers answers = new ServerAnswers();
+        Map<String, Look> looks = new LinkedHashMap<>();
+        if (Automatic.is(e.resource())) {
+            Optional<Found> early = withoutSlowClusters(e, pods, answers, looks);
+            if (early.isPresent()) {
+                return with(early.get(), waiting);
+            }
+        }
+        Census.Found found = census.on(e.resource(), pods, answers);
+        Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
+        List<String> ignored = new ArrayList<>(found.ignored());
+        for (String pod : Stream.concat(found.nodes().stream(), found.suspects().stream()).toList()) {
+            Look look = looks.containsKey(pod) ? looks.get(pod) : look(e, pod, answers);
+            if (found.suspects().contains(pod) && look.observation().situation().target().isEmpty()) {
+                ignored.add(pod);
+            } else {
+                looks.put(pod, look);
+            }
+        }
+        return with(rehearse(e, looks, ignored, troubles), waiting);
+    }
+
+    private static Found with(Found found, List<String> waiting) {
+        List<String> pods = Stream.concat(found.pods().stream(), waiting.stream()).toList();
+        return new Found(pods, found.ignored(), found.troubles(), found.looks(), found.clusters());
+    }
+
+    /** Returns the pods of the namespace, except those that have begun, and those on the worker that have not opted in. */
+    private List<PodFacts> withoutMaintenance(Entering e) throws KubernetesException {
+        List<NodeMaintenance> children = Children.of(e.resource(), e.all());
+        List<PodFacts> pods = kubernetes.pods(e.namespace(), PodQuery.on(e.resource().getSpec().getNodeName())).stream()
+                .filter(p -> children.stream().noneMatch(c -> c.getSpec().getPodName().equals(p.name()) || Children.isMarkedBy(c.getMetadata().getName(), p)))
+                .toList();
+        if (!Automatic.is(e.resource())) {
+            return pods;
+        }
+        List<PodFacts> optedIn = kubernetes.asking(e.namespace(), pods.stream().filter(e::isHere).toList());
+        return Stream.concat(optedIn.stream(), pods.stream().filter(p -> !e.isHere(p))).toList();
+    }
+
+    /**
+     * Observes the workloads of the worker side by side. Returns the clusters that can begin while another one still waits for a timeout.
+     *
+     * @param looks receives the observations if all workloads have answered
+     */
+    private Optional<Found> withoutSlowClusters(Entering e, List<PodFacts> pods, ServerAnswers answers, Map<String, Look> looks)
+            throws KubernetesException {
+        List<PodFacts> here = pods.stream().filter(p -> e.isHere(p) && p.running() && p.ip().isPresent()).toList();
+        Collection<List<PodFacts>> workloads = here.stream()
+                .collect(Collectors.groupingBy(p -> p.reach().controller(), LinkedHashMap::new, Collectors.toList()))
+                .values();
+        if (workloads.size() < 2) {
+            return Optional.empty();
+        }
+        ParallelReads<Map<String, Look>> reads = new ParallelReads<>(executor);
+        workloads.forEach(workload -> reads.start(() -> lookAtMembers(e, workload, answers)));
+        while (true) {
+            Map<String, Look> done = new LinkedHashMap<>();
+            reads.awaitMore().forEach(done::putAll);
+            if (reads.complete()) {
+                looks.putAll(done);
+                return Optional.empty();
+            }
+            // a cluster of several workloads is rehearsed only with all its pods on the worker
+            Set<String> missing = pods.stream().filter(e::isHere).map(PodFacts::name).filter(pod -> !done.containsKey(pod)).collect(Collectors.toSet());
+            done.values().removeIf(look -> !Collections.disjoint(podsOf(List.of(look)), missing));
+            Found found = rehearse(e, done, List.of(), new LinkedHashMap<>());
+            if (found.troubles().isEmpty() && found.clusters().stream().anyMatch(c -> c.rehearsal().stop().isEmpty())) {
+                return Optional.of(with(found, here.stream().map(PodFacts::name).filter(pod -> !done.containsKey(pod)).toList()));
+            }
+        }
+    }
+
+    private Map<String, Look> lookAtMembers(Entering e, List<PodFacts> workload, ServerAnswers answers) throws KubernetesException {
+        Map<String, Look> looks = new LinkedHashMap<>();
+        for (String pod : census.members(e.resource(), workload, answers)) {
+            looks.put(pod, look(e, pod, answers));
+        }
+        return looks;
+    }
+
+    /** The resource that would be created is as old as the worker's, so that it takes its turn like that one. */
+    private Look look(Entering e, String pod, ServerAnswers answers) throws KubernetesException {
+        NodeMaintenance child = Children.make(e.resource(), pod, false, e.all());
+        child.getMetadata().setUid(e.resource().getMetadata().getUid() + "/" + pod);
+        child.getMetadata().setCreationTimestamp(e.resource().getMetadata().getCreationTimestamp());
+        child.getMetadata().setGeneration(1L);
+        return new Look(child, observer.look(child, e.all(), true, e.now(), answers));
+    }
+
+    private Found rehearse(Entering e, Map<String, Look> looks, List<String> ignored, Map<String, Trouble> troubles) throws KubernetesException {
+        looks.forEach((pod, look) -> look.observation().blocked().ifPresent(trouble -> troubles.put(pod, trouble)));
+        Collection<List<Look>> byCluster = looks.values().stream()
+                .collect(Collectors.groupingBy(look -> look.observation().cluster().id(), LinkedHashMap::new, Collectors.toList()))
+                .values();
+        List<ClusterRehearsal> clusters = new ArrayList<>();
+        for (List<Look> cluster : byCluster) {
+            Set<String> pods = podsOf(cluster);
+            if (Collections.disjoint(pods, troubles.keySet())) {
+                clusters.add(new ClusterRehearsal(pods, rehearse(e, cluster, troubles)));
+            }
+        }
+        Stream<String> rehearsed = clusters.stream().flatMap(c -> c.rehearsal().parts().stream()).map(MachineRehearsal.One::pod);
+        return new Found(Stream.concat(rehearsed, looks.keySet().stream()).distinct().toList(), ignored, troubles, looks, clusters);
+    }
+
+    /** A pod that is away is no member of the view, but its maintenance is known. */
+    private static Set<String> podsOf(List<Look> cluster) {
+        Set<String> pods = new HashSet<>();
+        for (Look look : cluster) {
+            Situation s = look.observation().situation();
+            pods.add(look.maintenance().getSpec().getPodName());
+            s.view().all().forEach(m -> m.pod().ifPresent(pod -> pods.add(pod.name())));
+            s.peers().forEach(peer -> pods.add(peer.podName()));
+        }
+        return pods;
+    }
+
+    /** @param troubles receives why a pod that would have to move to another worker cannot */
+    private MachineRehearsal rehearse(Entering e, List<Look> cluster, Map<String, Trouble> troubles) throws KubernetesException {
+        List<MachineRehearsal.Candidate> candidates = cluster.stream()
+                .map(l -> new MachineRehearsal.Candidate(l.observation().situation(), Reported.request(l.maintenance(), e.now())))
+                .toList();
+        MachineRehearsal plain = MachineRehearsal.of(candidates);
+        if (!e.evicting().whenNeeded() || !plain.movesSlotsOrFails()) {
+            return plain;
+        }
+        boolean refused = plain.refused();
+        EvictionCandidates.Choices choices = movers(e, candidates, refused);
+        // a new worker may never come, so it counts only where nothing else helps
+        Optional<MachineRehearsal> moving = moving(candidates, choices.present(), refused)
+                .or(() -> refused ? moving(candidates, choices.withNewNodes(), true).filter(r -> !r.refused()) : Optional.empty());
+        boolean awaitsSibling = candidates.get(0).situation().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && !p.settled());
+        troubles.putAll(refused && moving.isEmpty() && !awaitsSibling ? choices.present().troubles() : Map.of());
+        return moving.filter(r -> !awaitsSibling).orElse(plain);
+    }
+
+    /** A shard that cannot move may give its slots to one that can. */
+    private static Optional<MachineRehearsal> moving(
+            List<MachineRehearsal.Candidate> candidates, EvictionCandidates.Choice choice, boolean refused) {
+        return choice.pods().isEmpty()
+                ? Optional.empty()
+                : Optional.of(MachineRehearsal.moving(candidates, choice.pods()))
+                        .filter(r -> (refused && (choice.troubles().isEmpty() || !r.refused())) || !r.movesSlotsOrFails());
+    }
+
+    /** An operator that may not check whether pods can run elsewhere moves none, if the slots can move instead. */
+    private EvictionCandidates.Choices movers(Entering e, List<MachineRehearsal.Candidate> candidates, boolean refused) throws KubernetesException {
+        try {
+            return movers.of(e.resource(), candidates.stream().map(MachineRehearsal.Candidate::situation).toList(), e.evicting().asked());
+        } catch (KubernetesException failure) {
+            if (refused || !failure.forbidden()) {
+                throw failure;
+            }
+            return EvictionCandidates.Choices.NONE;
+        }
+    }
+
+    /** Rehearses the return, for a dry run of the end. */
+    Found returning(NodeMaintenance resource, List<NodeMaintenance> all, List<Part> begun, Instant now) throws KubernetesException {
+        Map<String, Look> looks = new LinkedHashMap<>();
+        List<MachineReturn.Candidate> order = new ArrayList<>();
+        ServerAnswers answers = new ServerAnswers();
+        for (String pod : MachineReturn.order(begun)) {
+            NodeMaintenance ending = ending(Children.ofPod(pod, Children.of(resource, all)), resource);
+            Observation seen = observer.look(ending, all, true, now, answers);
+            Request request = Reported.request(ending, now);
+            looks.put(pod, new Look(ending, seen));
+            order.add(new MachineReturn.Candidate(seen.situation(), request, seen.hindrance(ending, request, false)));
+        }
+        return new Found(List.of(), List.of(), Map.of(), looks, List.of(new ClusterRehearsal(looks.keySet(), MachineReturn.of(order))));
+    }
+
+    /** Returns the resource as it will be when it is ended. It is a dry run, so that nothing is asked only because of it. */
+    private static NodeMaintenance ending(NodeMaintenance child, NodeMaintenance owner) {
+        NodeMaintenance ending = Children.knows(child, owner) ? Serialization.clone(child) : Children.told(child, owner);
+        ending.getMetadata().setDeletionTimestamp(null);
+        ending.getSpec().setMode(Mode.Off);
+        ending.getSpec().setDryRun(true);
+        return ending;
+    }
+}

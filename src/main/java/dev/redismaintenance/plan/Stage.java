@@ -1,0 +1,59 @@
+package dev.redismaintenance.plan;
+
+/** How far a NodeMaintenance is, by its spec and status. */
+public enum Stage {
+    /** A pod of a worker has no NodeMaintenance yet. */
+    PENDING,
+    /** It waits for another maintenance of its cluster. */
+    QUEUED,
+    /** It takes the steps into maintenance, or waits briefly for one. */
+    ENTERING,
+    /** It waits for a replica to get in sync, on the way into maintenance. */
+    COPYING,
+    /** It counts slots or moves them away. */
+    MOVING_SLOTS,
+    /** Its pod serves nothing and may be stopped, but its worker is not released. */
+    VACATED,
+    /** Its worker may be shut down. */
+    RELEASED,
+    /** It is a dry run that has no plan yet. */
+    PLANNING,
+    /** It is a dry run with a plan. */
+    PLANNED,
+    /** A person has to act before it goes on into maintenance. */
+    STALLED,
+    /** It was refused for good, and has changed nothing. */
+    GIVEN_UP,
+    /** It restores its node. */
+    RETURNING,
+    /** Its node serves again, and only its primary role waits for the update of other pods. */
+    AWAITING_UPDATE,
+    /** Its node is restored, and only the label and the snapshot are left. */
+    CLEANING_UP,
+    /** A person has to act before it goes on with the return. */
+    RETURN_STALLED,
+    /** Nothing is left to restore. */
+    ENDED;
+
+    /** Returns whether it changes nothing until a person, an update or another pod does something. */
+    public boolean settled() {
+        return switch (this) {
+            case VACATED, RELEASED, PLANNING, PLANNED, STALLED, GIVEN_UP, AWAITING_UPDATE, RETURN_STALLED, ENDED -> true;
+            case PENDING, QUEUED, ENTERING, COPYING, MOVING_SLOTS, RETURNING, CLEANING_UP -> false;
+        };
+    }
+
+    /** Returns whether its node is in maintenance and serves nothing. */
+    public boolean servesNothing() {
+        return this == VACATED || this == RELEASED;
+    }
+
+    public boolean stalled() {
+        return this == STALLED || this == RETURN_STALLED || this == GIVEN_UP;
+    }
+
+    /** Returns whether its end was asked for. */
+    public boolean returns() {
+        return this == RETURNING || this == AWAITING_UPDATE || this == CLEANING_UP || this == RETURN_STALLED || this == ENDED;
+    }
+}

@@ -1,0 +1,14 @@
+package dev.redismaintenance.plan.machine;
+
+import java.util.Set;
+
+/**
+ * What would be done for the pods that one cluster has on a worker.
+ *
+ * @param pods all pods of the cluster, on any worker
+ */
+public record ClusterRehearsal(Set<String> pods, MachineRehearsal rehearsal) {
+    public ClusterRehearsal {
+        pods = Set.copyOf(pods);
+    }
+}
