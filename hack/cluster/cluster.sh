@@ -6,6 +6,7 @@
 #   cluster.sh check             checks that this machine can run a cluster and has all programs
 #   cluster.sh up                removes the remains of an earlier cluster and starts a new one
 #   cluster.sh exec COMMAND...   runs the command in the cluster's network with its KUBECONFIG, such as kubectl get pods -A
+#   cluster.sh load TAR          imports an image into each running Node; pods that start afterwards use it
 #   cluster.sh down              stops and removes the cluster; the logs stay until the next one starts
 # settings.sh has the settings, node.sh powers a Node off and on.
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
@@ -33,6 +34,7 @@ up() {
   rm -rf "$CLUSTER_STATE/log"
   mkdir -p "$CLUSTER_STATE"/{pki,log,run,conf,node}
   chmod 700 "$CLUSTER_STATE"
+  echo "$CLUSTER_IMAGES" >"$CLUSTER_STATE/conf/images"
   ip netns add "$network"
   "$here/control-plane.sh"
   for n in $(seq 0 "$CLUSTER_WORKERS"); do "$here/node.sh" start "$(node_name "$n")"; done
@@ -49,6 +51,18 @@ down() {
   done
   if [ -e "/run/netns/$network" ]; then ip netns del "$network"; fi
   rm -rf "$CLUSTER_STATE"/{pki,run,conf,node,etcd,volumes,admin.kubeconfig}
+}
+
+load() { # TAR
+  local tar file name
+  tar=$(realpath -e "$1")
+  alive control-plane || die "the cluster $CLUSTER_NAME does not run"
+  for file in "$CLUSTER_STATE"/run/{control-plane,worker-*}.pid; do
+    name=$(basename "$file" .pid)
+    if alive "$name"; then "$here/node.sh" exec "$name" ctr -n k8s.io images import --local - <"$tar" >/dev/null; fi
+  done
+  # A Node that starts later imports it last, so that it replaces an older image of the same name.
+  echo "$tar" >>"$CLUSTER_STATE/conf/images"
 }
 
 command=0
@@ -81,6 +95,7 @@ run() {
 
 case ${1:-} in
   check) check ;;
+  load) load "${2:?cluster.sh load TAR}" ;;
   run | up | down)
     [ "$1" = down ] || check
     lock

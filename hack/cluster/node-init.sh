@@ -136,7 +136,8 @@ import() { # TAR : imports the image unless this version of the file was importe
 
 keep containerd --config "$disk/containerd.toml" &
 until_ok 60 "containerd of $name" ctr version
-for tar in $CLUSTER_IMAGES; do import "$tar"; done
+read -rd '' -a tars <"$CLUSTER_STATE/conf/images"
+for tar in "${tars[@]}"; do import "$tar"; done
 keep kubelet --config "$disk/kubelet.yaml" --kubeconfig "$CLUSTER_STATE/conf/$name.kubeconfig" --hostname-override "$name" \
   --node-ip "$address" --node-labels "topology.kubernetes.io/zone=zone-$n" &
 keep kube-proxy --config "$disk/kube-proxy.yaml" &

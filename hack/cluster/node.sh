@@ -2,7 +2,7 @@
 # One Node is a network namespace on the cluster's bridge, with pid, mount, uts and ipc namespaces.
 # containerd, kubelet and kube-proxy run in them.
 #   node.sh stop NODE           cuts its power; its disk is kept
-#   node.sh start NODE          powers it on
+#   node.sh start NODE          powers it on; a new name, such as worker-4, adds a worker
 #   node.sh ready NODE          waits until it has become Ready after its start
 #   node.sh exec NODE COMMAND   runs the command inside it, such as ctr -n k8s.io images ls
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
