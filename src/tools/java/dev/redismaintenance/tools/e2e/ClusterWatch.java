@@ -41,6 +41,10 @@ final class ClusterWatch implements AutoCloseable {
         return podChanges.states.size() - servers.count();
     }
 
+    void notifyOfPods(ResourceEventHandler<Pod> handler) {
+        pods.addEventHandler(handler);
+    }
+
     int maintenancesSeen() {
         return maintenanceChanges.states.size();
     }

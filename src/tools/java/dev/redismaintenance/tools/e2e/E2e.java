@@ -30,9 +30,10 @@ public final class E2e {
         List<DisruptionResult> disruptions;
         List<Comparison> comparisons;
         List<ClientResult> clients;
+        List<ScaleReport> scale;
         try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
-            if (options.stories().stream().anyMatch(story -> story != ScenarioKind.WEBHOOK && story != ScenarioKind.COMPARISON)) {
+            if (options.stories().stream().anyMatch(story -> !story.usesWebhook())) {
                 installation.use(Installation.WITHOUT_WEBHOOK);
             }
             results = e2e.told(client, options);
@@ -40,11 +41,13 @@ public final class E2e {
             disruptions = e2e.disruptions(client, options);
             comparisons = e2e.comparisons(client, options);
             clients = e2e.clients(client, options);
+            scale = e2e.scale(client, options);
             failures = e2e.failures;
             installation.show();
         }
         String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions)
-                + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients);
+                + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients)
+                + scale.stream().map(report -> "\n### " + report.scaleCase().text() + "\n" + report.text()).collect(Collectors.joining());
         Files.writeString(Options.TABLE, text);
         System.out.println("\n" + text);
         failures.forEach(failure -> System.out.println("failed: " + failure));
@@ -55,6 +58,7 @@ public final class E2e {
         if (options.write()) {
             Pages.write(results.where(), comparisons);
             Pages.writeClients(results.where(), clients);
+            Pages.writeScale(results.where(), scale);
         }
         System.exit(good ? 0 : 1);
     }
@@ -94,6 +98,15 @@ public final class E2e {
                 .flatMap(one -> tried(one, () -> new ClientScenario(client, one).run()).stream()).toList();
         results.forEach(result -> failures.addAll(result.violations()));
         return results;
+    }
+
+    private List<ScaleReport> scale(KubernetesClient client, Options options) {
+        if (!options.stories().contains(ScenarioKind.SCALE)) {
+            return List.of();
+        }
+        List<ScaleReport> reports = tried("scale", () -> new ScaleScenario(client, options, installation).run()).orElse(List.of());
+        reports.forEach(report -> failures.addAll(report.violations()));
+        return reports;
     }
 
     /** The scenario explains its failures itself, because it has to do so before it deletes its cluster. */

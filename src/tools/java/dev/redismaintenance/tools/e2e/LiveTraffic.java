@@ -35,28 +35,38 @@ final class LiveTraffic {
     private LiveTraffic() {
     }
 
-    /** @param args {@code stop}; or nodes to begin with as {@code host:port,…}, operations in a second, megabytes of data */
+    /**
+     * @param args {@code stop}; or nodes to begin with as {@code host:port,…} with semicolons between clusters, and for each cluster the
+     *             operations in a second and the megabytes of data
+     */
     public static void main(String[] args) throws Exception {
         if (args[0].equals("stop")) {
             Files.createFile(STOP);
             return;
         }
-        List<HostAndPort> nodes = Arrays.stream(args[0].split(",")).map(HostAndPort::from).toList();
+        int operations = Integer.parseInt(args[1]);
         JedisClientConfig access = access();
-        load(nodes, access, Integer.parseInt(args[2]));
-        // A drain can stop the old primary 0.4 s after the handover (measured), which is before the periodic reload of the slot map.
-        try (Traffic traffic = Traffic.on(nodes, access).reloadsWhenMoved(true).opsPerSecond(Integer.parseInt(args[1])).start()) {
-            traffic.awaitWrites(1000);
-            traffic.forgetFelt();
-            List<WriteHistory.Sample> samples = new ArrayList<>();
-            while (!Files.exists(STOP)) {
-                samples.add(new WriteHistory.Sample(Instant.now(), traffic.acknowledged()));
-                System.out.println("acknowledged " + traffic.acknowledged());
-                TimeUnit.MILLISECONDS.sleep(WriteHistory.INTERVAL.toMillis());
-            }
-            Told told = Told.of(traffic.stop());
-            System.out.println(new WriteHistory(samples).lines() + told.lines());
+        List<Traffic> clusters = new ArrayList<>();
+        for (String seeds : args[0].split(";")) {
+            List<HostAndPort> nodes = Arrays.stream(seeds.split(",")).map(HostAndPort::from).toList();
+            load(nodes, access, Integer.parseInt(args[2]));
+            // A drain can stop the old primary 0.4 s after the handover (measured), which is before the periodic reload of the slot map.
+            clusters.add(Traffic.on(nodes, access).reloadsWhenMoved(true).opsPerSecond(operations).start());
         }
+        // The clusters warm up side by side, so one wait serves all.
+        clusters.get(clusters.size() - 1).awaitWrites(Math.min(1000, 2L * operations));
+        clusters.forEach(Traffic::forgetFelt);
+        List<WriteHistory.Sample> samples = new ArrayList<>();
+        while (!Files.exists(STOP)) {
+            long acknowledged = clusters.stream().mapToLong(Traffic::acknowledged).sum();
+            samples.add(new WriteHistory.Sample(Instant.now(), acknowledged));
+            System.out.println("acknowledged " + acknowledged);
+            TimeUnit.MILLISECONDS.sleep(WriteHistory.INTERVAL.toMillis());
+        }
+        // All writers end first, so that reading one cluster back does not slow down the writes to another.
+        clusters.forEach(Traffic::close);
+        Told told = clusters.stream().map(Traffic::stop).map(Told::of).reduce(Told::plus).orElseThrow();
+        System.out.println(new WriteHistory(samples).lines() + told.lines());
     }
 
     /** Returns the number of keys that make up this much data. */

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param cases        {@code E2E_CASES}, of the stories with the webhook
  * @param protections  {@code E2E_PROTECTIONS}, of the comparison
  * @param clientCases  {@code E2E_CLIENT_CASES}, of the story with client libraries
+ * @param scaleCases   {@code E2E_SCALE_CASES}, of the story with many pods
  * @param storageClass {@code E2E_STORAGE_CLASS}; empty for the cluster's default
  * @param operations   {@code E2E_OPS}, of the client in a second, half of them writes
  * @param megabytes    {@code E2E_MB}, of data
@@ -33,8 +34,8 @@ import java.util.Optional;
  */
 record Options(String operator, String java, List<ScenarioKind> stories, List<String> images, List<Shape> shapes, List<Route> routes,
         List<Way> ways, List<PodLayout> layouts, List<DisruptionCase> cases, List<Protection> protections, List<ClientCase> clientCases,
-        Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep, boolean write,
-        Optional<String> power, boolean disposable) {
+        List<ScaleCase> scaleCases, Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep,
+        boolean write, Optional<String> power, boolean disposable) {
     static final Path TABLE = Path.of("target", "e2e.md");
 
     static Options fromEnvironment() {
@@ -46,6 +47,7 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
                 constants(DisruptionCase.class, "E2E_CASES", DisruptionCase.values()),
                 constants(Protection.class, "E2E_PROTECTIONS", Comparison.PROTECTIONS.toArray(Protection[]::new)),
                 constants(ClientCase.class, "E2E_CLIENT_CASES", ClientCase.values()),
+                constants(ScaleCase.class, "E2E_SCALE_CASES", ScaleCase.values()),
                 maybe("E2E_STORAGE_CLASS"),
                 Integer.parseInt(text("E2E_OPS", "500")),
                 Integer.parseInt(text("E2E_MB", "50")), Integer.parseInt(text("E2E_UNRELATED_PODS", "0")),

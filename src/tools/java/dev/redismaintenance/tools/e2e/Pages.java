@@ -21,6 +21,8 @@ public final class Pages {
     private static final String OVERVIEW = "<!-- e2e overview: written by make e2e with E2E_WRITE=true -->\n";
     private static final String ROLLING = "<!-- e2e rolling: written by make e2e with E2E_WRITE=true -->\n";
     private static final String COMPARISON = "<!-- e2e comparison %s: written by make e2e with E2E_WRITE=true -->\n";
+    static final Path SCALE = Path.of("docs", "benchmarks", "scale.md");
+    static final String SCALE_CASE = "<!-- e2e scale %s: written by make e2e with E2E_WRITE=true -->\n";
     private static final String END = "<!-- end -->\n";
 
     private Pages() {
@@ -52,6 +54,15 @@ public final class Pages {
     static void writeClients(String where, List<ClientResult> results) throws IOException {
         if (results.size() == ClientCase.values().length) {
             put(CLIENTS, "<!-- clients: written by make clients -->\n", where + ClientResult.tables(results));
+        }
+    }
+
+    /** Each case has a place of its own, which only a run of all its trials fills. Failed trials and missed bars are written too. */
+    static void writeScale(String where, List<ScaleReport> reports) throws IOException {
+        for (ScaleReport report : reports) {
+            if (report.complete()) {
+                put(SCALE, SCALE_CASE.formatted(report.scaleCase().text()), where + report.text());
+            }
         }
     }
 

@@ -13,5 +13,11 @@ enum ScenarioKind {
     /** Runs the cases of the benchmark with each protection of a {@link Comparison}. */
     COMPARISON,
     /** Runs real client libraries in each {@link ClientCase}; {@code make clients} installs them first. */
-    CLIENTS
+    CLIENTS,
+    /** Measures each {@link ScaleCase}: many pods, clusters and workers. */
+    SCALE;
+
+    boolean usesWebhook() {
+        return this == WEBHOOK || this == COMPARISON || this == SCALE;
+    }
 }

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What did the client in its pod feel? As lines of its log, written there and read here.
@@ -21,6 +22,17 @@ record Told(long acknowledged, long reads, long lost, long stale, long failed, D
     static Told of(Traffic.Report report) {
         return new Told(report.acknowledged(), report.reads(), report.lost(), report.stale(), report.failed(), report.longestGap(), report.felt().worstWrite(),
                 report.felt().errorWindow(), report.firstErrors());
+    }
+
+    /** Combines the clients of two clusters: counts are added, and of two times the longer one counts. */
+    Told plus(Told other) {
+        return new Told(acknowledged + other.acknowledged, reads + other.reads, lost + other.lost, stale + other.stale,
+                failed + other.failed, longer(gap, other.gap), longer(worstWrite, other.worstWrite), longer(window, other.window),
+                Stream.concat(errors.stream(), other.errors.stream()).toList());
+    }
+
+    private static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) >= 0 ? one : other;
     }
 
     String lines() {

@@ -1,6 +1,5 @@
 package dev.redismaintenance.tools.e2e;
 
-import dev.redismaintenance.ground.Waiting;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.ByteArrayOutputStream;
@@ -30,7 +29,7 @@ final class TrafficPod {
      * Whose client?
      *
      * @param cache     the cluster of servers
-     * @param seeds     where it begins, as {@code host:port,…}
+     * @param seeds     where it begins, as {@code host:port,…}; semicolons separate clusters
      * @param secured   whether it takes a password and TLS
      * @param elsewhere the Nodes on which it does not run
      */
@@ -79,10 +78,15 @@ final class TrafficPod {
     }
 
     static TrafficPod start(Options options, Client client, int megabytes) {
+        return start(options, client, megabytes, options.operations());
+    }
+
+    /** @param operations in a second, on each of the client's clusters */
+    static TrafficPod start(Options options, Client client, int megabytes, int operations) {
         String cache = client.cache();
         Map<String, String> values = new HashMap<>(Map.of("NAME", cache, "OPERATOR_IMAGE", options.operator(), "JAVA", options.java(),
                 "SEEDS", client.seeds(),
-                "OPERATIONS", String.valueOf(options.operations()), "MEGABYTES", String.valueOf(megabytes),
+                "OPERATIONS", String.valueOf(operations), "MEGABYTES", String.valueOf(megabytes),
                 "ELSEWHERE", client.elsewhere().stream().map(node -> "{ key: metadata.name, operator: NotIn, values: [" + node + "] }")
                 .collect(Collectors.joining(", "))));
         values.putAll(Map.of("CLIENT_ENV", client.secured()
@@ -102,7 +106,7 @@ final class TrafficPod {
     }
 
     private void await(long goal) {
-        Waiting.untilNothing("write " + goal + " of " + name, BOUND, () -> {
+        Polling.untilNothing("write " + goal + " of " + name, BOUND, () -> {
             Optional<Long> now = acknowledged();
             return now.filter(n -> n >= goal).isPresent() ? Optional.empty() : Optional.of("so far " + now);
         });
@@ -111,11 +115,15 @@ final class TrafficPod {
     /** What it has found, every key read back. */
     Told stop() {
         Kube.in("exec", name, "--", options.java(), "-cp", "/traffic/*:/app/lib/main/*", LiveTraffic.class.getName(), "stop");
-        Waiting.untilNothing("the end of " + name, BOUND, () -> {
+        Polling.untilNothing("the end of " + name, BOUND, () -> {
             String phase = Kube.in("get", "pod", name, "-o", "jsonpath={.status.phase}");
             return phase.equals("Succeeded") || phase.equals("Failed") ? Optional.empty() : Optional.of(phase);
         });
         return Told.parse(Kube.in("logs", name));
+    }
+
+    void delete() {
+        Kube.in("delete", "pod", name);
     }
 
     /** The history is complete only after {@link #stop}. */

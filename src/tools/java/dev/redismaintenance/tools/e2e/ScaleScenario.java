@@ -1,0 +1,108 @@
+package dev.redismaintenance.tools.e2e;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Runs the trials of the selected {@link ScaleCase}s, each once. Trials share their servers for as long as those stay as they began. */
+final class ScaleScenario {
+    /** The operator runs beside the control plane, so that no drain restarts it or has to wait for it. */
+    private static final String VALUES = """
+            automatic: { enabled: true, webhook: { enabled: true } }
+            tolerations: [{ key: node-role.kubernetes.io/control-plane, operator: Exists, effect: NoSchedule }]
+            affinity:
+              nodeAffinity:
+                requiredDuringSchedulingIgnoredDuringExecution:
+                  nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: NotIn, values: [%s] }] }]
+            """;
+
+    /** Servers that exist, and the state in which they were formed. */
+    private record Formed(ScaleLayout layout, ScaleServers servers, ScaleServers.State state) {}
+
+    private final KubernetesClient client;
+    private final Options options;
+    private final Installation installation;
+    private Optional<Formed> reusable = Optional.empty();
+
+    ScaleScenario(KubernetesClient client, Options options, Installation installation) {
+        this.client = client;
+        this.options = options;
+        this.installation = installation;
+    }
+
+    List<ScaleReport> run() {
+        Map<ScaleTrial, ScaleResult> results = new EnumMap<>(ScaleTrial.class);
+        try (WorkerPool pool = new WorkerPool(client, options.power())) {
+            installation.use(VALUES.formatted(String.join(", ", pool.all())));
+            for (ScaleTrial trial : trials()) {
+                Cli.say(
+                        "# %s, protected by: %s",
+                        trial.text(), trial.protection().text());
+                results.put(trial, attempt(trial, pool));
+                Cli.say("# %s", ScaleReport.line(trial, results.get(trial)));
+            }
+            tryToDeleteServers(pool);
+        }
+        List<OperatorUsage> operator = OperatorUsage.read(client);
+        return options.scaleCases().stream()
+                .map(scaleCase -> new ScaleReport(scaleCase, results, operator))
+                .toList();
+    }
+
+    private List<ScaleTrial> trials() {
+        return options.scaleCases().stream()
+                .flatMap(scaleCase -> scaleCase.trials().stream())
+                .filter(trial -> options.protections().contains(trial.protection()))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private ScaleResult attempt(ScaleTrial trial, WorkerPool pool) {
+        try {
+            Formed formed = reusable.filter(old -> old.layout() == trial.layout()
+                            && old.servers().settled().equals(old.state()))
+                    .orElseGet(() -> form(trial.layout(), pool));
+            reusable = Optional.of(formed);
+            return new ScaleMeasurement(options, formed.servers(), trial).run(formed.state(), pool.all());
+        } catch (RuntimeException e) {
+            reusable = Optional.empty();
+            Cli.say("# failed: %s", e.getMessage());
+            explain();
+            return new ScaleResult.Failed(
+                    String.valueOf(e.getMessage()).lines().findFirst().orElse(e.toString()));
+        }
+    }
+
+    private Formed form(ScaleLayout layout, WorkerPool pool) {
+        deleteServers(pool);
+        ScaleServers servers = new ScaleServers(client, layout, pool.take(layout.workers()));
+        return new Formed(layout, servers, servers.create(options.storageClass()));
+    }
+
+    /** An error here must not cost the results. */
+    private void tryToDeleteServers(WorkerPool pool) {
+        try {
+            deleteServers(pool);
+        } catch (IllegalStateException e) {
+            Cli.say("# the servers were not deleted: %s", e.getMessage());
+        }
+    }
+
+    private void deleteServers(WorkerPool pool) {
+        new SampleCluster(client, Set.of(), pool.all()).delete();
+    }
+
+    /** An error here must not hide the failure that is being explained. */
+    private void explain() {
+        try {
+            System.out.println(Kube.in("get", "pods,poddisruptionbudgets," + Installation.DEFINITION, "-o", "wide"));
+            installation.explain();
+        } catch (IllegalStateException e) {
+            Cli.say("# %s", e.getMessage());
+        }
+    }
+}

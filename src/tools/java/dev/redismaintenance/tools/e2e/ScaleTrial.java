@@ -1,0 +1,66 @@
+package dev.redismaintenance.tools.e2e;
+
+import java.util.List;
+
+/** One measurement of the story {@code scale}, in the order of a run. The hook comes last on its servers, because it restores no roles. */
+@SuppressWarnings("ImmutableEnumChecker") // The lists are immutable.
+enum ScaleTrial {
+    WARM_UP("6 pods, warm-up", ScaleLayout.SAMPLE, Protection.WEBHOOK, 0),
+    SAMPLE_DRAIN("6 pods, drain", ScaleLayout.SAMPLE, Protection.WEBHOOK, 0),
+    SAMPLE_RESTART("6 pods, restart", ScaleLayout.SAMPLE, Protection.WEBHOOK),
+    SAMPLE_HOOK("6 pods, drain", ScaleLayout.SAMPLE, Protection.HOOK, 0),
+    FIVE_DRAIN("five clusters, drain", ScaleLayout.FIVE_CLUSTERS, Protection.WEBHOOK, 0),
+    FIVE_RESTART("five clusters, restart", ScaleLayout.FIVE_CLUSTERS, Protection.WEBHOOK),
+    FIVE_HOOK("five clusters, drain", ScaleLayout.FIVE_CLUSTERS, Protection.HOOK, 0),
+    LARGE_DRAIN("30 pods, drain", ScaleLayout.LARGE, Protection.WEBHOOK, 0),
+    LARGE_RESTART("30 pods, restart", ScaleLayout.LARGE, Protection.WEBHOOK),
+    LARGE_HOOK("30 pods, drain", ScaleLayout.LARGE, Protection.HOOK, 0),
+    ONE_WORKER("one of six workers", ScaleLayout.SIX_WORKERS, Protection.WEBHOOK, 0),
+    // Only neighbours have a common shard, because each replica runs on the worker after its primary's.
+    TWO_WORKERS("two workers without a common shard", ScaleLayout.SIX_WORKERS, Protection.WEBHOOK, 0, 3),
+    COMMON_SHARD("two workers with a common shard", ScaleLayout.SIX_WORKERS, Protection.WEBHOOK, 0, 1),
+    TWO_WORKERS_HOOK("two workers without a common shard", ScaleLayout.SIX_WORKERS, Protection.HOOK, 0, 3);
+
+    private final String text;
+    private final ScaleLayout layout;
+    private final Protection protection;
+    private final List<Integer> drained;
+
+    /** @param drained the indexes of the workers that are drained at once; none for a rolling restart of all clusters */
+    ScaleTrial(String text, ScaleLayout layout, Protection protection, Integer... drained) {
+        this.text = text;
+        this.layout = layout;
+        this.protection = protection;
+        this.drained = List.of(drained);
+    }
+
+    /** Returns the trial of the hook on the same servers. */
+    ScaleTrial hook() {
+        return switch (layout) {
+            case SAMPLE -> SAMPLE_HOOK;
+            case FIVE_CLUSTERS -> FIVE_HOOK;
+            case LARGE -> LARGE_HOOK;
+            case SIX_WORKERS -> TWO_WORKERS_HOOK;
+        };
+    }
+
+    List<String> drainedOf(List<String> workers) {
+        return drained.stream().map(workers::get).toList();
+    }
+
+    boolean restarts() {
+        return drained.isEmpty();
+    }
+
+    String text() {
+        return text;
+    }
+
+    ScaleLayout layout() {
+        return layout;
+    }
+
+    Protection protection() {
+        return protection;
+    }
+}
