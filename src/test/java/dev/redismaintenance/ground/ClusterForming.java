@@ -21,6 +21,9 @@ final class ClusterForming {
     // others to share it with. Both only while the cluster is formed.
     private static final Map<String, String> HASTE = Map.of("cluster-node-timeout", "1000", "repl-diskless-sync-delay", "0");
 
+    // A larger cluster keeps its own node timeout: with the short one, its pings would take all CPU time, and members would seem to fail.
+    private static final int MOST_FOR_HASTE = 30;
+
     private final ClusterSpec spec;
     private final RedisCluster cluster;
 
@@ -32,7 +35,9 @@ final class ClusterForming {
     void form() {
         Map<String, Map<String, String>> before = new LinkedHashMap<>();
         cluster.pods().forEach(pod -> before.put(pod, cluster.settings(pod, HASTE.keySet().toArray(String[]::new))));
-        cluster.pods().forEach(pod -> cluster.configure(pod, HASTE));
+        if (!large()) {
+            cluster.pods().forEach(pod -> cluster.configure(pod, HASTE));
+        }
         try {
             join();
         } catch (IllegalStateException | JedisException e) {
@@ -43,6 +48,14 @@ final class ClusterForming {
         } finally {
             before.forEach(cluster::configure);
         }
+    }
+
+    private boolean large() {
+        return spec.size() > MOST_FOR_HASTE;
+    }
+
+    private Duration bound() {
+        return large() ? BOUND.multipliedBy(spec.size()).dividedBy(MOST_FOR_HASTE) : BOUND;
     }
 
     private void reset(String pod) {
@@ -68,7 +81,7 @@ final class ClusterForming {
             pods.stream().skip(1).forEach(pod -> first.sendCommand(Protocol.Command.CLUSTER, "MEET", cluster.ip(pod),
                     String.valueOf(cluster.port(pod)), String.valueOf(cluster.busPort(pod))));
         }
-        Waiting.untilNothing("cluster members to know each other", BOUND, () -> strangers(ids));
+        Waiting.untilNothing("cluster members to know each other", bound(), () -> strangers(ids));
         for (int i = 0; i < pods.size(); i++) {
             if (spec.isReplica(i)) {
                 try (Jedis jedis = cluster.jedis(pods.get(i))) {
@@ -76,7 +89,7 @@ final class ClusterForming {
                 }
             }
         }
-        cluster.awaitHealthy(BOUND);
+        cluster.awaitHealthy(bound());
     }
 
     private Optional<String> strangers(List<String> ids) {
