@@ -32,7 +32,7 @@ class BenchPartTest {
 
     @Test
     void no_name_means_all_parts_and_an_unknown_name_is_refused() {
-        assertEquals(List.of(BenchPart.RESOURCES, BenchPart.UNRELATED, BenchPart.WEBHOOK), BenchPart.of(" "));
+        assertEquals(List.of(BenchPart.values()), BenchPart.of(" "));
         assertEquals(List.of(BenchPart.UNRELATED), BenchPart.of("unrelated"));
         assertThrows(IllegalArgumentException.class, () -> BenchPart.of("unrelated slots"));
     }

@@ -11,7 +11,6 @@ import dev.redismaintenance.tools.bench.operator.PlanCost.Figures;
 import dev.redismaintenance.tools.bench.operator.Requests.Request;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FindingsTest {
@@ -19,23 +18,23 @@ class FindingsTest {
     private static final Request WRITE = new Request(Instant.EPOCH, "patch", "pods", "a", "");
 
     @Test
-    void the_worst_second_is_held_against_the_bar_of_memory() {
-        assertEquals(List.of("held", "MISSED"), List.of(memory(List.of(100L, 224L)), memory(List.of(100L, 225L, 100L))));
+    void the_peak_of_memory_must_leave_a_third_of_the_limit_free() {
+        assertEquals(List.of("held", "MISSED"), List.of(memory(200), memory(201)));
     }
 
-    private static String memory(List<Long> resident) {
-        return told(new Findings(List.of(load(100, resident, List.of(READ))), Map.of()), "memory");
+    private static String memory(long peak) {
+        return told(new Findings(List.of(load(100, peak, List.of(READ)))), "memory");
     }
 
     @Test
     void one_write_is_too_many() {
-        assertEquals("held", told(new Findings(List.of(load(1, List.of(1L), List.of(READ, READ))), Map.of()), "writes"));
-        assertEquals("MISSED", told(new Findings(List.of(load(1, List.of(1L), List.of(READ, WRITE))), Map.of()), "writes"));
+        assertEquals("held", told(new Findings(List.of(load(1, 1, List.of(READ, READ)))), "writes"));
+        assertEquals("MISSED", told(new Findings(List.of(load(1, 1, List.of(READ, WRITE)))), "writes"));
     }
 
     @Test
     void what_was_not_measured_is_missed() {
-        List<Bar> bars = new Findings(List.of(), Map.of()).bars();
+        List<Bar> bars = new Findings(List.of()).bars(new MemoryLimit(300));
         assertTrue(!bars.isEmpty() && bars.stream().noneMatch(Bar::held), bars::toString);
     }
 
@@ -46,11 +45,11 @@ class FindingsTest {
     }
 
     private static String told(Findings findings, String what) {
-        return findings.bars().stream().map(Bar::toString).filter(line -> line.contains(what)).findFirst().orElseThrow().split(" ")[0];
+        return findings.bars(new MemoryLimit(300)).stream().map(Bar::toString).filter(line -> line.contains(what)).findFirst().orElseThrow().split(" ")[0];
     }
 
-    private static Load load(int resources, List<Long> resident, List<Request> requests) {
-        return new Load(resources, "some", List.of(), List.of(new Start(1, 1, 1)), resident, 1, 20, 30, new Requests(requests), 0.5);
+    private static Load load(int resources, long peak, List<Request> requests) {
+        return new Load(resources, "some", List.of(), List.of(new Start(1, 1, 1)), List.of(1L), peak, 1, 20, 30, new Requests(requests), 0.5);
     }
 
     @Test

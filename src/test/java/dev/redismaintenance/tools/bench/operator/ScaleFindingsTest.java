@@ -17,10 +17,14 @@ class ScaleFindingsTest {
     void each_bar_holds_at_its_bound_and_is_missed_beyond_it() {
         assertEquals(
                 List.of(true, true, true),
-                findings(90, 3, 256).bars().stream().map(Bar::held).toList());
+                findings(90, 3, 200).bars(new MemoryLimit(300)).stream()
+                        .map(Bar::held)
+                        .toList());
         assertEquals(
                 List.of(false, false, false),
-                findings(91, 3.1, 257).bars().stream().map(Bar::held).toList());
+                findings(91, 3.1, 201).bars(new MemoryLimit(300)).stream()
+                        .map(Bar::held)
+                        .toList());
     }
 
     @Test

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 /** The parts of the benchmark. Each can be run alone, and then replaces only its own result and section on the page. */
 enum BenchPart {
     RESOURCES("Many maintenances"),
+    WORKER("A worker with many pods"),
+    PLANNERS("The planners"),
     UNRELATED("Beside unrelated pods"),
     WEBHOOK("The webhook");
 
@@ -40,7 +42,7 @@ enum BenchPart {
                 .filter(part -> part.name().toLowerCase(Locale.ROOT).equals(word))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "BENCH_PARTS: \"" + word + "\" is not resources, unrelated or webhook"));
+                        "BENCH_PARTS: \"" + word + "\" is not resources, worker, planners, unrelated or webhook"));
     }
 
     /**

@@ -1,8 +1,6 @@
 package dev.redismaintenance.tools.bench.operator;
 
 import dev.redismaintenance.tools.bench.Bar;
-import dev.redismaintenance.tools.bench.operator.PlanCost.Figures;
-import dev.redismaintenance.tools.bench.operator.PlanCost.Question;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,34 +11,16 @@ import java.util.function.ToDoubleFunction;
 /**
  * Everything that was measured, and the demands on it.
  *
- * @param grown  the same questions for a cluster, and for one ten times as big
  * @param before an earlier version, idle beside the same resources, where there is one to compare with
  */
-record Findings(List<Load> loads, Map<Question, Figures> plans, Map<Question, Growth> grown, Optional<Load> before) {
+record Findings(List<Load> loads, Optional<Load> before) {
     /** Of the CPU time that the earlier version needs. */
     private static final double CPU_SHARE = 0.2;
     static final int OF_THE_MEMORY_BAR = 100;
-    /** What the chart requests. */
-    private static final double MEMORY_MIB = 224;
     private static final double START_SECONDS = 5;
 
-    Findings(List<Load> loads, Map<Question, Figures> plans) {
-        this(loads, plans, Map.of(), Optional.empty());
-    }
-
-    /** What a question takes for a cluster, and for one of ten times as many pods. */
-    record Growth(Figures small, Figures big) {
-        static final int SHARDS = 10;
-        static final int REPLICAS = 2;
-        static final int TIMES = 10;
-
-        double time() {
-            return big.median() / small.median();
-        }
-
-        double memory() {
-            return big.megabytes() / small.megabytes();
-        }
+    Findings(List<Load> loads) {
+        this(loads, Optional.empty());
     }
 
     /** One way into maintenance and back: what it asked of the API server in its namespace. */
@@ -61,18 +41,16 @@ record Findings(List<Load> loads, Map<Question, Figures> plans, Map<Question, Gr
      * @param state    in which state they are
      * @param ways     maintenances beside them
      * @param resident MiB, each second of the window
+     * @param peakResident MiB, since the start of the process
      * @param cpu      percent of one core
      * @param requests of the window
      * @param load     runnable processes of the whole machine in the last minute of it: far above its cores it was not alone, and times mean little
      */
-    record Load(int resources, String state, List<Way> ways, List<Start> starts, List<Long> resident, double cpu, long threads, double windowSeconds, Requests requests, double load) {
+    record Load(int resources, String state, List<Way> ways, List<Start> starts, List<Long> resident, long peakResident,
+            double cpu, long threads, double windowSeconds, Requests requests, double load) {
         double median(ToDoubleFunction<Start> what) {
             double[] sorted = starts.stream().mapToDouble(what).sorted().toArray();
             return sorted[sorted.length / 2];
-        }
-
-        long worstResident() {
-            return resident.stream().mapToLong(Long::longValue).max().orElseThrow();
         }
 
         long medianResident() {
@@ -88,10 +66,10 @@ record Findings(List<Load> loads, Map<Question, Figures> plans, Map<Question, Gr
         }
     }
 
-    List<Bar> bars() {
+    List<Bar> bars(MemoryLimit limit) {
         List<Bar> bars = new ArrayList<>();
-        OptionalDouble memory = loads.stream().filter(l -> l.resources() == OF_THE_MEMORY_BAR).mapToDouble(Load::worstResident).max();
-        bars.add(new Bar("operator", "memory with " + OF_THE_MEMORY_BAR + " resources, MiB resident at most", memory, MEMORY_MIB, false));
+        OptionalDouble memory = loads.stream().filter(l -> l.resources() == OF_THE_MEMORY_BAR).mapToDouble(Load::peakResident).max();
+        bars.add(limit.bar("with " + OF_THE_MEMORY_BAR + " resources", memory));
         for (Load load : loads) {
             bars.add(new Bar("operator", "start to first reconciliation with " + load.resources() + " resources, s, median", OptionalDouble.of(load.median(Start::firstLook)), START_SECONDS, false));
         }

@@ -9,25 +9,19 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tools.bench.Bar;
 import dev.redismaintenance.tools.bench.Machine;
 import dev.redismaintenance.tools.bench.Text;
-import dev.redismaintenance.tools.bench.operator.Findings.Growth;
 import dev.redismaintenance.tools.bench.operator.Findings.Load;
 import dev.redismaintenance.tools.bench.operator.Findings.Start;
 import dev.redismaintenance.tools.bench.operator.Findings.Way;
-import dev.redismaintenance.tools.bench.operator.PlanCost.Figures;
-import dev.redismaintenance.tools.bench.operator.PlanCost.Question;
 import dev.redismaintenance.tools.bench.operator.Requests.Request;
 import dev.redismaintenance.tools.image.OperatorRun;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -39,7 +33,6 @@ public final class OperatorBench {
     static final int SETTLE_SECONDS = 15;
     static final int WINDOW_SECONDS = number("BENCH_WINDOW", 30);
     static final int STARTS = 3;
-    static final int NODES = 500;
     private static final String HANDOVER = "a primary hands its shard over to its replica";
     private static final String SLOTS = "a primary keeps its role, and its empty slots move (`demoteNode: false`)";
     private static final String ALL_RESOURCES = "1 100 1000";
@@ -47,8 +40,6 @@ public final class OperatorBench {
     private static final Path PAGE = Path.of(Optional.ofNullable(System.getenv("BENCH_DIR")).orElse("docs/benchmarks"), "operator.md");
     /** The image of an earlier version, to compare with. */
     static final Optional<Path> BEFORE = Optional.ofNullable(System.getenv("BENCH_BEFORE")).filter(file -> !file.isBlank()).map(Path::of);
-    /** The plans' process may have more than the operator: what is measured is the planner, and the cluster lies in the same memory. */
-    static final String PLAN_MEMORY = "-Xmx512m";
 
     /** As one would type it to have the same run again. */
     static String commandLine() {
@@ -75,6 +66,8 @@ public final class OperatorBench {
             for (BenchPart part : BenchPart.of(Optional.ofNullable(System.getenv("BENCH_PARTS")).orElse(""))) {
                 bars.addAll(switch (part) {
                     case RESOURCES -> resources();
+                    case WORKER -> worker();
+                    case PLANNERS -> planners();
                     case UNRELATED -> unrelated();
                     case WEBHOOK -> webhook();
                 });
@@ -89,10 +82,23 @@ public final class OperatorBench {
         System.exit(ok ? 0 : 1);
     }
 
+    private static List<Bar> worker() throws Exception {
+        WorkerFindings findings = new WorkerBench(number("BENCH_SERVERS", WorkerBench.SERVERS),
+                number("BENCH_WORKER_PODS", WorkerBench.PODS), number("BENCH_CLUSTERS", WorkerBench.CLUSTERS)).run();
+        write(BenchPart.WORKER, WorkerPage.result(findings), WorkerPage.text(findings));
+        return findings.bars();
+    }
+
+    private static List<Bar> planners() throws Exception {
+        PlannerFindings findings = new PlannerBench(number("BENCH_NODES", PlannerBench.NODES)).run();
+        write(BenchPart.PLANNERS, findings.result(), findings.text());
+        return findings.bars();
+    }
+
     private static List<Bar> unrelated() throws Exception {
         ScaleFindings findings = new ScaleBench(number("BENCH_PODS", ScaleBench.PODS), number("BENCH_ROUNDS", ScaleBench.ROUNDS)).run();
         write(BenchPart.UNRELATED, ScalePage.result(findings), ScalePage.text(findings));
-        return findings.bars();
+        return findings.bars(MemoryLimit.ofChart());
     }
 
     private static List<Bar> webhook() throws Exception {
@@ -111,19 +117,15 @@ public final class OperatorBench {
         try (ControlPlane api = ControlPlane.startAudited(); KubernetesClient client = api.client()) {
             Ground.install(client);
             OperatorUnderTest operator = new OperatorUnderTest(api, client);
-            Map<Question, Figures> plans = plans(operator);
-            Map<Question, Growth> grown = grown(operator);
-            say("plans", begin);
-            Findings findings = measure(operator, client, plans, grown, begin);
+            Findings findings = measure(operator, client, begin);
             Duration took = Duration.between(begin, Instant.now());
             OperatorPage page = new OperatorPage(findings, operator.description(), api.description(), took);
             write(BenchPart.RESOURCES, page.result(), page.text());
-            return findings.bars();
+            return findings.bars(MemoryLimit.ofChart());
         }
     }
 
-    private static Findings measure(OperatorUnderTest operator, KubernetesClient client, Map<Question, Figures> plans, Map<Question, Growth> grown,
-            Instant begin) throws Exception {
+    private static Findings measure(OperatorUnderTest operator, KubernetesClient client, Instant begin) throws Exception {
         try (TestKubelet kubelet = TestKubelet.on(client).nodes(3).start(); Population population = Population.on(client, kubelet)) {
             say("clusters", begin);
             List<Load> loads = new ArrayList<>();
@@ -135,9 +137,9 @@ public final class OperatorBench {
                     before = Optional.of(before(operator, resources, BEFORE.get()));
                 }
                 say(Text.of("%d resources: first reconciliation after %.2f s, at most %d MiB, %.1f %% of a core, %d writes, load %.1f", resources, load.median(Start::firstLook),
-                        load.worstResident(), load.cpu(), load.requests().writes().all().size(), load.load()), begin);
+                        load.peakResident(), load.cpu(), load.requests().writes().all().size(), load.load()), begin);
             }
-            return new Findings(loads, plans, grown, before);
+            return new Findings(loads, before);
         }
     }
 
@@ -228,37 +230,9 @@ public final class OperatorBench {
         }
         Usage after = Usage.of(run.pid());
         Instant end = Instant.now();
-        return new Load(resources, Population.state(resources), ways, starts, resident, 100 * (after.cpuSeconds() - before.cpuSeconds()) / seconds(begin, end), after.threads(),
+        return new Load(resources, Population.state(resources), ways, starts, resident, run.peakResident(),
+                100 * (after.cpuSeconds() - before.cpuSeconds()) / seconds(begin, end), after.threads(),
                 seconds(begin, end), operator.requests(begin, end), Machine.load());
-    }
-
-    private static Map<Question, Figures> plans(OperatorUnderTest operator) throws Exception {
-        Map<Question, Figures> figures = new EnumMap<>(Question.class);
-        for (Question question : Question.values()) {
-            figures.put(question, figures(operator, question, NODES / 2, 1));
-        }
-        return figures;
-    }
-
-    private static Map<Question, Growth> grown(OperatorUnderTest operator) throws Exception {
-        Map<Question, Growth> grown = new EnumMap<>(Question.class);
-        for (Question question : Question.values()) {
-            grown.put(question, new Growth(figures(operator, question, Growth.SHARDS, Growth.REPLICAS),
-                    figures(operator, question, Growth.SHARDS * Growth.TIMES, Growth.REPLICAS)));
-        }
-        return grown;
-    }
-
-    private static Figures figures(OperatorUnderTest operator, Question question, int shards, int replicas) throws Exception {
-        ProcessBuilder builder = operator.beside(PlanCost.class, List.of(PLAN_MEMORY));
-        builder.command().addAll(List.of(question.name(), String.valueOf(shards), String.valueOf(replicas)));
-        Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IllegalStateException(question + " was not measured: " + said);
-        }
-        System.out.println(question + " " + shards + " shards: " + said.strip());
-        return Figures.parse(said);
     }
 
     private static double seconds(Instant from, Instant to) {

@@ -2,7 +2,6 @@ package dev.redismaintenance.tools.bench.operator;
 
 import dev.redismaintenance.tools.bench.Machine;
 import dev.redismaintenance.tools.bench.Text;
-import dev.redismaintenance.tools.bench.operator.Findings.Growth;
 import dev.redismaintenance.tools.bench.operator.Findings.Load;
 import dev.redismaintenance.tools.bench.operator.Findings.Start;
 import dev.redismaintenance.tools.bench.operator.Findings.Way;
@@ -29,7 +28,7 @@ final class OperatorPage {
 
             The operator has the chart's default values, so it watches all namespaces. The servers run %s. The audit log of the API server
             counts the operator's requests, and every verb but get, list and watch counts as a write. Memory and CPU time come from the
-            kernel (`VmRSS`, `utime` and `stime`). The benchmark runs with these numbers of `NodeMaintenance` resources:
+            kernel (`VmRSS`, `VmHWM`, `utime` and `stime`). The benchmark runs with these numbers of `NodeMaintenance` resources:
 
             """;
     private static final String START = """
@@ -49,7 +48,7 @@ final class OperatorPage {
             Nothing changes during this measurement. It begins %d s after the last start. The operator still looks for
             [stale clients](../clients.md#stale-clients) often then, so it needs less CPU time later.
 
-            | resources | MiB resident, median | at most | CPU, %% of one core | threads | reads a minute | writes in %d s | load of the \
+            | resources | MiB resident, median | peak | CPU, %% of one core | threads | reads a minute | writes in %d s | load of the \
             machine |
             |---|---|---|---|---|---|---|---|
             """;
@@ -59,29 +58,6 @@ final class OperatorPage {
 
             One more maintenance runs beside the others, in a namespace of its own with six servers. *In* lasts from creating the resource
             to `Ready=True`, and *back* from deleting it until it is gone. Only requests for objects of that namespace are counted.
-            """;
-    private static final String PLAN = """
-
-            ### Planning for a cluster of %d nodes
-
-            The cluster exists only in memory. It has %d primaries with a replica each, and %d pods on each worker. Each task runs in a
-            process of its own, with the image's Java options and `%s`. The table shows milliseconds of CPU time. Median and worst are of
-            %d runs after a warm-up, or of as many as fit into 10 s.
-
-            | task | first call | median | worst |
-            |---|---|---|---|
-            """;
-
-    private static final String GROWN = """
-
-            ### Ten times as many pods
-
-            The same tasks run for %d shards with %d pods on %d workers, and for ten times as many of each. The table shows the median CPU
-            time and the memory that one call allocates. A factor above %d means that the cost grows faster than the number of pods. That
-            is expected for reading the cluster, because every server lists all the others in `CLUSTER NODES`.
-
-            | task | %d pods, ms | %d pods, ms | factor | %d pods, MB | %d pods, MB | factor |
-            |---|---|---|---|---|---|---|
             """;
 
     private final Findings findings;
@@ -101,7 +77,7 @@ final class OperatorPage {
         Load load = findings.loads().stream().filter(l -> l.resources() <= Findings.OF_THE_MEMORY_BAR).reduce((a, b) -> b).orElseThrow();
         return Text.of("With %d in maintenance, the operator is ready after %.1f s. While idle, it needs at most %d MiB"
                 + " and %.1f %% of one core, and sends %.0f requests a minute to the API server.", load.resources(),
-                load.median(Start::ready), load.worstResident(), load.cpu(), load.perMinute(load.requests().all().size()));
+                load.median(Start::ready), load.peakResident(), load.cpu(), load.perMinute(load.requests().all().size()));
     }
 
     String text() {
@@ -111,8 +87,6 @@ final class OperatorPage {
         start(page);
         idle(page);
         ways(page);
-        plans(page);
-        grown(page);
         return page.toString();
     }
 
@@ -125,7 +99,7 @@ final class OperatorPage {
         page.append(Text.of(IDLE, OperatorBench.SETTLE_SECONDS, OperatorBench.WINDOW_SECONDS));
         for (Load l : findings.loads()) {
             int writes = l.requests().writes().all().size();
-            page.append(Text.of("| %d | %d | %d | %.1f | %d | %.0f | %d | %.1f |%n", l.resources(), l.medianResident(), l.worstResident(), l.cpu(), l.threads(),
+            page.append(Text.of("| %d | %d | %d | %.1f | %d | %.0f | %d | %.1f |%n", l.resources(), l.medianResident(), l.peakResident(), l.cpu(), l.threads(),
                     l.perMinute(l.requests().all().size() - writes), writes, l.load()));
         }
         for (Load l : findings.loads()) {
@@ -161,19 +135,6 @@ final class OperatorPage {
         page.append("| ").append(name);
         ways.forEach(w -> page.append(" | ").append(cell.apply(w.in())).append(" | ").append(cell.apply(w.back())));
         page.append(" |\n");
-    }
-
-    private void plans(StringBuilder page) {
-        page.append(Text.of(PLAN, OperatorBench.NODES, OperatorBench.NODES / 2, BigCluster.ON_A_MACHINE, OperatorBench.PLAN_MEMORY, PlanCost.RUNS));
-        findings.plans().forEach((question, f) -> page.append(Text.of("| %s | %.1f | %.1f | %.1f |%n", question.words, f.first(), f.median(), f.worst())));
-    }
-
-    private void grown(StringBuilder page) {
-        int pods = Growth.SHARDS * (1 + Growth.REPLICAS);
-        int many = pods * Growth.TIMES;
-        page.append(Text.of(GROWN, Growth.SHARDS, pods, pods / BigCluster.ON_A_MACHINE, Growth.TIMES, pods, many, pods, many));
-        findings.grown().forEach((question, g) -> page.append(Text.of("| %s | %.2f | %.2f | %.1f | %.2f | %.2f | %.1f |%n", question.words, g.small().median(),
-                g.big().median(), g.time(), g.small().megabytes(), g.big().megabytes(), g.memory())));
     }
 
     private static String capital(String words) {

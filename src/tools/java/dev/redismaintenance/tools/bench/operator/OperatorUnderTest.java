@@ -5,7 +5,6 @@ import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.tools.bench.Text;
 import dev.redismaintenance.tools.image.Container;
 import dev.redismaintenance.tools.image.OperatorRun;
-import dev.redismaintenance.tools.image.Options;
 import dev.redismaintenance.tools.image.PodAccess;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -18,13 +17,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,14 +32,15 @@ final class OperatorUnderTest {
     static final String HOME = "operator-home";
     private static final Path IMAGE = Path.of("target/image.tar");
     private static final Path UNPACKED = Path.of("target/image/bench");
-    private static final String THIS_JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    static final String THIS_JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     private static final Path JAR = Path.of("target/quarkus-app/quarkus-run.jar");
 
     private final ControlPlane api;
     private final KubernetesClient client;
     private final Path directory;
     private final Optional<Container> image;
-    private final Map<String, String> environment;
+    private final String javaOptions = JavaOptions.within(MemoryLimit.ofChart());
+    private final Map<String, String> environment = new HashMap<>(Map.of("JDK_JAVA_OPTIONS", javaOptions));
 
     /** With no value of the chart set. */
     OperatorUnderTest(ControlPlane api, KubernetesClient client) throws IOException {
@@ -62,8 +60,8 @@ final class OperatorUnderTest {
         client.resource(new NamespaceBuilder().withNewMetadata().withName(HOME).endMetadata().build()).create();
         List<HasMetadata> objects = Chart.objects(HOME, values);
         objects.stream().filter(o -> o instanceof ServiceAccount || o.getApiVersion().startsWith("rbac.")).forEach(o -> client.resource(o).serverSideApply());
-        this.environment = Chart.of(Deployment.class, objects).get(0).getSpec().getTemplate().getSpec().getContainers().get(0).getEnv().stream()
-                .collect(Collectors.toMap(EnvVar::getName, OperatorUnderTest::value));
+        Chart.of(Deployment.class, objects).get(0).getSpec().getTemplate().getSpec().getContainers().get(0).getEnv()
+                .forEach(variable -> environment.put(variable.getName(), value(variable)));
     }
 
     /** The chart takes only the pod's namespace from a field. */
@@ -90,18 +88,9 @@ final class OperatorUnderTest {
         String made = Files.getLastModifiedTime(image.isPresent() ? IMAGE : JAR).toInstant().toString().substring(0, 16) + " UTC";
         return image.map(i -> Text.of("the files of the image (`%s`, built %s), run as its user with "
                         + "`JDK_JAVA_OPTIONS=%s` and `%s`", IMAGE, made,
-                        Options.WITHIN_THE_CHARTS_LIMIT, String.join(" ", i.entrypoint())))
+                        javaOptions, String.join(" ", i.entrypoint())))
                 .orElseGet(() -> Text.of("the packaged jar (`%s`, built %s), run with the image's Java options `%s`", JAR, made,
-                        Options.WITHIN_THE_CHARTS_LIMIT));
-    }
-
-    /** How to run a program of ours with the image's Java and its options. */
-    ProcessBuilder beside(Class<?> program, List<String> more) {
-        List<String> command = new ArrayList<>(List.of(image.map(i -> i.root().resolve("opt/java/bin/java").toString()).orElse(THIS_JAVA)));
-        command.addAll(List.of(Options.JAVA.split(" ")));
-        command.addAll(more);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
-        return new ProcessBuilder(command);
+                        javaOptions));
     }
 
     /** Another image, under the same account. */
@@ -115,7 +104,6 @@ final class OperatorUnderTest {
         }
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(access().elsewhere(directory.resolve("serviceaccount").toAbsolutePath()));
-        all.put("JDK_JAVA_OPTIONS", Options.WITHIN_THE_CHARTS_LIMIT);
         return OperatorRun.start(List.of(THIS_JAVA, "-jar", JAR.getFileName().toString()), JAR.getParent().toAbsolutePath(), all);
     }
 

@@ -12,19 +12,20 @@ import dev.redismaintenance.plan.rehearsal.Rehearsal;
 import dev.redismaintenance.server.NodesText;
 import dev.redismaintenance.tools.bench.Text;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What does it take to look and to decide, for a cluster of many nodes? Each question has a process of its own, with the Java and the options of
+ * What does it take to look and to decide, for a cluster of many nodes? Each question has a process of its own, with the Java options of
  * the image: its first call is the first in the life of that process.
  */
 public final class PlanCost {
     private static final long WARM_UP_NANOS = 1_500_000_000L;
     /** Fewer of what takes long. */
-    private static final long LONG_ENOUGH_NANOS = 10_000_000_000L;
+    static final Duration LONG_ENOUGH = Duration.ofSeconds(3);
     static final int RUNS = 30;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -47,6 +48,11 @@ public final class PlanCost {
 
         Question(String words) {
             this.words = words;
+        }
+
+        /** The other questions read the answers of the servers. */
+        boolean plans() {
+            return this != LOOK && this != VIEW && this != PARSE;
         }
     }
 
@@ -88,7 +94,7 @@ public final class PlanCost {
         List<Long> nanos = new ArrayList<>();
         do {
             nanos.add(time(work));
-        } while (nanos.size() < RUNS && System.nanoTime() - begin < LONG_ENOUGH_NANOS);
+        } while (nanos.size() < RUNS && System.nanoTime() - begin < LONG_ENOUGH.toNanos());
         long before = THREADS.getCurrentThreadAllocatedBytes();
         time(work);
         long bytes = THREADS.getCurrentThreadAllocatedBytes() - before;

@@ -31,7 +31,6 @@ record ScaleFindings(
 
     private static final double READY_SECONDS = 90;
     private static final double RATIO = 1.5;
-    private static final double LIMIT_MIB = 256;
 
     record Setup(String operator, String api, int podBytes, int nodeBytes, Duration took) {}
 
@@ -83,13 +82,13 @@ record ScaleFindings(
                 + Math.max(0, many.ready() - few.ready()) / (many.pods() - few.pods()) * (pods - many.pods());
     }
 
-    List<Bar> bars() {
+    List<Bar> bars(MemoryLimit limit) {
         long peak =
                 Stream.of(many.peakResident(), peakResident).max(Long::compare).orElseThrow();
         return List.of(
                 bar("ready beside " + many.pods() + " pods, s", many.ready(), READY_SECONDS),
                 bar("a maintenance beside " + most.pods() + " pods, times as long as alone", ratio(), RATIO),
-                bar("memory beside these pods, MiB resident at most", (double) peak, LIMIT_MIB));
+                limit.bar("beside these pods", OptionalDouble.of((double) peak)));
     }
 
     private static Bar bar(String what, double measured, double most) {

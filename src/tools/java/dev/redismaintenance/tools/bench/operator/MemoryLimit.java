@@ -1,0 +1,46 @@
+package dev.redismaintenance.tools.bench.operator;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import dev.redismaintenance.chart.Chart;
+import dev.redismaintenance.tools.bench.Bar;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.OptionalDouble;
+
+/** The memory limit of the operator's container, and the one bar that all parts of the benchmark have for memory. */
+record MemoryLimit(long mebibytes) {
+    static final long MEBIBYTE = 1 << 20;
+
+    static MemoryLimit ofChart() {
+        return of(Chart.DIRECTORY.resolve("values.yaml"));
+    }
+
+    static MemoryLimit of(Path values) {
+        try {
+            String limit = new ObjectMapper(new YAMLFactory())
+                    .readTree(values.toFile())
+                    .requiredAt("/resources/limits/memory")
+                    .asText();
+            return new MemoryLimit(new Quantity(limit).getNumericalAmount().longValue() / MEBIBYTE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    long bytes() {
+        return mebibytes * MEBIBYTE;
+    }
+
+    /** The peak of resident memory, in MiB, must leave a third of the limit free. */
+    Bar bar(String where, OptionalDouble peak) {
+        return new Bar(
+                "operator",
+                "peak of resident memory " + where + ", MiB of " + mebibytes,
+                peak,
+                mebibytes * 2 / 3.0,
+                false);
+    }
+}
