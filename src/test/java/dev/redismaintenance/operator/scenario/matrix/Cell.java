@@ -22,11 +22,21 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
         READY,
         POD_AWAY,
         RETURN,
+        /** One of a worker's two primaries has handed over, and the other has not. */
+        BETWEEN_FAILOVERS,
+        /** Two workers are released. */
+        TWO_READY,
+        /** The pods of two released workers are deleted. */
+        TWO_AWAY,
         /** For cells without a failure. */
         THROUGHOUT;
 
         boolean movesSlots() {
             return this == KEY_BY_KEY || this == ATOMIC_VALKEY || this == ATOMIC_REDIS;
+        }
+
+        boolean maintainsWorkers() {
+            return this == BETWEEN_FAILOVERS || this == TWO_READY || this == TWO_AWAY;
         }
     }
 
@@ -147,6 +157,7 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
     /** Returns why no such cell can exist, or empty if it can. */
     Optional<String> obstacle() {
         int replicas = setup.replicas();
+        int replicasForOtherCopy = way == Way.REPLICA && moment != Moment.BETWEEN_FAILOVERS ? 2 : 1;
         return Stream.of(
                         when(way == Way.REPLICA && replicas == 0, "no replica can take over"),
                         when(moment == Moment.HANDOVER && way == Way.SLOTS, "a migration has no handover"),
@@ -156,10 +167,11 @@ record Cell(Moment moment, Way way, Victim victim, Failure failure, Operator ope
                         when(moment == Moment.SPARE_COPIES && way != Way.SPARE, "no spare is used"),
                         when(moment.movesSlots() && way != Way.SLOTS, "no slots move"),
                         when(moment.movesSlots() && moment != setup.slotMethod(), "the server has another method"),
-                        when(moment == Moment.POD_AWAY && victim == Victim.SOURCE, "the source is away"),
+                        when(moment.maintainsWorkers() && way != Way.REPLICA, "replicas replace the pods of workers"),
                         when(
-                                victim == Victim.OTHER_COPY && replicas < (way == Way.REPLICA ? 2 : 1),
-                                "there is no other copy"),
+                                (moment == Moment.POD_AWAY || moment == Moment.TWO_AWAY) && victim == Victim.SOURCE,
+                                "the source is away"),
+                        when(victim == Victim.OTHER_COPY && replicas < replicasForOtherCopy, "there is no other copy"),
                         when(
                                 failure == Failure.BACK_WITH_DATA && setup.persistence() == Persistence.NONE,
                                 "no data is saved"),

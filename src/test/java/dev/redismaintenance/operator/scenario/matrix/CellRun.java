@@ -52,7 +52,7 @@ final class CellRun implements AutoCloseable {
         this.maintenances = new Maintenances(ground.client, trial.cluster.namespace());
         this.moments = new Moments(trial);
         this.handover = new HeldHandover(trial);
-        this.operator = new OperatorProcess(ground, trial, handover);
+        this.operator = new OperatorProcess(ground, trial, handover::around);
     }
 
     Result run() {
@@ -93,7 +93,7 @@ final class CellRun implements AutoCloseable {
         }
         Outcome outcome = Outcome.of(trial, write -> false, during, trial.serves(trial.presentPods(), Trial.RECOVERY));
         trial.noteMemory();
-        Control control = new Control(cell.setup(), cell.failure(), false, Optional.empty());
+        Control control = new Control(cell.setup(), cell.failure(), List.of(), Optional.empty());
         // the other costs are those of a failure, and there is none here
         return new Result(
                 outcome,
@@ -132,7 +132,7 @@ final class CellRun implements AutoCloseable {
             announced.remove(Cost.OPEN_SLOTS);
         }
         outage.end();
-        trial.recreateSource();
+        trial.recreatePods();
         boolean after = trial.serves(trial.presentPods(), Trial.RECOVERY);
         if (after && cell.operator() == Operator.STOPPED) {
             trial.readKeys();
@@ -141,8 +141,8 @@ final class CellRun implements AutoCloseable {
         Optional<String> unfinished = finish();
         Outcome outcome =
                 Outcome.of(trial, outage::atRisk, during, after && trial.serves(trial.presentPods(), Trial.RECOVERY));
-        Control control =
-                new Control(cell.setup(), cell.failure(), cell.moment() == Moment.POD_AWAY, Optional.of(position));
+        List<String> deleted = cell.moment() == Moment.POD_AWAY ? List.of(SOURCE) : List.of();
+        Control control = new Control(cell.setup(), cell.failure(), deleted, Optional.of(position));
         return new Result(outcome, control, announced, unfinished, false);
     }
 
@@ -191,10 +191,12 @@ final class CellRun implements AutoCloseable {
             case READY, THROUGHOUT -> enter();
             case POD_AWAY -> {
                 String target = enter();
-                trial.deleteSource();
+                trial.deletePod(SOURCE);
                 yield target;
             }
             case RETURN -> leave(enter());
+            case BETWEEN_FAILOVERS, TWO_READY, TWO_AWAY ->
+                throw new IllegalArgumentException(cell + " maintains workers");
         };
     }
 
@@ -345,7 +347,7 @@ final class CellRun implements AutoCloseable {
         return new Cost.Exposure(victim, ownsSlots(victim), away || trial.slots(SOURCE) == 0, away);
     }
 
-    private static void require(boolean seen, String otherwise) {
+    static void require(boolean seen, String otherwise) {
         if (!seen) {
             throw new IllegalStateException("The cell did not run as described: " + otherwise + ".");
         }

@@ -76,6 +76,16 @@ final class Cells {
             return        slots   target        frozen            running aof  1 4 redis:8.8  1
             """);
 
+    /** These maintain two primaries, on one worker or on two. */
+    static final List<Cell> OF_WORKERS = parse("""
+            between-failovers replica source        frozen         running none 1 3 valkey:9.1 1
+            between-failovers replica target        back-empty     stopped none 1 3 redis:7.0  1
+            between-failovers replica other-copy    back-with-data running aof  1 3 redis:8.8  1
+            two-ready         replica target        frozen         running aof  1 3 redis:8.0  1
+            two-away          replica other-primary back-empty     running none 1 3 valkey:9.1 1
+            two-away          replica target        back-with-data stopped aof  2 3 valkey:8.1 1
+            """);
+
     static final List<Cell> WITHOUT_FAILURE = parse("""
             throughout    replica nobody        near-memory-limit running none 1 3 redis:7.0  1
             throughout    spare   nobody        near-memory-limit running aof  0 3 valkey:9.1 1
@@ -87,8 +97,9 @@ final class Cells {
             throughout    slots   nobody        heavy-writes      running aof  1 3 valkey:9.1 2
             """);
 
-    static final List<Cell> ALL =
-            Stream.of(PAIRWISE, CHOSEN, WITHOUT_FAILURE).flatMap(List::stream).toList();
+    static final List<Cell> ALL = Stream.of(PAIRWISE, CHOSEN, OF_WORKERS, WITHOUT_FAILURE)
+            .flatMap(List::stream)
+            .toList();
 
     private Cells() {}
 

@@ -105,6 +105,31 @@ class CellsTest {
         assertEquals(Cells.ALL, shown, "make failure-matrix writes the page again");
     }
 
+    @Test
+    void a_run_of_one_cell_changes_only_its_row_and_the_summary() throws IOException {
+        String page = Files.readString(MatrixPage.FILE);
+        Cell cell = Cells.OF_WORKERS.get(0);
+        Outcome whole = new Outcome(Set.of(), Set.of(), List.of(), List.of(), true, true);
+        Outcome lossy = new Outcome(Set.of("key"), Set.of("key"), List.of(), List.of(), true, true);
+        Control control = new Control(cell.setup(), cell.failure(), List.of(), Optional.empty());
+        List<Comparison> results = List.of(new Comparison(
+                cell,
+                new CellRun.Result(lossy, control, Set.of(), Optional.empty(), false),
+                new Control.Result(whole, true)));
+
+        String written = MatrixPage.with(page, results, "^one", "took a minute.");
+
+        List<String> added = written.lines()
+                .filter(line -> page.lines().noneMatch(line::equals))
+                .toList();
+        assertEquals(3, added.size(), added::toString);
+        assertTrue(added.get(0).matches("Of " + Cells.ALL.size() + " cells, .* and 1 fail\\."), added.get(0));
+        assertEquals("The cells that match `^one` ran later. They took a minute.", added.get(1));
+        assertEquals(MatrixPage.columns(cell) + "1 / 0 + 0 / yes | 0 / 0 + 0 / yes | **worse**: keys |", added.get(2));
+        assertEquals(page.lines().count() + 2, written.lines().count());
+        assertEquals(written, MatrixPage.with(written, results, "^one", "took a minute."));
+    }
+
     private static Stream<Cell> combinations() {
         List<String> lines = List.of("");
         for (String values : DIMENSIONS) {

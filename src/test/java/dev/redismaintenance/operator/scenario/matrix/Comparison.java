@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 
 /** The verdict on a cell. */
 record Comparison(Cell cell, CellRun.Result maintained, Control.Result control) {
+    static final String NOT_WORSE = "not worse";
+    static final String ANNOUNCED = "announced: ";
 
     Set<Harm> harms() {
         Set<Harm> harms = new TreeSet<>(maintained.outcome().worseThan(control.outcome(), control.failsOver()));
@@ -40,7 +42,7 @@ record Comparison(Cell cell, CellRun.Result maintained, Control.Result control) 
                 .filter(cost -> harms().stream().anyMatch(harm -> cost.excuses(harm, cell, control.outcome())))
                 .sorted()
                 .toList();
-        return costs.isEmpty() ? "not worse" : "announced: " + words(costs);
+        return costs.isEmpty() ? NOT_WORSE : ANNOUNCED + words(costs);
     }
 
     private static String words(Collection<?> values) {

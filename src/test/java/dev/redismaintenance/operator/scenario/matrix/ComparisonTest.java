@@ -91,7 +91,7 @@ class ComparisonTest {
 
     @Test
     void a_refused_return_passes_only_if_it_was_announced() {
-        Control same = new Control(FROZEN_TARGET.setup(), FROZEN_TARGET.failure(), false, Optional.empty());
+        Control same = new Control(FROZEN_TARGET.setup(), FROZEN_TARGET.failure(), List.of(), Optional.empty());
         for (Cost cost : Cost.values()) {
             CellRun.Result refused = new CellRun.Result(UNHARMED, same, Set.of(cost), Optional.empty(), true);
             assertEquals(
@@ -111,7 +111,7 @@ class ComparisonTest {
 
     private static Comparison compare(
             Outcome maintained, Outcome control, boolean failsOver, Set<Cost> announced, Optional<String> unfinished) {
-        Control same = new Control(FROZEN_TARGET.setup(), FROZEN_TARGET.failure(), false, Optional.empty());
+        Control same = new Control(FROZEN_TARGET.setup(), FROZEN_TARGET.failure(), List.of(), Optional.empty());
         return new Comparison(
                 FROZEN_TARGET,
                 new CellRun.Result(maintained, same, announced, unfinished, false),

@@ -4,15 +4,16 @@ import dev.redismaintenance.operator.scenario.matrix.Cell.Failure;
 import dev.redismaintenance.operator.scenario.matrix.Cell.Setup;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The failure of a cell in a cluster without an operator. Cells with an equal control share one run of it.
  *
- * @param podAway whether the pod is deleted first
+ * @param deleted the pods that are deleted first, one after the other
  * @param victim  empty for a load without a failure
  */
-record Control(Setup setup, Failure failure, boolean podAway, Optional<Position> victim) {
+record Control(Setup setup, Failure failure, List<String> deleted, Optional<Position> victim) {
     private static final Duration UNDER_LOAD = Duration.ofSeconds(10);
 
     /** The victim has the same role in the same shard as in the cell. After a handover, that is another pod. */
@@ -27,10 +28,10 @@ record Control(Setup setup, Failure failure, boolean podAway, Optional<Position>
             boolean serves = trial.serves(trial.presentPods(), Trial.RECOVERY);
             return new Result(Outcome.of(trial, write -> false, serves, serves), false);
         }
-        if (podAway) {
-            trial.deleteSource();
+        for (String away : deleted) {
+            trial.deletePod(away);
             if (setup.replicas() > 0) {
-                awaitFailover(trial);
+                awaitFailover(trial, trial.shardOf(away));
             }
         }
         String pod = pod(trial, victim.get());
@@ -39,14 +40,14 @@ record Control(Setup setup, Failure failure, boolean podAway, Optional<Position>
         outage.begin(false);
         boolean during = outage.survived();
         outage.end();
-        trial.recreateSource();
+        trial.recreatePods();
         boolean after = trial.serves(trial.presentPods(), Trial.RECOVERY);
         return new Result(Outcome.of(trial, outage::atRisk, during, after), failsOver);
     }
 
-    private void awaitFailover(Trial trial) {
+    private void awaitFailover(Trial trial, int shard) {
         trial.await("a replica has replaced the deleted pod", () -> {
-            String primary = trial.primaryOf(Trial.SOURCE_SHARD).orElseThrow();
+            String primary = trial.primaryOf(shard).orElseThrow();
             return trial.replicasOf(primary).stream()
                             .filter(replica ->
                                     trial.info(replica, "master_link_status").equals("up"))

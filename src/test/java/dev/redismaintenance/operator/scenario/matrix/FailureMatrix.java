@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.scenario.matrix;
 
 import dev.redismaintenance.ground.OwnNetwork;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +16,8 @@ import java.util.regex.Pattern;
 
 /**
  * {@code make failure-matrix}. {@code CELLS} is a regular expression that chooses lines of {@link Cells}, and {@code AT_ONCE} is the number
- * of cells that run at a time. A run of all cells writes the page.
+ * of cells that run at a time. A run of all cells writes the page. With {@code UPDATE_PAGE=true}, a run of some cells writes their
+ * rows and keeps the others.
  */
 public final class FailureMatrix {
     static final String OWN_NETWORK = "matrix.own-network";
@@ -73,8 +75,13 @@ public final class FailureMatrix {
                     .toList();
             List<Comparison> results =
                     running.stream().flatMap(cell -> cell.join().stream()).toList();
-            if (results.size() == Cells.ALL.size()) {
-                MatrixPage.write(results, harness.controlRuns(), atOnce, Duration.between(began, Instant.now()));
+            boolean update = setting("UPDATE_PAGE").filter("true"::equals).isPresent();
+            if (results.size() == Cells.ALL.size() || (update && results.size() == cells.size())) {
+                String run = MatrixPage.describe(harness.controlRuns(), atOnce, Duration.between(began, Instant.now()));
+                String page = Files.readString(MatrixPage.FILE);
+                Files.writeString(
+                        MatrixPage.FILE,
+                        MatrixPage.with(page, results, setting("CELLS").orElse(""), run));
             }
             long passed = results.stream().filter(Comparison::passes).count();
             System.out.println(passed + " of " + cells.size() + " cells pass, and " + (cells.size() - results.size())

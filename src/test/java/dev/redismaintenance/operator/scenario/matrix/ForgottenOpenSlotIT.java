@@ -11,6 +11,7 @@ import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +38,7 @@ class ForgottenOpenSlotIT {
         Servers.installed(cell.setup().image());
         try (Ground ground = new Ground(Trial.MACHINES);
                 Trial trial = new Trial(ground, cell.setup(), cell.failure(), logs);
-                OperatorProcess operator = new OperatorProcess(ground, trial, new HeldHandover(trial))) {
+                OperatorProcess operator = new OperatorProcess(ground, trial, UnaryOperator.identity())) {
             Maintenances maintenances = new Maintenances(ground.client, trial.cluster.namespace());
             Outage outage = new Outage(trial, cell.failure(), SOURCE);
             int slots = trial.slots(SOURCE);

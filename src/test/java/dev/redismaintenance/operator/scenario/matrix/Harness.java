@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs cells with their controls. Any number of threads may use it at a time. */
 final class Harness implements AutoCloseable {
-    private final Ground ground = new Ground(Trial.MACHINES);
+    private final Ground ground = new Ground(Trial.MACHINES + 2 * Cells.OF_WORKERS.size());
     private final Map<Control, CompletableFuture<Control.Result>> controls = new ConcurrentHashMap<>();
     private final AtomicInteger controlRuns = new AtomicInteger();
     private final Path logs;
@@ -36,12 +38,32 @@ final class Harness implements AutoCloseable {
 
     Comparison run(Cell cell) {
         String name = cell.toString().replaceAll("[ :]", "_");
-        CellRun.Result result;
-        try (Trial trial = new Trial(ground, cell.setup(), cell.failure(), logs.resolve(name));
-                CellRun maintained = new CellRun(ground, cell, trial)) {
-            result = maintained.run();
-        }
+        CellRun.Result result = cell.moment().maintainsWorkers()
+                ? maintainWorkers(cell, logs.resolve(name))
+                : maintainPod(cell, logs.resolve(name));
         return new Comparison(cell, result, control(result.control(), logs.resolve(name + "_control")));
+    }
+
+    private CellRun.Result maintainPod(Cell cell, Path directory) {
+        try (Trial trial = new Trial(ground, cell.setup(), cell.failure(), directory);
+                CellRun maintained = new CellRun(ground, cell, trial)) {
+            return maintained.run();
+        }
+    }
+
+    /** The maintained workers belong to this cell alone, because their cordon would affect the pods of other cells. */
+    private CellRun.Result maintainWorkers(Cell cell, Path directory) {
+        List<String> layout = new ArrayList<>(ground.kubelet.nodes());
+        int own = Trial.MACHINES + 2 * Cells.OF_WORKERS.indexOf(cell);
+        List<String> workers =
+                List.copyOf(layout.subList(own, own + (cell.moment() == Cell.Moment.BETWEEN_FAILOVERS ? 1 : 2)));
+        // These are the ordinals of WorkerCellRun.SOURCES.
+        layout.set(1, workers.get(0));
+        layout.set(2, workers.get(workers.size() - 1));
+        try (Trial trial = new Trial(ground, cell.setup(), cell.failure(), directory, layout);
+                WorkerCellRun maintained = new WorkerCellRun(ground, cell, trial, workers)) {
+            return maintained.run();
+        }
     }
 
     private Control.Result control(Control control, Path directory) {

@@ -47,10 +47,7 @@ final class HeldHandover {
     }
 
     private void hold(Servers real, Endpoint endpoint) throws Exception {
-        String pod = trial.presentPods().stream()
-                .filter(p -> trial.cluster.ip(p).equals(endpoint.host()))
-                .findFirst()
-                .orElseThrow();
+        String pod = trial.podAt(endpoint.host());
         String primary = trial.primaryOf(Trial.SOURCE_SHARD).orElseThrow();
         trial.ask(pod, jedis -> jedis.clientPause(PAUSE_MILLIS, ClientPauseMode.WRITE));
         trial.ask(

@@ -2,13 +2,15 @@ package dev.redismaintenance.operator.scenario.matrix;
 
 import dev.redismaintenance.docs.GeneratedDocs;
 import dev.redismaintenance.tools.bench.Machine;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Writes the summary of a run at the top of the page, and its tables at the end. The text between them is kept. */
 final class MatrixPage {
@@ -21,49 +23,82 @@ final class MatrixPage {
 
     private MatrixPage() {}
 
-    static void write(List<Comparison> results, int controls, int atOnce, Duration took) throws IOException {
-        String page = Files.readString(FILE);
-        if (!page.contains(SUMMARY) || !page.contains(MARK)) {
-            throw new IllegalStateException(FILE + " needs the lines " + SUMMARY + MARK);
-        }
-        long notWorse =
-                results.stream().filter(r -> r.passes() && r.harms().isEmpty()).count();
-        long failed = results.stream().filter(r -> !r.passes()).count();
-        String summary = String.format(
+    /** Returns the end of the sentence about a run that has just finished. */
+    static String describe(int controls, int atOnce, Duration took) {
+        return String.format(
                 Locale.ROOT,
-                """
-                Of %d cells, %d are not worse than their control, %d have a cost that was announced, and %d fail.
-
-                The cells and their %d controls took %d minutes, %d at a time. The load average was %.1f at the end.
-                Commit: %s. Machine: %s.
-                """,
-                results.size(),
-                notWorse,
-                results.size() - notWorse - failed,
-                failed,
+                "and their %d controls took %d minutes, %d at a time. The load average was %.1f at the end.\nCommit: %s. Machine: %s.",
                 controls,
                 took.toMinutes(),
                 atOnce,
                 Machine.load(),
                 Machine.commit(),
                 Machine.description());
-        Files.writeString(
-                FILE,
-                page.substring(0, page.indexOf(SUMMARY))
-                        + SUMMARY
-                        + summary
-                        + page.substring(page.indexOf("<!-- end -->"), page.indexOf(MARK))
-                        + MARK
-                        + table("Every pair of values", Cells.PAIRWISE, results)
-                        + table("Chosen combinations", Cells.CHOSEN, results)
-                        + table("Without a failure", Cells.WITHOUT_FAILURE, results));
     }
 
-    private static String table(String heading, List<Cell> cells, List<Comparison> results) {
-        return results.stream()
-                .filter(result -> cells.contains(result.cell()))
-                .map(result -> columns(result.cell()) + result.maintained().outcome() + " | "
-                        + result.control().outcome() + " | " + GeneratedDocs.cell(result.verdict()) + " |\n")
+    /**
+     * Returns the page with these results. Other cells keep their rows, and the summary keeps the runs that these come from.
+     *
+     * @param chosen the regular expression that has chosen the cells
+     * @param run as {@link #describe} returns it
+     */
+    static String with(String page, List<Comparison> results, String chosen, String run) {
+        if (!page.contains(SUMMARY) || !page.contains(MARK)) {
+            throw new IllegalStateException(FILE + " needs the lines " + SUMMARY + MARK);
+        }
+        Map<Cell, String> rows = new HashMap<>();
+        for (Cell cell : Cells.ALL) {
+            page.lines().filter(line -> line.startsWith(columns(cell))).forEach(line -> rows.put(cell, line));
+        }
+        results.forEach(result -> rows.put(result.cell(), row(result)));
+        int summary = page.indexOf(SUMMARY) + SUMMARY.length();
+        int end = page.indexOf("<!-- end -->");
+        String runs = results.size() == Cells.ALL.size()
+                ? "The cells " + run
+                : withLaterRun(
+                        page.substring(summary, end), "The cells that match `" + chosen + "` ran later. They ", run);
+        return page.substring(0, summary)
+                + counts(rows.values()) + "\n\n" + runs + "\n"
+                + page.substring(end, page.indexOf(MARK))
+                + MARK
+                + table("Every pair of values", Cells.PAIRWISE, rows)
+                + table("Chosen combinations", Cells.CHOSEN, rows)
+                + table("Whole workers", Cells.OF_WORKERS, rows)
+                + table("Without a failure", Cells.WITHOUT_FAILURE, rows);
+    }
+
+    /** Replaces the paragraph of an earlier run of the same cells. The first paragraph has the counts. */
+    private static String withLaterRun(String summary, String opening, String run) {
+        Stream<String> kept =
+                Stream.of(summary.strip().split("\n\n")).skip(1).filter(paragraph -> !paragraph.startsWith(opening));
+        return Stream.concat(kept, Stream.of(opening + run)).collect(Collectors.joining("\n\n"));
+    }
+
+    private static String counts(Collection<String> rows) {
+        long notWorse = rows.stream()
+                .filter(row -> row.endsWith("| " + Comparison.NOT_WORSE + " |"))
+                .count();
+        long announced = rows.stream()
+                .filter(row -> row.contains("| " + Comparison.ANNOUNCED))
+                .count();
+        return String.format(
+                Locale.ROOT,
+                "Of %d cells, %d are not worse than their control, %d have a cost that was announced, and %d fail.",
+                rows.size(),
+                notWorse,
+                announced,
+                rows.size() - notWorse - announced);
+    }
+
+    private static String row(Comparison result) {
+        return columns(result.cell()) + result.maintained().outcome() + " | "
+                + result.control().outcome() + " | " + GeneratedDocs.cell(result.verdict()) + " |";
+    }
+
+    private static String table(String heading, List<Cell> cells, Map<Cell, String> rows) {
+        return cells.stream()
+                .filter(rows::containsKey)
+                .map(cell -> rows.get(cell) + "\n")
                 .collect(Collectors.joining("", "\n### " + heading + "\n\n" + HEAD, ""));
     }
 

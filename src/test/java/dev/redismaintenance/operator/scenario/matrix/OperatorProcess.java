@@ -4,11 +4,13 @@ import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.MortalProcess;
+import dev.redismaintenance.server.Servers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 
 /** The operator of one trial, which can be stopped and started again. */
 final class OperatorProcess implements AutoCloseable {
@@ -16,13 +18,13 @@ final class OperatorProcess implements AutoCloseable {
 
     private final Ground ground;
     private final Trial trial;
-    private final HeldHandover handover;
+    private final UnaryOperator<Servers> servers;
     private Optional<Runnable> stop = Optional.empty();
 
-    OperatorProcess(Ground ground, Trial trial, HeldHandover handover) {
+    OperatorProcess(Ground ground, Trial trial, UnaryOperator<Servers> servers) {
         this.ground = ground;
         this.trial = trial;
-        this.handover = handover;
+        this.servers = servers;
     }
 
     /** Starts it in this JVM, unless it runs. Its decisions go into the timeline. */
@@ -30,8 +32,8 @@ final class OperatorProcess implements AutoCloseable {
         if (stop.isPresent()) {
             return;
         }
-        RunningOperator operator = new RunningOperator(
-                ground.client, trial.cluster.namespace(), k -> k, handover::around, Pace.DEFAULT, LEASE);
+        RunningOperator operator =
+                new RunningOperator(ground.client, trial.cluster.namespace(), k -> k, servers, Pace.DEFAULT, LEASE);
         AtomicReference<String> last = new AtomicReference<>("");
         operator.tell((resource, decision) -> {
             String text = decision.getClass().getSimpleName() + " " + decision.reason() + ": " + decision.message();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +24,7 @@ class StalledSourceIT {
         Servers.installed(cell.setup().image());
         try (Ground ground = new Ground(Trial.MACHINES);
                 Trial trial = new Trial(ground, cell.setup(), cell.failure(), logs);
-                OperatorProcess operator = new OperatorProcess(ground, trial, new HeldHandover(trial))) {
+                OperatorProcess operator = new OperatorProcess(ground, trial, UnaryOperator.identity())) {
             Moments moments = new Moments(trial);
             Outage outage = new Outage(trial, cell.failure(), SOURCE);
             operator.startKillable();

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -66,14 +67,19 @@ final class Trial implements AutoCloseable {
     private final Map<String, String> nodeIds = new ConcurrentHashMap<>();
     private final Journal journal;
     private final Optional<BulkWrites> bulk;
-    private boolean sourceAway;
+    private final Set<String> away = new ConcurrentSkipListSet<>();
 
     Trial(Ground ground, Setup setup, Failure failure, Path logs) {
+        this(ground, setup, failure, logs, ground.kubelet.nodes());
+    }
+
+    /** @param workers the worker of each pod, by ordinal */
+    Trial(Ground ground, Setup setup, Failure failure, Path logs, List<String> workers) {
         this.kubelet = ground.kubelet;
         this.setup = setup;
         this.logs = logs;
         this.keys = failure == Failure.NEAR_MEMORY_LIMIT ? KEYS_NEAR_LIMIT : KEYS;
-        this.cluster = create(ground);
+        this.cluster = create(ground, workers);
         cluster.loadData(keys * 1024L);
         await("every replica has the data", this::replicated);
         if (setup.persistence() == Persistence.RDB) {
@@ -97,7 +103,7 @@ final class Trial implements AutoCloseable {
         return nodeIds.computeIfAbsent(pod, cluster::nodeId);
     }
 
-    private RedisCluster create(Ground ground) {
+    private RedisCluster create(Ground ground, List<String> workers) {
         try {
             Files.createDirectories(logs);
         } catch (IOException e) {
@@ -109,7 +115,7 @@ final class Trial implements AutoCloseable {
                 .primaries(setup.primaries())
                 .replicasPerPrimary(setup.replicas())
                 .spares(setup.spares())
-                .layout(kubelet.nodes().toArray(String[]::new))
+                .layout(workers.toArray(String[]::new))
                 .args(
                         "--cluster-node-timeout",
                         String.valueOf(NODE_TIMEOUT.toMillis()),
@@ -267,34 +273,39 @@ final class Trial implements AutoCloseable {
         return podsOf(shard).stream().filter(pod -> slots(pod) > 0).findFirst();
     }
 
+    String podAt(String ip) {
+        return presentPods().stream()
+                .filter(pod -> cluster.ip(pod).equals(ip))
+                .findFirst()
+                .orElseThrow();
+    }
+
     String spare() {
         return "cache-" + setup.primaries() * (1 + setup.replicas());
     }
 
     List<String> presentPods() {
-        return cluster.pods().stream()
-                .filter(pod -> !(sourceAway && pod.equals(SOURCE)))
-                .toList();
+        return cluster.pods().stream().filter(pod -> !away.contains(pod)).toList();
     }
 
     List<String> podsExcept(String excluded) {
         return presentPods().stream().filter(pod -> !pod.equals(excluded)).toList();
     }
 
-    /** Deletes the pod of the source, and waits until another server has noticed. */
-    void deleteSource() {
-        String id = nodeId(SOURCE);
-        note("the pod is deleted");
-        cluster.deletePod(SOURCE);
-        sourceAway = true;
+    /** Deletes the pod, and waits until another server has noticed. */
+    void deletePod(String pod) {
+        String id = nodeId(pod);
+        note(pod + " is deleted");
+        cluster.deletePod(pod);
+        away.add(pod);
         await("the deletion is noticed", () -> suspects("cache-0", id));
     }
 
-    void recreateSource() {
-        if (sourceAway) {
-            cluster.recreatePod(SOURCE);
-            sourceAway = false;
-            note("the pod is back at " + cluster.ip(SOURCE));
+    void recreatePods() {
+        for (String pod : away) {
+            cluster.recreatePod(pod);
+            away.remove(pod);
+            note(pod + " is back at " + cluster.ip(pod));
         }
     }
 

@@ -1,0 +1,62 @@
+package dev.redismaintenance.operator.scenario.matrix;
+
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.Servers;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Holds the operator just before it requests the failover of a second shard. It has then decided on facts from before the failure. */
+final class HeldSecondFailover {
+    /** The replicas that the operator has chosen. */
+    record Replicas(String first, String second) {}
+
+    private final Trial trial;
+    private final CompletableFuture<String> first = new CompletableFuture<>();
+    private final CompletableFuture<String> second = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> send = new CompletableFuture<>();
+
+    HeldSecondFailover(Trial trial) {
+        this.trial = trial;
+    }
+
+    Servers around(Servers real) {
+        return (Servers) Proxy.newProxyInstance(
+                Servers.class.getClassLoader(), new Class<?>[] {Servers.class}, (proxy, method, args) -> {
+                    if (method.getName().equals("failover") && isHeld((Endpoint) args[0]) && !send.get()) {
+                        return null;
+                    }
+                    try {
+                        return method.invoke(real, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    private boolean isHeld(Endpoint endpoint) {
+        if (second.isDone()) {
+            return false;
+        }
+        String replica = trial.podAt(endpoint.host());
+        first.complete(replica);
+        return trial.shardOf(replica) != trial.shardOf(first.join()) && second.complete(replica);
+    }
+
+    Replicas await() {
+        String held =
+                second.orTimeout(Trial.PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        return new Replicas(first.join(), held);
+    }
+
+    /** Lets the request reach the server. */
+    void release() {
+        send.complete(true);
+    }
+
+    /** Discards the request, as the end of the operator's process does. */
+    void drop() {
+        send.complete(false);
+    }
+}
