@@ -64,8 +64,13 @@ public final class Setting {
     public static final List<String> NOTICED = List.of("maxmemory-clients", REQUIRE_FULL_COVERAGE, "cluster-allow-reads-when-down",
             "cluster-preferred-endpoint-type", "tls-auth-clients", MIN_REPLICAS_TO_WRITE);
 
-    /** Those that maintenance may change, hence records and puts back. */
+    /** The settings that a maintenance may change. */
     public static final List<String> CHANGED = List.of(ALLOW_REPLICA_MIGRATION, HANDOVER_BYTES, PAST_MIGRATIONS);
+    /**
+     * The settings that a snapshot records. Version 498532b keeps a node from promotion whichever version took the snapshot, as during an
+     * upgrade or after a rollback, and restores only a recorded value.
+     */
+    public static final List<String> RECORDED = Stream.concat(CHANGED.stream(), Stream.of(REPLICA_NO_FAILOVER)).toList();
     /** What earlier versions gave, to settings that are no longer changed. Their snapshots say what is to be put back. */
     private static final Map<String, Set<String>> GIVEN_BEFORE = Map.of(NODE_TIMEOUT, Set.of("501"),
             HZ, Set.of("499", "19"), LOG_LEVEL, Set.of("warning"), RDB_COMPRESSION, Set.of("no"), DISKLESS_LOAD, Set.of("on-empty-db"),

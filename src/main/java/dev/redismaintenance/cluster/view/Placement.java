@@ -77,10 +77,10 @@ public record Placement(NodeId node, String podName, String activation, String t
                 own.pod().flatMap(p -> p.reach().controller()).filter(c -> !c.statefulSet()).map(Reach.Controller::toString));
     }
 
-    /** What maintenance may change of it. */
+    /** Returns the settings that this version, or an earlier one beside it, may change. */
     private static Map<String, String> changeable(NodeReport report) {
         Map<String, String> settings = new TreeMap<>();
-        Setting.CHANGED.forEach(name -> report.setting(name).ifPresent(value -> settings.put(name, value)));
+        Setting.RECORDED.forEach(name -> report.setting(name).ifPresent(value -> settings.put(name, value)));
         return settings;
     }
 

@@ -138,6 +138,11 @@ public final class SettingsBack {
         return Optional.ofNullable(placement.positions().get(id)).map(Position::podName).filter(n -> !n.isEmpty()).orElseGet(() -> s.view().nameOf(id));
     }
 
+    /** The versions that kept a node from promotion also recorded the backlog. Without one of them, such a ban is a person's. */
+    private boolean takenByEarlierVersion() {
+        return placement.setting(placement.node(), Setting.REPL_BACKLOG_SIZE).isPresent();
+    }
+
     /**
      * Only the node itself was closed, whoever closed another; lent spares were pinned; earlier versions enlarged the backlog of
      * the primary of its shard; and whoever gave slots, out or back, was not held up. One
@@ -150,7 +155,7 @@ public final class SettingsBack {
                     || s.view().member(id).filter(m -> m.slots().intersects(shard)).isPresent();
         }
         if (setting.equals(Setting.REPLICA_NO_FAILOVER)) {
-            return id.equals(placement.node());
+            return id.equals(placement.node()) && takenByEarlierVersion();
         }
         if (MoveSetting.of(setting).isPresent()) {
             return id.equals(placement.node()) || recorded.slotsMoved() && !closedByOthers(id);

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -177,14 +178,7 @@ class EarlierVersionTest {
     void what_the_owner_had_set_before_and_has_set_on_other_servers_since_stays() {
         World world = new World(Topology.of(3, 1, 0));
         world.cluster.configure("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");
-        enter(
-                world,
-                "cache-0",
-                snapshot -> asReleased(snapshot)
-                        .replaceAll(
-                                "(?s)(" + world.cluster.id("cache-0").value()
-                                        + "\"?:\n.*?cluster-replica-no-failover: )\"no\"",
-                                "$1\"yes\""));
+        enter(world, "cache-0", EarlierVersionTest::asReleased);
         world.cluster.personSets("cache-4", Setting.REPLICA_NO_FAILOVER, "yes");
         world.cluster.personSets("cache-1", Setting.REPL_BACKLOG_SIZE, "67108864");
         world.kubernetes.delete("patch");
@@ -192,6 +186,27 @@ class EarlierVersionTest {
         assertEquals("yes", world.cluster.setting("cache-0", Setting.REPLICA_NO_FAILOVER));
         assertEquals("yes", world.cluster.setting("cache-4", Setting.REPLICA_NO_FAILOVER));
         assertEquals("67108864", world.cluster.setting("cache-1", Setting.REPL_BACKLOG_SIZE));
+    }
+
+    /** Version 498532b restores only what a snapshot has recorded, also in a maintenance that it has not begun. */
+    @Test
+    void a_snapshot_records_whether_the_node_may_be_promoted_but_a_ban_by_a_person_stays() {
+        World world = new World(Topology.of(3, 1, 0));
+        MaintenanceLoop today = world.operator();
+        world.kubernetes.apply("patch", "cache-0", spec -> {});
+        world.untilReady(today, "patch", Reason.InMaintenance);
+        ConfigMap snapshot =
+                world.kubernetes.map(world.kubernetes.snapshotNames().get(0));
+        assertEquals(
+                Optional.of("no"),
+                SnapshotMap.placement(snapshot).setting(world.cluster.id("cache-0"), Setting.REPLICA_NO_FAILOVER));
+
+        world.cluster.personSets("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");
+        MachineScene.turns(world, today, 5);
+        world.kubernetes.delete("patch");
+        world.until(today, "gone", () -> world.kubernetes.names().isEmpty());
+
+        assertEquals("yes", world.cluster.setting("cache-0", Setting.REPLICA_NO_FAILOVER));
     }
 
     /** Both 6dd4899 and 498532b recorded and changed these settings in a handover. */
@@ -203,8 +218,7 @@ class EarlierVersionTest {
 
     private static String asReleased(String snapshot) {
         return snapshot.replaceAll(
-                "( +)cluster-allow-replica-migration: \"yes\"\n",
-                "$0$1cluster-replica-no-failover: \"no\"\n$1repl-backlog-size: \"10485760\"\n");
+                "( +)cluster-allow-replica-migration: \"yes\"\n", "$0$1repl-backlog-size: \"10485760\"\n");
     }
 
     private static World withSpare() {
