@@ -21,15 +21,18 @@ rest-tools: ## a client of Redis Enterprise's API and a sender of random request
 test-tools: ## all four, and one summary of what is missing; that is an error with REQUIRE_SERVERS=true and REQUIRE_API_SERVER=true
 	@hack/tools.sh $(TEST_TOOLS)
 
+earlier-operators: ## the operators of earlier commits, built from the git history into a cache: to run beside this one
+	@MVN="$(MVN)" hack/tools.sh earlier-operators
+
 test: test-tools ## test-fast, the CRD and the chart, and the core scenarios on real servers and a real API server
 	@MVN="$(MVN)" hack/test.sh -Pshort verify
 
 test-all: ## every test, every seed and every server; SEED=NUMBER starts the property tests at another seed
-	@hack/tools.sh $(TEST_TOOLS) argocd
+	@MVN="$(MVN)" hack/tools.sh $(TEST_TOOLS) argocd earlier-operators
 	@echo "test-all: property tests start at $(if $(SEED),seed $(SEED),their fixed seeds)"
 	@MVN="$(MVN)" hack/test.sh $(if $(SEED),-Dproperties.first=$(SEED)) verify
 
-failure-matrix: servers kube-binaries ## failures during a maintenance against the same ones without it, into docs/benchmarks/failure-matrix.md (root); CELLS=REGEX, AT_ONCE=4
+failure-matrix: servers kube-binaries ## failures during a maintenance against the same ones without it, into docs/benchmarks/failure-matrix.md (root); CELLS=REGEX, UPDATE_PAGE=true, AT_ONCE=4
 	@$(MVN) -q test-compile dependency:build-classpath -Dmdep.outputFile=target/matrix.classpath -Dmdep.includeScope=test
 	@exec java -XX:TieredStopAtLevel=1 -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
 	  -cp target/test-classes:target/classes:$$(cat target/matrix.classpath) dev.redismaintenance.operator.scenario.matrix.FailureMatrix
@@ -114,4 +117,5 @@ clean: ## removes what was built, not the caches
 	$(MVN) clean
 
 .PHONY: help servers kube-binaries promtool rest-tools test-tools test test-fast test-all format lint gitops demo bench bench-operator
+.PHONY: earlier-operators
 .PHONY: failure-matrix dashboard e2e clients bench-clients image image-check image-index dist push dist-test dist-check version clean

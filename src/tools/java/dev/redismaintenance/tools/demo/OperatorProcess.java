@@ -50,6 +50,11 @@ public final class OperatorProcess implements AutoCloseable {
     }
 
     public static OperatorProcess start(String kubeconfig, Map<String, String> environment) throws IOException {
+        return start(JAR, kubeconfig, environment);
+    }
+
+    /** @param jar the {@code quarkus-run.jar} of any version */
+    public static OperatorProcess start(Path jar, String kubeconfig, Map<String, String> environment) throws IOException {
         Path config = Files.createTempFile("redis-maintenance-operator-", ".kubeconfig");
         Files.writeString(config, kubeconfig);
         List<String> command = new ArrayList<>();
@@ -57,7 +62,7 @@ public final class OperatorProcess implements AutoCloseable {
             command.addAll(List.of("/usr/bin/setpriv", "--pdeathsig", "KILL", "--"));
         }
         command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m",
-                "-Dquarkus.http.host=127.0.0.1", "-Dquarkus.http.port=0", "-jar", JAR.toString()));
+                "-Dquarkus.http.host=127.0.0.1", "-Dquarkus.http.port=0", "-jar", jar.toString()));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("KUBECONFIG", config.toString());
         builder.environment().putAll(environment);
