@@ -52,6 +52,7 @@ public final class InMemoryCluster implements Servers {
     private final Map<String, ServerException> troubles = new HashMap<>();
     private final List<Consumer<Call>> listeners = new ArrayList<>();
     private final OperatorRules rules = new OperatorRules();
+    private final String network;
     private int addresses;
     private int changes;
 
@@ -61,6 +62,12 @@ public final class InMemoryCluster implements Servers {
 
     /** The cluster as it is once it has settled: everything known to all, every replica in sync. */
     public InMemoryCluster(Topology topology, Flavour flavour, Timing timing) {
+        this(topology, flavour, timing, 0);
+    }
+
+    /** @param network the second byte of its addresses, which tells it from the other clusters of a namespace */
+    public InMemoryCluster(Topology topology, Flavour flavour, Timing timing, int network) {
+        this.network = "10." + network + ".";
         bus = new Bus(timing);
         replicas = new Replicas(bus);
         ledger = new Ledger(bus);
@@ -91,7 +98,7 @@ public final class InMemoryCluster implements Servers {
 
     private String newIp() {
         addresses++;
-        return "10.0." + addresses / 250 + "." + (addresses % 250 + 1);
+        return network + addresses / 250 + "." + (addresses % 250 + 1);
     }
 
     // ---- what the operator may do ----
@@ -413,6 +420,11 @@ public final class InMemoryCluster implements Servers {
     }
 
     // ---- who is who ----
+
+    /** Returns whether the address is one of those that this cluster's pods get. */
+    boolean hasAddress(String host) {
+        return host.startsWith(network);
+    }
 
     public synchronized NodeId id(String pod) {
         return bus.named(pod).id;

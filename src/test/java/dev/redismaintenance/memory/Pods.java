@@ -18,11 +18,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
-/** The pods behind an {@link InMemoryCluster}: where they run, whether they are ready, and their marks. */
+/** The pods behind one or more {@link InMemoryCluster}s: where they run, whether they are ready, and their marks. */
 public final class Pods {
-    private final Topology topology;
-    private final InMemoryCluster cluster;
+    private static final String FIRST = "cache";
+
+    /** The clusters by the name of their StatefulSet. */
+    private final Map<String, InMemoryCluster> clusters = new LinkedHashMap<>();
+    private final Map<String, String> clusterNames = new LinkedHashMap<>();
+    private final Set<String> firstMachines = new TreeSet<>();
     private final Map<String, Integer> incarnations = new LinkedHashMap<>();
     private final Map<String, Mark> marks = new LinkedHashMap<>();
     private final Set<String> cordoned = new TreeSet<>();
@@ -32,6 +37,7 @@ public final class Pods {
     private final Map<String, InServiceGate> gates = new TreeMap<>();
     private final Set<String> gated = new TreeSet<>();
     private final Map<String, String> machines = new TreeMap<>();
+    private final Map<String, String> zones = new TreeMap<>();
     private final Set<String> unregistered = new TreeSet<>();
     private final Set<String> unowned = new TreeSet<>();
     private final Set<String> ignored = new TreeSet<>();
@@ -40,14 +46,35 @@ public final class Pods {
     private final Map<String, LeaveRequest> requests = new TreeMap<>();
     private final Set<String> labelled = new TreeSet<>();
     private final Map<String, String> revisions = new TreeMap<>();
-    private Optional<UpdatePlan> update = Optional.empty();
+    private final Map<String, UpdatePlan> updates = new TreeMap<>();
+    private Listening listening = Listening.UNSAID;
     private final Scheduler scheduler = new Scheduler(this);
 
     public Pods(Topology topology, InMemoryCluster cluster) {
-        this.topology = topology;
-        this.cluster = cluster;
+        add(FIRST, topology, cluster);
+    }
+
+    /** Adds the pods of a cluster, which share the workers with the others. */
+    public void add(String statefulSet, Topology topology, InMemoryCluster cluster) {
+        clusters.put(statefulSet, cluster);
+        topology.pods().forEach(pod -> clusterNames.put(pod, statefulSet));
         topology.pods().forEach(pod -> incarnations.put(pod, 0));
         machines.putAll(topology.machines());
+        firstMachines.addAll(topology.machines().values());
+        zones.putAll(topology.zones());
+    }
+
+    /** Returns whether a cluster has a StatefulSet of this name. */
+    public boolean isCluster(String statefulSet) {
+        return clusters.containsKey(statefulSet);
+    }
+
+    private String clusterName(String pod) {
+        return clusterNames.getOrDefault(pod, FIRST);
+    }
+
+    private InMemoryCluster cluster(String pod) {
+        return clusters.get(clusterName(pod));
     }
 
     /** Every pod that there ever was. */
@@ -75,12 +102,12 @@ public final class Pods {
         if (!incarnations.containsKey(pod) || missing.contains(pod)) {
             return Optional.empty();
         }
-        boolean up = cluster.up(pod);
+        boolean up = cluster(pod).up(pod);
         String machine = machines.get(pod);
-        PodFacts facts = new PodFacts(pod, uid(pod), Optional.of(cluster.ip(pod)),
-                Optional.of(machine), topology.zone(pod), cordoned.contains(machine), up, up && !unready.contains(pod),
+        PodFacts facts = new PodFacts(pod, uid(pod), Optional.of(cluster(pod).ip(pod)),
+                Optional.of(machine), Optional.ofNullable(zones.get(pod)), cordoned.contains(machine), up, up && !unready.contains(pod),
                 terminating.contains(pod), List.of("data-" + pod), Optional.ofNullable(marks.get(pod)),
-                cluster.containerLimit(pod), Optional.empty(),
+                cluster(pod).containerLimit(pod), Optional.empty(),
                 gated.contains(pod) ? gates.getOrDefault(pod, InServiceGate.NOT_SET) : InServiceGate.NOT_DECLARED,
                 reach(pod), revision(pod), List.of(), new LeaveState(Optional.ofNullable(requests.get(pod)),
                         labelled.contains(pod) || Optional.ofNullable(marks.get(pod)).filter(Mark::drainable).isPresent()));
@@ -88,17 +115,26 @@ public final class Pods {
     }
 
     private Optional<Revision> revision(String pod) {
-        return Optional.ofNullable(revisions.get(pod)).map(hash -> new Revision("StatefulSet cache", hash));
+        return Optional.ofNullable(revisions.get(pod)).map(hash -> new Revision("StatefulSet " + clusterName(pod), hash));
     }
 
     /** From now on the pods belong to a StatefulSet with this revision. The first call gives it to all pods, later ones to new pods. */
     public void template(String revision) {
-        update = Optional.of(new UpdatePlan(revision, true, 0));
-        known().forEach(pod -> revisions.putIfAbsent(pod, revision));
+        template(FIRST, revision);
+    }
+
+    public void template(String statefulSet, String revision) {
+        updates.put(statefulSet, new UpdatePlan(revision, true, 0));
+        known().stream().filter(pod -> clusterName(pod).equals(statefulSet)).forEach(pod -> revisions.putIfAbsent(pod, revision));
     }
 
     public Optional<UpdatePlan> update() {
-        return update;
+        return update(FIRST);
+    }
+
+    /** A StatefulSet that is no cluster of its own has the plan of the first cluster. */
+    public Optional<UpdatePlan> update(String statefulSet) {
+        return Optional.ofNullable(updates.get(isCluster(statefulSet) ? statefulSet : FIRST));
     }
 
     public void request(String pod, Optional<LeaveRequest> request) {
@@ -115,14 +151,19 @@ public final class Pods {
     }
 
     private Reach reach(String pod) {
-        if (update.isPresent()) {
-            return new Reach(List.of(), Optional.of(new Reach.Controller("StatefulSet", sets.getOrDefault(pod, "cache"), true)),
-                    Listening.UNSAID, false,
-                    Optional.of(Instant.EPOCH).filter(time -> cluster.up(pod)), Optional.empty(), Optional.empty(), Optional.empty(), false,
-                    ignored.contains(pod));
+        if (update(clusterName(pod)).isPresent()) {
+            return new Reach(List.of(), Optional.of(new Reach.Controller("StatefulSet", sets.getOrDefault(pod, clusterName(pod)), true)),
+                    listening, false,
+                    Optional.of(Instant.EPOCH).filter(time -> cluster(pod).up(pod)), Optional.empty(), Optional.empty(),
+                    Optional.empty(), false, ignored.contains(pod));
         }
         return new Reach(List.of(), unowned.contains(pod) ? Optional.empty()
-                : Optional.of(new Reach.Controller("CacheCluster", "cache", false)), Listening.UNSAID);
+                : Optional.of(new Reach.Controller("CacheCluster", clusterName(pod), false)), Listening.UNSAID);
+    }
+
+    /** From now on the spec of each StatefulSet's pod shows that it runs a server, and at which port. */
+    public void lookLikeServers() {
+        listening = new Listening(Optional.of(MemoryNode.PORT), false, "the command of the pod says so", true);
     }
 
     /** Gives a pod of the StatefulSet the annotation that says that it is no cluster node. */
@@ -150,14 +191,16 @@ public final class Pods {
     }
 
     String placement() {
-        return cluster.placement() + "\n" + machines + "\n" + marks;
+        return clusters.values().stream().map(InMemoryCluster::placement).collect(Collectors.joining()) + "\n" + machines + "\n" + marks;
     }
 
     /** Asked of the servers: it owns slots, or nobody else who is up has what it has. */
-    boolean needed(String pod) {
+    public boolean needed(String pod) {
+        InMemoryCluster cluster = cluster(pod);
         boolean lone = cluster.up(pod) && cluster.role(pod) == Role.REPLICA
                 && cluster.primaryOf(pod).filter(p -> cluster.up(p) || cluster.slots(p).isEmpty()).isEmpty()
-                && known().stream().noneMatch(other -> !other.equals(pod) && cluster.up(other) && cluster.role(other) == Role.REPLICA
+                && known().stream().filter(other -> clusterName(other).equals(clusterName(pod)))
+                .noneMatch(other -> !other.equals(pod) && cluster.up(other) && cluster.role(other) == Role.REPLICA
                         && cluster.primaryOf(other).equals(cluster.primaryOf(pod)) && cluster.inSync(other));
         return !cluster.slots(pod).isEmpty() || lone;
     }
@@ -169,7 +212,7 @@ public final class Pods {
 
     /** Those that there are, with the ones that were unregistered. */
     Set<String> machines() {
-        Set<String> all = new TreeSet<>(topology.machines().values());
+        Set<String> all = new TreeSet<>(firstMachines);
         all.addAll(machines.values());
         return all;
     }
@@ -189,7 +232,7 @@ public final class Pods {
     }
 
     public void declareGates() {
-        topology.pods().forEach(this::declareGate);
+        known().forEach(this::declareGate);
     }
 
     public void sayInService(String pod, boolean inService) {
@@ -231,7 +274,7 @@ public final class Pods {
     }
 
     public boolean machine(String name) {
-        return !unregistered.contains(name) && (topology.machines().containsValue(name) || machines.containsValue(name)
+        return !unregistered.contains(name) && (firstMachines.contains(name) || machines.containsValue(name)
                 || scheduler.added(name));
     }
 
@@ -246,7 +289,7 @@ public final class Pods {
     }
 
     public void memoryLimit(String pod, long bytes) {
-        cluster.containerLimit(pod, bytes);
+        cluster(pod).containerLimit(pod, bytes);
     }
 
     public void notReady(String pod) {
@@ -259,13 +302,13 @@ public final class Pods {
 
     /** The pod is deleted: process, mark and address are gone, its volume stays. */
     public void delete(String pod) {
-        cluster.kill(pod);
+        cluster(pod).kill(pod);
         missing.add(pod);
         marks.remove(pod);
         gates.remove(pod);
         requests.remove(pod);
         labelled.remove(pod);
-        update.ifPresent(plan -> revisions.put(pod, plan.revision()));
+        update(clusterName(pod)).ifPresent(plan -> revisions.put(pod, plan.revision()));
         unready.remove(pod);
         terminating.remove(pod);
     }
@@ -274,7 +317,7 @@ public final class Pods {
     public void recreate(String pod) {
         missing.remove(pod);
         incarnations.merge(pod, 1, Integer::sum);
-        cluster.restartOnNewIp(pod);
+        cluster(pod).restartOnNewIp(pod);
     }
 
     /** The pod is there again, on another Kubernetes Node and so at a new address, with its old volume. */
@@ -299,7 +342,7 @@ public final class Pods {
     public void recreateEmpty(String pod) {
         missing.remove(pod);
         incarnations.merge(pod, 1, Integer::sum);
-        cluster.loseDisk(pod);
+        cluster(pod).loseDisk(pod);
     }
 
     /** The server runs on, at an address that is no pod's. */

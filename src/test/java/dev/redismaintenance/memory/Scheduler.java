@@ -23,6 +23,7 @@ public final class Scheduler {
     private final Map<String, Integer> evicted = new TreeMap<>();
     private final Map<String, String> bound = new HashMap<>();
     private final Map<String, String> fits = new HashMap<>();
+    private final Map<String, List<String>> apart = new HashMap<>();
     private final List<String> evictions = new ArrayList<>();
     private final Set<String> emptyMachines = new TreeSet<>();
     private int maxPodsPerMachine = Integer.MAX_VALUE;
@@ -35,6 +36,11 @@ public final class Scheduler {
     /** Gives the pod a local volume on this worker. */
     public void bind(String pod, String machine) {
         bound.put(pod, machine);
+    }
+
+    /** Gives the pods a preferred anti-affinity to each other. */
+    public void keepApart(List<String> group) {
+        group.forEach(pod -> apart.put(pod, group));
     }
 
     /** Limits the number of pods on each worker. */
@@ -120,7 +126,14 @@ public final class Scheduler {
     private Optional<String> place(String pod) {
         return eligibleMachines(pod)
                 .filter(machine -> fits.getOrDefault(pod, machine).equals(machine))
-                .min(Comparator.comparing((String machine) -> podsOn(machine)).thenComparing(machine -> machine));
+                .min(Comparator.comparing((String machine) -> repels(machine, pod))
+                        .thenComparing(this::podsOn)
+                        .thenComparing(machine -> machine));
+    }
+
+    private boolean repels(String machine, String pod) {
+        return apart.getOrDefault(pod, List.of()).stream()
+                .anyMatch(other -> !pending(other) && pods.machineOf(other).equals(machine));
     }
 
     private Stream<String> eligibleMachines(String pod) {

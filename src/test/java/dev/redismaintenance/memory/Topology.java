@@ -5,6 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +62,17 @@ public record Topology(List<List<String>> shards, List<String> spares, Map<Strin
         Map<String, String> moved = new LinkedHashMap<>(machines);
         Stream.of(pods).forEach(pod -> moved.put(pod, machine));
         return new Topology(shards, spares, moved, zones);
+    }
+
+    /** Returns the same cluster with the pod names of another StatefulSet. */
+    public Topology named(String statefulSet) {
+        UnaryOperator<String> rename = pod -> statefulSet + pod.substring(pod.lastIndexOf('-'));
+        return new Topology(shards.stream().map(shard -> shard.stream().map(rename).toList()).toList(),
+                spares.stream().map(rename).toList(), renamed(machines, rename), renamed(zones, rename));
+    }
+
+    private static Map<String, String> renamed(Map<String, String> byPod, UnaryOperator<String> rename) {
+        return byPod.entrySet().stream().collect(Collectors.toMap(entry -> rename.apply(entry.getKey()), Map.Entry::getValue));
     }
 
     public Topology inZone(String zone, String... pods) {

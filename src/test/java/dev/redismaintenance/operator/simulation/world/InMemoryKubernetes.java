@@ -261,7 +261,7 @@ public final class InMemoryKubernetes implements Kubernetes {
 
     @Override
     public boolean hasOptedIn(String namespace, PodFacts pod) {
-        return pod.reach().statefulSet().filter("cache"::equals).isPresent();
+        return pod.reach().statefulSet().filter(pods::isCluster).isPresent();
     }
 
     /** These pods do not ask for automatic maintenance. */
@@ -343,7 +343,7 @@ public final class InMemoryKubernetes implements Kubernetes {
 
     @Override
     public synchronized Optional<dev.redismaintenance.cluster.pod.UpdatePlan> updateOf(String namespace, String statefulSet) {
-        return pods.update();
+        return pods.update(statefulSet);
     }
 
     @Override

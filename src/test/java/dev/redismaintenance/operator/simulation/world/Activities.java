@@ -1,0 +1,108 @@
+package dev.redismaintenance.operator.simulation.world;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.operator.drains.Disruption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** What kubectl, the StatefulSet controller and people do in a {@link SharedNamespace}. */
+public final class Activities {
+    /** The seconds after which kubectl repeats a refused eviction. */
+    public static final int RETRY = 5;
+
+    private final SharedNamespace namespace;
+
+    public Activities(SharedNamespace namespace) {
+        this.namespace = namespace;
+    }
+
+    /** Like {@code kubectl drain}. The worker stays cordoned. */
+    public Activity drain(String worker) {
+        return Activity.once(() -> namespace.pods.cordon(worker)).then(evictAll(worker));
+    }
+
+    /** Drains the worker, and uncordons it after a reboot of so many seconds. */
+    public Activity reboot(String worker, int seconds) {
+        return drain(worker).then(Activity.pause(seconds)).then(Activity.once(() -> namespace.pods.uncordon(worker)));
+    }
+
+    /** Like a drain whose evictions pass the webhook and fail at a PodDisruptionBudget. It never ends. */
+    public Activity drainAgainstBudget(String worker) {
+        return Activity.once(() -> namespace.pods.cordon(worker)).then(every(RETRY, () -> {
+            namespace.on(worker).forEach(pod -> namespace.admits(pod, Disruption.Kind.EVICTION));
+            return false;
+        }));
+    }
+
+    private Activity evictAll(String worker) {
+        return every(RETRY, () -> {
+            namespace.on(worker).forEach(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));
+            return namespace.on(worker).isEmpty();
+        });
+    }
+
+    /** Asks for all these pods at once, and repeats that for the refused ones. */
+    public Activity evict(List<String> pods, int period) {
+        List<String> left = new ArrayList<>(pods);
+        return every(period, () -> {
+            left.removeIf(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));
+            return left.isEmpty();
+        });
+    }
+
+    /** Like the StatefulSet controller after a change of the template. */
+    public Activity update(WatchedCluster cluster) {
+        return Activity.once(() -> namespace.pods.template(cluster.name, "v2")).then(() -> replaceNext(cluster));
+    }
+
+    private boolean replaceNext(WatchedCluster cluster) {
+        List<String> names = new ArrayList<>(cluster.topology.pods());
+        Collections.reverse(names);
+        for (String name : names) {
+            PodFacts pod = namespace.pods.find(name).orElseThrow();
+            if (namespace.pods.update(cluster.name).orElseThrow().outdated(pod)) {
+                namespace.stop(name, Disruption.Kind.CONTROLLER_DELETION);
+                return false;
+            }
+            if (!pod.ready()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A person creates a maintenance of the worker, drains it if asked to, and deletes the maintenance. A stalled one is cancelled. */
+    public Activity maintain(String worker, boolean drain, int seconds) {
+        String name = "patch-" + worker;
+        Activity evictions = evictAll(worker);
+        return Activity.once(() -> namespace.kubernetes.apply(name, null, spec -> spec.setNodeName(worker)))
+                .then(() -> namespace.isReleased(name) || namespace.isStalled(name))
+                .then(() -> !drain || !namespace.isReleased(name) || evictions.act())
+                .then(Activity.pause(seconds))
+                .then(Activity.once(() -> namespace.kubernetes.delete(name)))
+                .then(() -> namespace.kubernetes.get(name).isEmpty());
+    }
+
+    /** A server crashes, and the kubelet starts it again unless its pod was replaced meanwhile. */
+    public Activity crash(WatchedCluster cluster, String pod, int seconds) {
+        return Activity.once(() -> cluster.fail(pod))
+                .then(Activity.pause(seconds))
+                .then(Activity.once(() -> {
+                    if (namespace.pods.exists(pod) && !cluster.servers.up(pod)) {
+                        cluster.servers.restart(pod);
+                    }
+                }));
+    }
+
+    private static Activity every(int period, Activity attempt) {
+        return new Activity() {
+            private int second;
+
+            @Override
+            public boolean act() {
+                return second++ % period == 0 && attempt.act();
+            }
+        };
+    }
+}

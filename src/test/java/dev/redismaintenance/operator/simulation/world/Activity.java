@@ -1,0 +1,40 @@
+package dev.redismaintenance.operator.simulation.world;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** A program or person that acts on a {@link SharedNamespace} once in each second, until it is done. */
+@FunctionalInterface
+public interface Activity {
+    /** Acts for one second, and returns whether it is done. */
+    boolean act();
+
+    /** Returns an activity that does this one and then the next. */
+    default Activity then(Activity next) {
+        List<Activity> left = new ArrayList<>(List.of(this, next));
+        return () -> {
+            while (!left.isEmpty() && left.get(0).act()) {
+                left.remove(0);
+            }
+            return left.isEmpty();
+        };
+    }
+
+    static Activity once(Runnable action) {
+        return () -> {
+            action.run();
+            return true;
+        };
+    }
+
+    static Activity pause(int seconds) {
+        return new Activity() {
+            private int left = seconds;
+
+            @Override
+            public boolean act() {
+                return left-- <= 0;
+            }
+        };
+    }
+}

@@ -1,0 +1,327 @@
+package dev.redismaintenance.operator.simulation.world;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.api.Condition;
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.memory.CallCounter;
+import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.InMemoryCluster;
+import dev.redismaintenance.memory.Pods;
+import dev.redismaintenance.memory.Timing;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.plan.Reason;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Several independent clusters in one namespace, under one operator with the webhook. They share the workers, the Lease and the API. In
+ * each second the activities act, each resource is reconciled once, and the servers advance. The rules of {@link WatchedCluster} are
+ * checked after each of these steps.
+ */
+public final class SharedNamespace {
+    /** The names of the clusters and their StatefulSets, in order. */
+    private static final List<String> NAMES = List.of("cache", "queue", "store");
+
+    public final Pods pods;
+    public final InMemoryKubernetes kubernetes;
+    public final PausedMoves moves = new PausedMoves();
+
+    private final List<WatchedCluster> clusters = new ArrayList<>();
+    private final Set<String> workers = new TreeSet<>();
+    private final Set<String> tainted = new HashSet<>();
+    private final Map<String, Consumer<InMemoryCluster>> defects = new TreeMap<>();
+    private final List<Activity> activities = new ArrayList<>();
+    private Supplier<CallCounter> lives = () -> new CallCounter(0);
+    private Optional<OperatorProcess> operator = Optional.empty();
+    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+
+    public SharedNamespace(Topology... topologies) {
+        this(List.of(topologies), Flavour.VALKEY_9, Timing.PROMPT);
+    }
+
+    /** The pods of the topologies get the names of their clusters. The scheduler keeps the pods of a shard apart where it can. */
+    public SharedNamespace(List<Topology> topologies, Flavour flavour, Timing timing) {
+        InMemoryCluster first = new InMemoryCluster(topologies.get(0), flavour, timing);
+        pods = new Pods(topologies.get(0), first);
+        pods.lookLikeServers();
+        kubernetes = new InMemoryKubernetes(pods);
+        watch(NAMES.get(0), topologies.get(0), first);
+        for (int i = 1; i < topologies.size(); i++) {
+            Topology topology = topologies.get(i).named(NAMES.get(i));
+            InMemoryCluster servers = new InMemoryCluster(topology, flavour, timing, i);
+            pods.add(NAMES.get(i), topology, servers);
+            watch(NAMES.get(i), topology, servers);
+        }
+    }
+
+    private void watch(String name, Topology topology, InMemoryCluster servers) {
+        pods.template(name, "v1");
+        topology.shards().forEach(pods.scheduler()::keepApart);
+        workers.addAll(topology.machines().values());
+        clusters.add(new WatchedCluster(name, topology, servers, pods));
+    }
+
+    /** Returns a cluster with a replica for each shard. Each pair has the numbers of the workers of a primary and of its replica. */
+    public static Topology pairs(int... workers) {
+        int shards = workers.length / 2;
+        Topology topology = Topology.of(shards, 1, 0);
+        for (int i = 0; i < workers.length; i++) {
+            topology = topology.onMachine(
+                    "worker-" + workers[i], topology.shards().get(i / 2).get(i % 2));
+        }
+        return topology;
+    }
+
+    public List<WatchedCluster> clusters() {
+        return List.copyOf(clusters);
+    }
+
+    public WatchedCluster cluster(String name) {
+        return clusters.get(NAMES.indexOf(name));
+    }
+
+    private WatchedCluster clusterOf(String pod) {
+        return cluster(pod.substring(0, pod.lastIndexOf('-')));
+    }
+
+    public void addWorker(String worker) {
+        workers.add(worker);
+        pods.scheduler().add(worker);
+    }
+
+    /** Gives the worker the removal taint of an autoscaler. */
+    public void taint(String worker) {
+        tainted.add(worker);
+    }
+
+    /** The successors of this pod are scheduled, and their servers exit at once. */
+    public void neverStarts(String pod) {
+        defects.put(pod, servers -> servers.kill(pod));
+    }
+
+    /** The successors of this pod are ready and cannot replicate, as after an update that adds a password. */
+    public void neverReplicates(String pod) {
+        defects.put(pod, servers -> servers.cutLink(pod, true));
+    }
+
+    /** Each operator from now on gets the next counter, which says at which call it dies. */
+    public void lives(Supplier<CallCounter> counters) {
+        lives = counters;
+    }
+
+    Machine worker(String name) {
+        Set<String> holders = kubernetes.cordon(name).orElseThrow().holders();
+        Optional<String> removal =
+                Optional.of("has the taint karpenter.sh/disrupted").filter(text -> tainted.contains(name));
+        return new Machine(name, pods.cordoned(name), holders, removal, kubernetes.declined(name));
+    }
+
+    public List<String> on(String worker) {
+        return pods.known().stream()
+                .filter(pod -> pods.exists(pod) && pods.machineOf(pod).equals(worker))
+                .toList();
+    }
+
+    public boolean isDrainable(String pod) {
+        return pods.find(pod).filter(facts -> facts.leave().drainable()).isPresent();
+    }
+
+    public boolean wasEvicted(String pod) {
+        return pods.scheduler().evictions().contains(pod);
+    }
+
+    boolean admits(String pod, Disruption.Kind kind) {
+        return operator().admits(pods.find(pod).orElseThrow(), kind);
+    }
+
+    /** Stops the pod if the webhook lets it go, and returns whether it has. The test fails if a running pod is still needed. */
+    public boolean stop(String pod, Disruption.Kind kind) {
+        WatchedCluster cluster = clusterOf(pod);
+        if (!admits(pod, kind) || cluster.isSurprised(pod)) {
+            return false;
+        }
+        if (cluster.servers.up(pod)) {
+            pods.scheduler().evictUnneeded(pod);
+        } else {
+            pods.scheduler().evict(pod);
+        }
+        return true;
+    }
+
+    private OperatorProcess operator() {
+        if (operator.isEmpty()) {
+            operator = Optional.of(new OperatorProcess(this, lives.get()));
+        }
+        return operator.orElseThrow();
+    }
+
+    public void start(Activity activity) {
+        activities.add(activity);
+    }
+
+    public void cancel(Activity activity) {
+        activities.remove(activity);
+    }
+
+    public void second() {
+        activities.removeIf(Activity::act);
+        check();
+        operator().checkDrains(workers.stream().map(this::worker).toList());
+        check();
+        for (String name : kubernetes.names()) {
+            boolean deleted = kubernetes
+                    .get(name)
+                    .filter(m -> m.getMetadata().getDeletionTimestamp() != null)
+                    .isPresent();
+            if (operator().reconcile(name) && deleted) {
+                kubernetes.released(name);
+            }
+            moves.startQueued();
+            check();
+        }
+        operator = operator.filter(process -> !process.isDead());
+        clusters.forEach(cluster -> cluster.servers.tick());
+        pods.scheduler().tick();
+        defects.keySet().stream()
+                .filter(this::wasEvicted)
+                .forEach(pod -> defects.get(pod).accept(clusterOf(pod).servers));
+        now = now.plusSeconds(1);
+        check();
+    }
+
+    public void seconds(int count) {
+        for (int i = 0; i < count; i++) {
+            second();
+        }
+    }
+
+    /** Runs until the state is reached, and fails if that takes more simulated seconds. */
+    public void within(int seconds, String what, BooleanSupplier reached) {
+        int passed = 0;
+        while (!reached.getAsBoolean()) {
+            assertTrue(passed++ < seconds, () -> "not within " + seconds + " seconds: " + what + "\n" + this);
+            second();
+        }
+    }
+
+    public void finishActivities(int seconds) {
+        within(seconds, "all activities end", activities::isEmpty);
+    }
+
+    /** Waits until all has ended, and fails if anything is left behind. */
+    public void finish(int seconds) {
+        finishActivities(seconds);
+        within(
+                seconds,
+                "all maintenances and requests end",
+                () -> kubernetes.names().isEmpty()
+                        && pods.all().stream()
+                                .allMatch(pod -> pod.ready()
+                                        && pod.leave().request().isEmpty()
+                                        && !pod.leave().drainable()));
+        assertEquals(Map.of(), pods.marks());
+        assertEquals(List.of(), kubernetes.snapshotNames());
+        workers.forEach(
+                name -> assertEquals(new Machine(name, false, Set.of(), Optional.empty(), Set.of()), worker(name)));
+        clusters.forEach(WatchedCluster::assertRestored);
+    }
+
+    private void check() {
+        Set<String> released =
+                new HashSet<>(pods.known().stream().filter(this::isDrainable).toList());
+        List<NodeMaintenance> ofWorkers = kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream()
+                .filter(Intent::hasNodeName)
+                .toList();
+        ofWorkers.stream()
+                .filter(m -> isReleased(m.getMetadata().getName()))
+                .forEach(m -> released.addAll(on(m.getSpec().getNodeName())));
+        Set<String> manual = ofWorkers.stream()
+                .filter(m -> !Automatic.is(m))
+                .map(m -> m.getSpec().getNodeName())
+                .collect(Collectors.toSet());
+        clusters.forEach(cluster -> cluster.check(released, manual));
+    }
+
+    /** Returns the condition for the present generation of the resource. */
+    public Optional<Condition> condition(String name, ConditionType type) {
+        return kubernetes
+                .get(name)
+                .filter(m -> m.getStatus() != null
+                        && Objects.equals(
+                                m.getStatus().getObservedGeneration(),
+                                m.getMetadata().getGeneration()))
+                .flatMap(m -> ConditionList.find(m.getStatus().getConditions(), type));
+    }
+
+    public boolean isReleased(String name) {
+        return condition(name, ConditionType.Ready)
+                .filter(ready -> ready.getStatus() == ConditionStatus.True
+                        && ready.getReason().equals(Reason.InMaintenance.name()))
+                .isPresent();
+    }
+
+    public boolean isStalled(String name) {
+        return condition(name, ConditionType.Stalled)
+                .filter(stalled -> stalled.getStatus() == ConditionStatus.True)
+                .isPresent();
+    }
+
+    Clock clock() {
+        return new Clock() {
+            @Override
+            public ZoneId getZone() {
+                return ZoneOffset.UTC;
+            }
+
+            @Override
+            public Clock withZone(ZoneId zone) {
+                return this;
+            }
+
+            @Override
+            public Instant instant() {
+                return now;
+            }
+        };
+    }
+
+    /** Describes the workers and the maintenances, for the message of a failure. */
+    @Override
+    public String toString() {
+        Stream<String> places =
+                workers.stream().map(name -> name + (pods.cordoned(name) ? " (cordoned): " : ": ") + on(name));
+        Stream<String> resources = kubernetes.names().stream()
+                .map(name -> "rnm/" + name + ": "
+                        + condition(name, ConditionType.Ready)
+                                .map(c -> c.getReason() + ", " + c.getMessage())
+                                .orElse(""));
+        return Stream.concat(places, resources)
+                .collect(Collectors.joining(
+                        "\n", now + "\n", "\nevicted: " + pods.scheduler().evictions()));
+    }
+}

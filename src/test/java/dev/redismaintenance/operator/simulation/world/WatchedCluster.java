@@ -1,0 +1,147 @@
+package dev.redismaintenance.operator.simulation.world;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.memory.Call;
+import dev.redismaintenance.memory.InMemoryCluster;
+import dev.redismaintenance.memory.Pods;
+import dev.redismaintenance.memory.Topology;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** One cluster of a {@link SharedNamespace}, with what the operator has asked of its servers and the rules that it has to keep. */
+public final class WatchedCluster {
+    public final String name;
+    public final Topology topology;
+    public final InMemoryCluster servers;
+
+    private final Pods pods;
+    private final List<Handover> handovers = new ArrayList<>();
+    private final Map<String, String> firstSettings;
+
+    /** The pods that have been released without a break since before the failure, which may make them needed again. */
+    private final Set<String> releasedBeforeFailure = new HashSet<>();
+
+    private Set<String> released = Set.of();
+    private boolean failed;
+    private boolean alwaysSpread = true;
+    private boolean slotsMoved;
+
+    /** A request for a failover. The UIDs tell a pod from its successor. */
+    public record Handover(String from, String fromUid, String to, String toUid) {}
+
+    WatchedCluster(String name, Topology topology, InMemoryCluster servers, Pods pods) {
+        this.name = name;
+        this.topology = topology;
+        this.servers = servers;
+        this.pods = pods;
+        this.firstSettings = settings();
+        servers.onCall(this::record);
+    }
+
+    private void record(Call call) {
+        slotsMoved |= call.what().equals("open") || call.what().equals("migrate");
+        if (call.what().equals("failover")) {
+            topology.pods().stream()
+                    .filter(pod -> servers.ip(pod).equals(call.host()))
+                    .forEach(to -> servers.primaryOf(to)
+                            .ifPresent(from -> handovers.add(new Handover(from, uid(from), to, uid(to)))));
+        }
+    }
+
+    private String uid(String pod) {
+        return pods.find(pod).orElseThrow().uid();
+    }
+
+    public List<Handover> handovers() {
+        return List.copyOf(handovers);
+    }
+
+    public boolean slotsMoved() {
+        return slotsMoved;
+    }
+
+    /** Returns whether no server has failed, and each shard has had pods on two workers all the time. */
+    public boolean alwaysHadReplicasElsewhere() {
+        return alwaysSpread && !failed;
+    }
+
+    public boolean ownsSlots(String pod) {
+        return !servers.slots(pod).isEmpty();
+    }
+
+    /** Kills the server. Its pod stays. */
+    public void fail(String pod) {
+        failed = true;
+        releasedBeforeFailure.addAll(released);
+        servers.kill(pod);
+    }
+
+    /** Returns whether the failure has made a released pod needed, and the operator has yet to take the release back. */
+    boolean isSurprised(String pod) {
+        return releasedBeforeFailure.contains(pod) && pods.needed(pod);
+    }
+
+    /**
+     * @param releasedPods the pods of the namespace that may stop at any moment
+     * @param manual the workers that a person's maintenance names
+     */
+    void check(Set<String> releasedPods, Set<String> manual) {
+        released = topology.pods().stream().filter(releasedPods::contains).collect(Collectors.toSet());
+        releasedBeforeFailure.retainAll(released);
+        List<String> answeredFor = released.stream()
+                .filter(pod -> !releasedBeforeFailure.contains(pod))
+                .sorted()
+                .toList();
+        servers.assertInvariants(answeredFor);
+        // each shard has a copy outside the released workers if they have neither its primary nor its last replica
+        List<String> needed = answeredFor.stream().filter(pods::needed).toList();
+        assertEquals(List.of(), needed, () -> "released pods are needed\n" + servers.placement());
+        assertEquals(0, servers.lostFailovers(), () -> "two failovers were requested at a time: " + handovers);
+        alwaysSpread = alwaysSpread && topology.shards().stream().allMatch(shard -> isSpread(shard, manual));
+    }
+
+    /**
+     * A pod that is about to start counts, and one that no worker takes does not. Drains can take turns, but a person's maintenance may
+     * last for hours. So slots may move if a person has one worker of the shard, and all its other workers are closed too.
+     */
+    private boolean isSpread(List<String> shard, Set<String> manual) {
+        Set<String> workers = shard.stream()
+                .filter(pod -> !pods.scheduler().stuck(pod))
+                .map(pods::machineOf)
+                .collect(Collectors.toSet());
+        boolean closed = workers.stream().allMatch(worker -> manual.contains(worker) || pods.cordoned(worker));
+        return workers.size() > 1 && (!closed || Collections.disjoint(workers, manual));
+    }
+
+    /** The roles within a shard may differ, because they follow the pods that have moved to other workers. */
+    void assertRestored() {
+        assertEquals(firstSettings, settings());
+        int count = topology.shards().size();
+        for (int i = 0; i < count; i++) {
+            List<String> shard = topology.shards().get(i);
+            SlotRanges slots = SlotRanges.of(i * SlotRanges.ALL / count, (i + 1) * SlotRanges.ALL / count - 1);
+            boolean whole = shard.stream()
+                    .allMatch(pod -> servers.up(pod)
+                            && servers.slots(servers.primaryOf(pod).orElse(pod)).equals(slots));
+            assertTrue(whole || failed, () -> shard + " do not serve " + slots + "\n" + servers.placement());
+        }
+    }
+
+    private Map<String, String> settings() {
+        Map<String, String> settings = new TreeMap<>();
+        topology.pods()
+                .forEach(pod -> Setting.PUT_BACK.forEach(
+                        setting -> settings.put(setting + " on " + pod, servers.setting(pod, setting))));
+        return settings;
+    }
+}
