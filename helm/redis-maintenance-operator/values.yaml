@@ -149,8 +149,8 @@ rbac:
 
 # CPU and memory of the operator.
 resources:
-  requests: { cpu: 200m, memory: 224Mi }
-  limits: { memory: 256Mi }
+  requests: { cpu: 200m, memory: 320Mi }
+  limits: { memory: 512Mi }
 
 # Security context of the pods. On OpenShift set `runAsUser` and `runAsGroup` to null.
 podSecurityContext:

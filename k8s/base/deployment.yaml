@@ -64,8 +64,8 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            requests: { cpu: 200m, memory: 224Mi }
-            limits: { memory: 256Mi }
+            requests: { cpu: 200m, memory: 320Mi }
+            limits: { memory: 512Mi }
           volumeMounts:
             - { name: tmp, mountPath: /tmp }
       volumes:

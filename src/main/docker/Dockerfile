@@ -4,7 +4,7 @@ ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 WORKDIR /app
 COPY target/quarkus-app/ /app/
-ENV JDK_JAVA_OPTIONS="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=50 -XX:MinRAMPercentage=40"
+ENV JDK_JAVA_OPTIONS="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=30 -XX:MinRAMPercentage=40"
 USER 65532:65532
 EXPOSE 8080
 ENTRYPOINT ["java", "-jar", "quarkus-run.jar"]

@@ -7,16 +7,16 @@ import java.util.Map;
 public final class Options {
     /**
      * In the image's environment, where whoever runs it can put others. The operator is small and mostly waits: it needs neither a
-     * collector with threads of its own nor the second compiler. The heap may take half of the container's limit; the rest is for classes,
-     * threads and the C library. These need about 125 MiB, so under a small limit such as the chart's the heap gets only 40 %.
-     * The whole heap becomes resident, even if little of it is live (measured on Java 25: 103 MiB for 21). A third would be too little:
-     * 65 MiB are live during a start with 1,000 resources, which then spent 10 s in full collections.
+     * collector with threads of its own nor the second compiler. The whole heap becomes resident, even if little of it is live (measured
+     * on Java 25: 103 MiB for 21). Classes, threads and the C library need about 150 MiB more. So the heap gets 30 % of the container's
+     * limit, which leaves a third of the chart's limit free. Under a limit of 256 MiB it gets 40 %: 65 MiB are live during a start with
+     * 1,000 resources, which spent 10 s in full collections with a third.
      */
-    public static final String JAVA = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=50 -XX:MinRAMPercentage=40";
+    public static final String JAVA = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=30 -XX:MinRAMPercentage=40";
     static final Map<String, String> ENVIRONMENT = Map.of("JDK_JAVA_OPTIONS", JAVA);
 
     /** Where no container's limit holds: Java is told the one that the chart sets. */
-    public static final String WITHIN_THE_CHARTS_LIMIT = JAVA + " -XX:MaxRAM=256m";
+    public static final String WITHIN_THE_CHARTS_LIMIT = JAVA + " -XX:MaxRAM=512m";
 
     private Options() {
     }
