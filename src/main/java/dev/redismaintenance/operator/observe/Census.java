@@ -114,6 +114,10 @@ public final class Census {
             return lost() || silence.filter(Silence.CLOSED::equals).isPresent();
         }
 
+        boolean silent() {
+            return silence.filter(Silence.SILENT::equals).isPresent();
+        }
+
         boolean lost() {
             return silence.filter(Silence.LOST::equals).isPresent();
         }
@@ -221,6 +225,8 @@ public final class Census {
         List<PodFacts> reticent = all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod)
                 .filter(p -> !p.reach().ignored() || ofKnownCluster(p, all)).toList();
         boolean complete = accountedFor(all);
+        // a manual maintenance has judged all pods before it began, and an automatic one begins in each cluster that can
+        boolean judged = Reported.closed(resource) && !Automatic.is(resource);
         for (Answer a : silent) {
             String pod = a.pod().name();
             boolean another = (a.closed() || Reported.closed(resource)) && another(a.pod(), all);
@@ -228,19 +234,31 @@ public final class Census {
                 found.nodes().add(pod);
             } else if (!a.pod().ready() && ofKnownCluster(a.pod(), all) && !another) {
                 found.suspects().add(pod);
-            } else if (blind || !a.closed() && !Reported.closed(resource)
+            } else if (blind || !a.closed() && !judged
                     && reticent.stream().anyMatch(r -> !complete || alike(r, a.pod()))) {
                 found.troubles().put(pod, new Trouble(Reason.NodeUnreachable,
                         "it does not answer, and the operator cannot determine whether it is a cluster node: "
                         + (blind ? "no cluster node of the namespace answers" : "servers of other pods do not answer all questions either")
                         + refusalOfAlike(a.pod(), all).orElse(a.blame())));
-            } else if (a.lost() && !Reported.closed(resource)) {
+            } else if (!judged && ofSilentCluster(a, all, Automatic.is(resource))) {
+                found.troubles().put(pod, UnlistedPod.alone(new Trouble(Reason.NodeUnreachable,
+                        "it does not answer, nor do other pods like it, so they may form a cluster" + a.blame())));
+            } else if (a.lost() && !judged) {
                 found.troubles().put(pod, new Trouble(Reason.NodeUnreachable,
                         "it runs a Redis or Valkey server, but its port cannot be determined" + a.blame()));
             } else {
                 found.ignored().add(pod);
             }
         }
+    }
+
+    /** Returns whether the pod and others like it may be a cluster of which no server answers, as behind a NetworkPolicy. */
+    private static boolean ofSilentCluster(Answer answer, List<Answer> all, boolean optedIn) {
+        PodFacts pod = answer.pod();
+        boolean server = optedIn || pod.reach().listening().server() && !pod.reach().ignored();
+        List<Answer> others = all.stream().filter(a -> !a.pod().name().equals(pod.name())).toList();
+        return server && answer.silent() && others.stream().filter(a -> siblings(pod, a.pod())).noneMatch(a -> a.none() || a.report().isPresent())
+                && others.stream().anyMatch(a -> a.silent() && alike(pod, a.pod()) && !ofKnownCluster(a.pod(), all));
     }
 
     /** A server of the same kind that answers with an error tells more than the silence of a pod whose machine may be down. */
