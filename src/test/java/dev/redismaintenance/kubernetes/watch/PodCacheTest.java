@@ -1,6 +1,7 @@
 package dev.redismaintenance.kubernetes.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -51,6 +52,19 @@ class PodCacheTest {
     private void put(PodBuilder builder) {
         Pod pod = builder.build();
         store.put(store.getKey(pod), pod);
+    }
+
+    @Test
+    void a_pod_that_was_written_lags_until_a_direct_read_finds_the_cache_up_to_date() {
+        PodBuilder server = pod("cache-0", "valkey/valkey:9.1");
+        put(server);
+        cache.written("cache", "cache-0");
+        server.editMetadata().addToLabels("written", "yes").endMetadata().editSpec().withNodeName("worker-1").endSpec();
+        cache.read("cache", "cache-0", () -> Optional.of(server.build()));
+        assertTrue(cache.lags("cache", "cache-0"));
+        put(server);
+        cache.read("cache", "cache-0", () -> Optional.of(server.build()));
+        assertFalse(cache.lags("cache", "cache-0"));
     }
 
     @Test

@@ -1,0 +1,39 @@
+package dev.redismaintenance.gate;
+
+
+import dev.redismaintenance.memory.Topology;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ConflictsTest {
+    private final Gate gate = new NoOtherOperation();
+
+    /** Returns a maintenance of the pod and its worker that has begun, and has not handed over yet. */
+    private static Peer begun(Asking asking, String pod) {
+        return new Peer("other", pod, Optional.of(asking.cluster().id(pod)), Optional.empty(),
+                Set.of(Peer.Is.WANTING, Peer.Is.EARLIER, Peer.Is.BEGUN));
+    }
+
+    private Verdict answer(Topology topology, String own, String other) {
+        Asking asking = Asking.of(topology).gone(own).touched(own);
+        return asking.peers(begun(asking, other)).answerOf(gate);
+    }
+
+    @Test
+    void a_maintenance_of_another_shard_on_another_worker_is_not_waited_for() {
+        Says.passes(GateName.NoOtherOperation, answer(Topology.of(5, 1, 0), "cache-0", "cache-1"));
+    }
+
+    @Test
+    void the_wait_names_the_shard_that_both_workers_have() {
+        Topology topology = Topology.of(5, 1, 0).onMachine("shared", "cache-1", "cache-5");
+        Says.waits(GateName.NoOtherOperation, answer(topology, "cache-0", "cache-1"), "NodeMaintenance other", "the shard of cache-0 (slots 0-");
+    }
+
+    @Test
+    void the_wait_names_the_majority_if_the_other_worker_has_primaries_without_a_maintenance() {
+        Topology topology = Topology.of(3, 2, 0).onMachine("shared", "cache-1", "cache-2", "cache-3");
+        Says.waits(GateName.NoOtherOperation, answer(topology, "cache-4", "cache-3"), "the majority of the voting primaries");
+    }
+}

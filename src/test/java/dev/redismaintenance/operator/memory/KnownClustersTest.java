@@ -1,0 +1,84 @@
+package dev.redismaintenance.operator.memory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.InMemoryCluster;
+import dev.redismaintenance.memory.Simulation;
+import dev.redismaintenance.memory.Timing;
+import dev.redismaintenance.memory.Topology;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class KnownClustersTest {
+    private static final Instant NOW = Instant.EPOCH;
+    private static final ClusterView BLIND = new ClusterView(Map.of(), List.of(), List.of());
+
+    private final KnownClusters known = new KnownClusters(() -> true, promoted -> {});
+    private final ClusterView cache = view("cache", 1);
+    private final ClusterView queue = view("queue", 2);
+
+    private static ClusterView view(String name, int network) {
+        Topology topology = Topology.of(3, 1, 0).named(name);
+        return new Simulation(topology, new InMemoryCluster(topology, Flavour.VALKEY_9, Timing.PROMPT, network)).view();
+    }
+
+    private ClusterMemory identify(ClusterView view) {
+        return known.identify(view, Set.of(), known.unknown(), NOW);
+    }
+
+    @Test
+    void two_observations_of_one_cluster_get_one_memory_and_its_neighbour_gets_another() {
+        ClusterMemory first = identify(cache);
+        assertSame(first, identify(cache));
+        assertNotSame(first, identify(queue));
+        assertEquals(Optional.of(first), known.ofPod("cache-4"));
+    }
+
+    @Test
+    void a_cluster_whose_servers_do_not_answer_is_known_by_the_nodes_in_the_snapshot() {
+        ClusterMemory first = identify(cache);
+        assertSame(first, known.identify(BLIND, cache.members().keySet(), known.unknown(), NOW));
+        assertEquals(Optional.of(first), known.ofPod("cache-4"));
+    }
+
+    @Test
+    void a_cluster_that_is_created_again_under_the_same_pod_names_gets_a_new_memory() {
+        ClusterMemory old = identify(cache);
+        Simulation simulation = new Simulation(Topology.of(3, 1, 0));
+        Topology.of(3, 1, 0).pods().forEach(pod -> {
+            simulation.cluster().loseDisk(pod);
+            simulation.cluster().restart(pod);
+        });
+        ClusterMemory again = known.identify(simulation.view(), Set.of(), old, NOW);
+        assertNotSame(old, again);
+        assertEquals(Optional.of(again), known.ofPod("cache-0"));
+    }
+
+    @Test
+    void the_lock_of_a_cluster_holds_up_nobody_in_another() {
+        assertTrue(identify(cache).tryLock("a", NOW));
+        assertTrue(identify(queue).tryLock("b", NOW));
+        assertFalse(identify(cache).tryLock("c", NOW));
+    }
+
+    @Test
+    void the_release_of_a_lock_names_the_maintenances_in_the_order_in_which_they_asked() {
+        ClusterMemory cluster = identify(cache);
+        List.of("a", "c", "b", "c").forEach(name -> cluster.tryLock(name, NOW));
+        assertEquals(Optional.of("c"), cluster.unlock(NOW));
+        assertTrue(cluster.tryLock("c", NOW));
+        assertEquals(Optional.of("b"), cluster.unlock(NOW));
+        assertTrue(cluster.tryLock("b", NOW));
+        assertEquals(Optional.empty(), cluster.unlock(NOW));
+    }
+}
