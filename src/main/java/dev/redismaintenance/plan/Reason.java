@@ -26,7 +26,7 @@ public enum Reason {
     // starting and ending with nodeName
     Cordoning("The Kubernetes node is being cordoned."),
     EnteringNodes(
-            "The cluster nodes on the Kubernetes node go into maintenance one after another. The message says which one is next.",
+            "The cluster nodes on the Kubernetes node go into maintenance. The message names one that is not there yet.",
             "Wait, or see why that pod is not ready yet: kubectl describe the NodeMaintenance whose name ends with the name of the pod."),
     EvictingPods(
             "A pod that serves nothing is being evicted, or is starting on another Kubernetes node. The message says why.",
@@ -34,7 +34,7 @@ public enum Reason {
                     + "may come."),
     Uncordoning("The Kubernetes node is being uncordoned."),
     LeavingNodes(
-            "The cluster nodes on the Kubernetes node return to service one after another, in reverse order.",
+            "The cluster nodes on the Kubernetes node return to service. The message names one that is not back yet.",
             "Wait, or see why a pod is not back yet: kubectl describe the NodeMaintenance whose name ends with the name of the pod."),
     // a snapshot that is created in advance
     RecordingSnapshot("The snapshot that takeSnapshot asks for is being created."),
@@ -66,7 +66,7 @@ public enum Reason {
     HeldByOthers("Another NodeMaintenance keeps the node in maintenance.", "End the other one too: the last one restores the node."),
     // waiting
     WaitingForTurn(
-            "Another maintenance is active in this cluster, someone is moving slots, a shard has failed over unexpectedly, or the pods "
+            "A maintenance that conflicts with this one goes first, someone is moving slots, a shard has failed over unexpectedly, or the pods "
                     + "are being updated by their owner. The message says which.",
             "Wait: the maintenance continues when the other operation has finished, and at most a minute after a failover. To pause an "
                     + "update of the pods, set a partition in their StatefulSet."),

@@ -40,7 +40,7 @@ public sealed interface Step {
         UncordonNode("nodeName only: uncordons the Kubernetes Node, if it was cordoned for this maintenance and no other one needs the "
                 + "cordon."),
         DisownCordon("nodeName only: someone else has uncordoned the Kubernetes Node, so the operator no longer manages its cordon."),
-        BeginPod("nodeName only: creates a NodeMaintenance for one of the pods, when the one before is in maintenance."),
+        BeginPod("nodeName only: creates a NodeMaintenance for one of the pods."),
         TellPod("nodeName only: applies a changed spec to the NodeMaintenance of a pod."),
         EndPod("nodeName only: deletes the NodeMaintenance of a pod, which returns its node to service."),
         EvictPod("nodeName only: evicts a pod that serves nothing, so that it is recreated on another Kubernetes Node, or can return to "
