@@ -45,11 +45,13 @@ class FindingsTest {
     }
 
     private static String told(Findings findings, String what) {
-        return findings.bars(new MemoryLimit(300)).stream().map(Bar::toString).filter(line -> line.contains(what)).findFirst().orElseThrow().split(" ")[0];
+        return findings.bars(new MemoryLimit(300)).stream().map(Bar::toString)
+                .filter(line -> line.contains(what)).findFirst().orElseThrow().split(" ")[0];
     }
 
     private static Load load(int resources, long peak, List<Request> requests) {
-        return new Load(resources, "some", List.of(), List.of(new Start(1, 1, 1)), List.of(1L), peak, 1, 20, 30, new Requests(requests), 0.5);
+        return new Load(resources, "some", List.of(), List.of(new Start(1, 1, 1)), List.of(1L), peak, 1, 20, 30,
+                new Requests(requests), 0.5);
     }
 
     @Test

@@ -16,7 +16,8 @@ class OperatorPageTest {
     void what_a_maintenance_asks_stands_beside_each_number_of_others_in_one_table() {
         String page = new OperatorPage(new Findings(List.of(
                 load(1, new Way("hands over", 0.8, Map.of("list pods", 7L, "patch pods", 1L), 0.9, Map.of("list pods", 8L))),
-                load(100, new Way("hands over", 1.25, Map.of("list pods", 9L), 2, Map.of("delete configmaps", 1L))))), "an image", "an API server", Duration.ofSeconds(5)).text();
+                load(100, new Way("hands over", 1.25, Map.of("list pods", 9L), 2, Map.of("delete configmaps", 1L))))),
+                "an image", "an API server", Duration.ofSeconds(5)).text();
         assertTrue(page.contains("""
                 Hands over:
 
@@ -40,6 +41,7 @@ class OperatorPageTest {
     }
 
     private static Load load(int resources, Way way) {
-        return new Load(resources, "some", List.of(way), List.of(new Start(1, 1, 1)), List.of(100L), 100, 1, 20, 30, new Requests(List.of()), 0.5);
+        return new Load(resources, "some", List.of(way), List.of(new Start(1, 1, 1)), List.of(100L), 100, 1, 20, 30,
+                new Requests(List.of()), 0.5);
     }
 }

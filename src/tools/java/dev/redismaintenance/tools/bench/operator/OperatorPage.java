@@ -99,7 +99,8 @@ final class OperatorPage {
         page.append(Text.of(IDLE, OperatorBench.SETTLE_SECONDS, OperatorBench.WINDOW_SECONDS));
         for (Load l : findings.loads()) {
             int writes = l.requests().writes().all().size();
-            page.append(Text.of("| %d | %d | %d | %.1f | %d | %.0f | %d | %.1f |%n", l.resources(), l.medianResident(), l.peakResident(), l.cpu(), l.threads(),
+            page.append(Text.of("| %d | %d | %d | %.1f | %d | %.0f | %d | %.1f |%n", l.resources(), l.medianResident(),
+                    l.peakResident(), l.cpu(), l.threads(),
                     l.perMinute(l.requests().all().size() - writes), writes, l.load()));
         }
         for (Load l : findings.loads()) {
