@@ -19,7 +19,7 @@ public class Condition {
     @Size(min = 1, max = 316)
     @JsonPropertyDescription("Type of the condition: Ready, Reconciling, Stalled, QuorumVerified, SnapshotTaken, Closed, "
             + "ShardsMigrated, ReplicasEvicted, EndpointsRebound, Restored, Overdue, ReducedRedundancy, NodesDiffer, KeysLost, "
-            + "StaleClients or ClientsAffected.")
+            + "StaleClients, ClientsAffected or SameVersion.")
     private String type;
 
     @Required

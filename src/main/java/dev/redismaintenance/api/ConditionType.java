@@ -26,6 +26,8 @@ public enum ConditionType {
     Overdue,
     /** A further failure would cost more than before the maintenance. Only there while True; set before the first change. */
     ReducedRedundancy,
+    /** No earlier version of the operator has worked on this maintenance. Those versions drop the condition. */
+    SameVersion,
     /** A node that takes over differs in users, modules or settings, or could not be compared. Only there while True. */
     NodesDiffer,
     /** A primary has restarted during the maintenance, and most of its keys are gone. Only there while True. */

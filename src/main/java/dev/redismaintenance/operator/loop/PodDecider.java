@@ -49,8 +49,9 @@ record PodDecider(
 
     PodDecision decide() {
         boolean outOfPatience = situation.remembered().outOfPatience();
-        Optional<Decision> upgrade =
-                outOfPatience ? Optional.empty() : UpgradePlanner.decide(situation, Intent.dryRun(resource));
+        Optional<Decision> upgrade = outOfPatience
+                ? Optional.empty()
+                : UpgradePlanner.decide(situation, Intent.dryRun(resource), Reported.byEarlierVersion(resource));
         if (upgrade.isPresent()) {
             return PodDecision.of(upgrade.get());
         }

@@ -112,7 +112,7 @@ public final class StatusReport {
                 .ifPresentOrElse(conditions::keep, () -> conditions.add(type, Unknown, Finding.NotAsked, Finding.NotAsked.sentence())));
         restored();
         Stream.of(ConditionType.Overdue, ConditionType.ReducedRedundancy, ConditionType.NodesDiffer, ConditionType.KeysLost,
-                        ConditionType.StaleClients, ConditionType.ClientsAffected)
+                        ConditionType.StaleClients, ConditionType.ClientsAffected, ConditionType.SameVersion)
                 .forEach(type -> conditions.before(type).ifPresent(conditions::keep));
         status.setConditions(conditions.list());
         status.setGates(gates());
@@ -143,6 +143,9 @@ public final class StatusReport {
         }
         LostKeysReport.add(conditions, LostKeysReport.ofPod(resource, s, decision));
         ClientReport.ofPod(conditions, s, considered, entering);
+        if (snapshot().or(this::missed).isPresent() && !Reported.byEarlierVersion(resource)) {
+            conditions.add(ConditionType.SameVersion, True, Finding.NoEarlierVersion, Finding.NoEarlierVersion.sentence());
+        }
         status.setConditions(conditions.list());
         status.setGates(gates());
         Optional.ofNullable(resource.getSpec().getPodName()).filter(name -> !name.isEmpty()).ifPresentOrElse(name -> {

@@ -74,6 +74,9 @@ public enum Finding {
     ClosedForLong(
             "The node has been in maintenance for longer than operator.overdueAfter. Someone may have forgotten it.",
             "When the work is done, delete the NodeMaintenance. If it takes longer, nothing is wrong."),
+    // SameVersion
+    NoEarlierVersion("No earlier version of the operator has worked on this maintenance."),
+
     // ReducedRedundancy, worst first
     FewerVoters(
             "A primary without slots does not vote, so the cluster survives fewer failures until the slots have returned.",

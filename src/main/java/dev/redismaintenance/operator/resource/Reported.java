@@ -43,6 +43,11 @@ public final class Reported {
         return restoresFrom(m).isPresent();
     }
 
+    /** Returns whether an earlier version has worked on the maintenance. It writes a status without SameVersion before each step. */
+    public static boolean byEarlierVersion(NodeMaintenance m) {
+        return notedBegun(m) && !is(m, ConditionType.SameVersion);
+    }
+
     /** Returns whether other maintenances must respect this one: it is not given up, and a dry run counts only if it had begun. */
     public static boolean holds(NodeMaintenance m) {
         return Intent.wants(m) && (!m.getSpec().isDryRun() || notedBegun(m)) && !givenUp(m);

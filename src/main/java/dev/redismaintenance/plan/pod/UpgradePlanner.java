@@ -7,16 +7,16 @@ import dev.redismaintenance.plan.settings.SettingsBack;
 import java.util.Optional;
 
 /**
- * Restores the settings that only earlier operator versions changed. This is the first step of a maintenance that such a version began.
- * Only the snapshots of those versions contain the values.
+ * Restores the settings that only earlier operator versions changed. This is the first step of a maintenance on which such a version
+ * has worked.
  */
 public final class UpgradePlanner {
     private UpgradePlanner() {}
 
     /** Returns empty if no such setting is left. A dry run restores only what it changed itself before dryRun was set. */
-    public static Optional<Decision> decide(Situation s, boolean dryRun) {
+    public static Optional<Decision> decide(Situation s, boolean dryRun, boolean byEarlierVersion) {
         return s.recorded()
                 .filter(r -> r.thisActivation() && (!dryRun || r.by() == Recorded.By.ITSELF))
-                .flatMap(r -> new SettingsBack(s, r).ofEarlierVersions());
+                .flatMap(r -> new SettingsBack(s, r).ofEarlierVersions(byEarlierVersion));
     }
 }

@@ -41,9 +41,13 @@ public final class SettingsBack {
     /**
      * Those that only earlier versions changed, before anything else is done: with them a shard can lose its data. A server that would
      * refuse holds nothing up here; the safety check for commands names it.
+     *
+     * @param byEarlierVersion whether one has worked on this maintenance, and may have kept the node from promotion
      */
-    public Optional<Decision> ofEarlierVersions() {
-        return putBack(ours().filter(o -> Setting.CHANGED_BEFORE.contains(o.name()) && !Decisions.settingsDenied(s, o.node())));
+    public Optional<Decision> ofEarlierVersions(boolean byEarlierVersion) {
+        Stream<Ours> ban = byEarlierVersion ? Stream.of(new Ours(placement.node(), Setting.REPLICA_NO_FAILOVER)) : Stream.empty();
+        return putBack(Stream.concat(ours(), ban).distinct()
+                .filter(o -> Setting.CHANGED_BEFORE.contains(o.name()) && !Decisions.settingsDenied(s, o.node())));
     }
 
     private Optional<Decision> putBack(Stream<Ours> ours) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.Mode;
+import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.view.Position;
@@ -207,6 +208,25 @@ class EarlierVersionTest {
         world.until(today, "gone", () -> world.kubernetes.names().isEmpty());
 
         assertEquals("yes", world.cluster.setting("cache-0", Setting.REPLICA_NO_FAILOVER));
+    }
+
+    @Test
+    void a_ban_that_an_earlier_version_adds_to_a_maintenance_of_today_is_lifted() {
+        World world = new World(Topology.of(3, 1, 0));
+        MaintenanceLoop today = world.operator();
+        world.kubernetes.apply("patch", "cache-0", spec -> {});
+        world.untilReady(today, "patch", Reason.InMaintenance);
+        NodeMaintenance resource = Serialization.clone(world.kubernetes.get("patch").orElseThrow());
+        resource.getStatus().setConditions(resource.getStatus().getConditions().stream()
+                .filter(condition -> !condition.getType().equals("SameVersion"))
+                .toList());
+        world.kubernetes.put(resource);
+        MachineScene.turns(world, today, 2);
+
+        world.cluster.personSets("cache-0", Setting.REPLICA_NO_FAILOVER, "yes");
+        world.turn(world.operator());
+
+        assertEquals("no", world.cluster.setting("cache-0", Setting.REPLICA_NO_FAILOVER));
     }
 
     /** Both 6dd4899 and 498532b recorded and changed these settings in a handover. */
