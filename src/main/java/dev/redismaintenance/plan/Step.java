@@ -32,6 +32,7 @@ public sealed interface Step {
         Adopt("CLUSTER SETSLOT NODE for slots without an owner, on the node that has their keys."),
         StopSlots("Stops a slot migration. No slot stays open."),
         Meet("CLUSTER MEET: adds a node to the cluster again after a reset, or tells a node its new address."),
+        MeetAll("CLUSTER MEET on a replica before it takes over, for each node that has its old address or whose new address it lacks."),
         RecordSuccessor("Records in the snapshot the ID of the empty server that replaces the node, before it joins the cluster."),
         Forget("CLUSTER FORGET of an ID that no server uses any more, on every node that still knows it."),
         RemoveMark("Removes the maintenance label and annotation from the pod."),
@@ -161,6 +162,13 @@ public sealed interface Step {
 
     /** {@code CLUSTER MEET} from {@code via}: brings back a node that was reset, and makes a node learn its own new address. */
     record Meet(NodeId via, NodeId node, String host, int port, int busPort) implements OfPod {
+    }
+
+    /** Several meetings of one node. */
+    record MeetAll(List<Meet> meetings) implements OfPod {
+        public MeetAll {
+            meetings = List.copyOf(meetings);
+        }
     }
 
     /** Remember in the snapshot which node has taken the place of the recorded one. */

@@ -395,6 +395,10 @@ public final class Simulation {
             for (String name : copy.libraries()) {
                 cluster.copyLibrary(endpoint(copy.from()), endpoint(copy.to()), name);
             }
+        } else if (step instanceof Step.MeetAll all) {
+            for (Step.Meet meet : all.meetings()) {
+                cluster.meet(endpoint(meet.via()), meet.host(), meet.port(), meet.busPort());
+            }
         } else if (step instanceof Step.Meet meet) {
             cluster.meet(endpoint(meet.via()), meet.host(), meet.port(), meet.busPort());
         }

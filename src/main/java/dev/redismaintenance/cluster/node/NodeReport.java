@@ -84,6 +84,11 @@ public record NodeReport(String flavour, String version, String runId, boolean s
         return with(replication, rows.stream().map(row -> row.myself() ? row.at(host) : row).toList());
     }
 
+    /** Returns the report once this server has the new address of another node. */
+    public NodeReport finding(NodeId other, String host) {
+        return with(replication, rows.stream().map(row -> row.id().equals(other) ? row.at(host) : row).toList());
+    }
+
     /** The same server once it takes the cluster for in order. */
     public NodeReport inOrder() {
         return new NodeReport(flavour, version, runId, true, currentEpoch, keys, loading, replication, memory, settings, rows, way, jobs,

@@ -21,7 +21,7 @@ final class DecisionDependencies {
     /** These steps disturb no client and choose no node. */
     private static final Set<Step.Kind> HARMLESS = Set.of(
             Step.Kind.TakeSnapshot, Step.Kind.RecordSnapshot, Step.Kind.WriteMark, Step.Kind.SetSetting, Step.Kind.SetSettings,
-            Step.Kind.CountSlots, Step.Kind.Meet, Step.Kind.RemoveMark, Step.Kind.DeleteSnapshot);
+            Step.Kind.CountSlots, Step.Kind.Meet, Step.Kind.MeetAll, Step.Kind.RemoveMark, Step.Kind.DeleteSnapshot);
 
     private DecisionDependencies() {}
 

@@ -98,6 +98,10 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             forEach(s.libraries(), name -> servers.copyLibrary(endpoint(seen, s.from()), endpoint(seen, s.to()), name));
         } else if (step instanceof Step.Meet s) {
             meet(s, seen);
+        } else if (step instanceof Step.MeetAll s) {
+            for (Step.Meet meeting : s.meetings()) {
+                meet(meeting, seen);
+            }
         } else {
             throw new IllegalStateException("no way to carry out " + step);
         }

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  */
 public record MachineRehearsal(List<One> parts) {
     private static final Set<Step.Kind> QUICK = Set.of(Step.Kind.TakeSnapshot, Step.Kind.WriteMark, Step.Kind.SetSetting,
-            Step.Kind.Meet, Step.Kind.Handover);
+            Step.Kind.Meet, Step.Kind.MeetAll, Step.Kind.Handover);
     static final Comparator<MachineRehearsal> BETTER = Comparator.comparing(MachineRehearsal::arriving).thenComparing(MachineRehearsal::leastSurvived)
             .thenComparing(Comparator.comparing(MachineRehearsal::bytes).reversed());
 

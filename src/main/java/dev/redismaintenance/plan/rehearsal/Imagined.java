@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -83,6 +84,8 @@ final class Imagined {
             return s.with(Redescribed.of(s.view(), s.view().afterMoves(a.transfers())));
         } else if (step instanceof Step.Meet m) {
             return changed(s.view().withReport(m.node(), r -> r.at(m.host())), m.node());
+        } else if (step instanceof Step.MeetAll all) {
+            return s.with(met(all.meetings()));
         } else if (step instanceof Step.StopSlots) {
             return s.with(new SlotsSeen(Optional.empty(), s.slots().counted(), Optional.empty(), s.slots().left()));
         }
@@ -91,6 +94,15 @@ final class Imagined {
             return s;
         }
         throw new IllegalStateException("nobody has thought of what comes of " + step);
+    }
+
+    private ClusterView met(List<Step.Meet> meetings) {
+        ClusterView view = s.view();
+        for (Step.Meet m : meetings) {
+            String via = s.view().member(m.via()).flatMap(Member::pod).flatMap(PodFacts::ip).orElseThrow();
+            view = view.withReport(m.via(), r -> r.finding(m.node(), m.host())).withReport(m.node(), r -> r.finding(m.via(), via));
+        }
+        return view;
     }
 
     private Situation moved(List<Transfer> transfers) {

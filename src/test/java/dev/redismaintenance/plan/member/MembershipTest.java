@@ -57,6 +57,23 @@ class MembershipTest {
     }
 
     @Test
+    void a_replica_meets_the_nodes_with_which_it_has_restarted_before_it_takes_over() {
+        simulation.step(maintenance);
+        NodeId lacksReplica = simulation.cluster().id("cache-3");
+        NodeId lackedByReplica = simulation.cluster().id("cache-5");
+        Situation seen = simulation.situation(maintenance);
+        Situation s = seen.with(seen.view().withReport(lacksReplica, r -> r.finding(id, "10.9.9.8"))
+                .withReport(id, r -> r.finding(lackedByReplica, "10.9.9.9")));
+        Member primary = s.view().primaryOf(id).orElseThrow();
+        Member replica = s.view().member(id).orElseThrow();
+        Decision next = Candidates.handOver(s, primary, replica, s.awayWithoutTarget(), primary.id(), Reason.HandingOver, "");
+        List<Step.Meet> meetings = ((Step.MeetAll) ((Decision.Act) next).step()).meetings();
+        assertEquals(List.of(simulation.cluster().ip("cache-3"), simulation.cluster().ip("cache-5")),
+                meetings.stream().map(Step.Meet::host).sorted().toList());
+        assertEquals(Optional.empty(), StaleAddresses.correct(seen, seen.view().member(id).orElseThrow()));
+    }
+
+    @Test
     void a_replica_that_tells_another_is_met_before_it_takes_over() {
         Situation seen = simulation.situation(maintenance);
         Situation s = seen.with(seen.view().withReport(id, r -> r.at("10.9.9.9")));
