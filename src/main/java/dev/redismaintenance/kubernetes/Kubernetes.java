@@ -39,6 +39,11 @@ public interface Kubernetes extends Machines {
         return false;
     }
 
+    /** Does the same, but keeps snapshots and cordons until an informer reports a change, or this process changes a snapshot. */
+    default void refreshPodsAndMaintenances(String namespace) {
+        refresh(namespace);
+    }
+
     /**
      * Returns the pods of the namespace that can matter, by name: those that look like servers, and those that a {@link PodQuery} has
      * asked for. They may come from a cache.

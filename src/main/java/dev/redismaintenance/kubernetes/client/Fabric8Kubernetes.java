@@ -33,7 +33,6 @@ import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.pod.PodHintsReader;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
-import dev.redismaintenance.kubernetes.pod.UpdatePlanReader;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.kubernetes.watch.ListedNodes;
 import dev.redismaintenance.kubernetes.watch.PodSource;
@@ -69,6 +68,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -154,7 +154,12 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public boolean refresh(String namespace) {
-        return reads.forget(namespace);
+        return reads.forget(namespace, EnumSet.allOf(Informers.Kind.class));
+    }
+
+    @Override
+    public void refreshPodsAndMaintenances(String namespace) {
+        reads.forget(namespace, Set.of(Informers.Kind.PODS, Informers.Kind.MAINTENANCES));
     }
 
     @Override
@@ -246,7 +251,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     private void written(String namespace, String pod) {
         informers.ifPresent(all -> all.pods().written(namespace, pod));
-        reads.forget(namespace);
+        reads.forget(namespace, Set.of(Informers.Kind.PODS));
     }
 
     @Override
@@ -315,7 +320,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public void createSnapshot(String namespace, String name, String kind, Placement placement) throws KubernetesException {
-        writes.createIfAbsent(SnapshotMap.of(namespace, name, kind, placement));
+        writeSnapshot(namespace, () -> writes.createIfAbsent(SnapshotMap.of(namespace, name, kind, placement)));
     }
 
     @Override
@@ -335,12 +340,26 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     private void annotate(String namespace, String snapshotName, String annotation, String text) throws KubernetesException {
         // the snapshot may be older than the policy that demands the extra metadata
-        writes.patch(new ConfigMap(), writes.extra().addedTo(ApiCalls.named(namespace, snapshotName)).addToAnnotations(annotation, text));
+        ObjectMetaBuilder metadata = writes.extra().addedTo(ApiCalls.named(namespace, snapshotName)).addToAnnotations(annotation, text);
+        writeSnapshot(namespace, () -> writes.patch(new ConfigMap(), metadata));
+    }
+
+    private interface Write {
+        void send() throws KubernetesException;
+    }
+
+    /** The next step has to see the write, which the informer may report only later. */
+    private void writeSnapshot(String namespace, Write write) throws KubernetesException {
+        try {
+            write.send();
+        } finally {
+            reads.forget(namespace, Set.of(Informers.Kind.SNAPSHOTS));
+        }
     }
 
     @Override
     public void deleteSnapshot(String namespace, String name) throws KubernetesException {
-        writes.delete(ConfigMap.class, namespace, name);
+        writeSnapshot(namespace, () -> writes.delete(ConfigMap.class, namespace, name));
     }
 
     @Override
@@ -352,15 +371,18 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public Optional<String> connectionOf(String namespace, String statefulSet) throws KubernetesException {
-        return statefulSet(namespace, statefulSet).map(s -> s.getMetadata().getAnnotations()).map(a -> a.get(PodReader.CONNECTION));
+        return factsOf(namespace, statefulSet).flatMap(StatefulSetFacts::connection);
     }
 
     @Override
     public Optional<UpdatePlan> updateOf(String namespace, String statefulSet) throws KubernetesException {
-        // a cluster may have a StatefulSet for each pod
+        return factsOf(namespace, statefulSet).flatMap(StatefulSetFacts::update);
+    }
+
+    /** The informer's copy serves if there is one, because a cluster may have a StatefulSet for each pod. */
+    private Optional<StatefulSetFacts> factsOf(String namespace, String name) throws KubernetesException {
         Optional<Informers> watching = informers.filter(all -> all.watching(Informers.Kind.STATEFUL_SETS, namespace));
-        return watching.isPresent() ? watching.get().statefulSet(namespace, statefulSet).flatMap(StatefulSetFacts::update)
-                : statefulSet(namespace, statefulSet).flatMap(UpdatePlanReader::read);
+        return watching.isPresent() ? watching.get().statefulSet(namespace, name) : statefulSet(namespace, name).map(StatefulSetFacts::of);
     }
 
     @Override

@@ -7,12 +7,12 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import java.util.Optional;
 
 /**
- * What automatic maintenance needs of a StatefulSet.
+ * What a maintenance needs of a StatefulSet.
  *
  * @param automatic it has the {@link AutomaticOptIn}
  * @param first     the ordinal of its first pod
  */
-public record StatefulSetFacts(boolean automatic, int first, int replicas, Optional<UpdatePlan> update) {
+public record StatefulSetFacts(boolean automatic, int first, int replicas, Optional<UpdatePlan> update, Optional<String> connection) {
     public static StatefulSetFacts of(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         return new StatefulSetFacts(
@@ -21,7 +21,8 @@ public record StatefulSetFacts(boolean automatic, int first, int replicas, Optio
                         .map(StatefulSetOrdinals::getStart)
                         .orElse(0),
                 spec.map(StatefulSetSpec::getReplicas).orElse(1),
-                UpdatePlanReader.read(set));
+                UpdatePlanReader.read(set),
+                Optional.ofNullable(set.getMetadata().getAnnotations()).map(all -> all.get(PodReader.CONNECTION)));
     }
 
     /** Returns whether the StatefulSet wants a pod of this name. A scale-down removes the others. */

@@ -26,7 +26,7 @@ public final class RecentReads {
     private final Map<Key, Object> running = new HashMap<>();
 
     /** @param what distinguishes reads of the same kind */
-    private record Key(String what, String namespace) {}
+    private record Key(Informers.Kind kind, String what, String namespace) {}
 
     private record CachedRead(long version, Object items, long read, AtomicLong used) {}
 
@@ -51,7 +51,7 @@ public final class RecentReads {
         if (version.isEmpty()) {
             return reader.read();
         }
-        Key key = new Key(what, namespace);
+        Key key = new Key(kind, what, namespace);
         long now = System.nanoTime();
         Optional<CachedRead> valid = Optional.ofNullable(reads.get(key))
                 .filter(last -> last.version() == version.get() && now - last.read() < maxAge.toNanos());
@@ -99,9 +99,9 @@ public final class RecentReads {
                 .map(all -> List.of(all.versions(namespace, pods), all.version(Informers.Kind.NODES, namespace)));
     }
 
-    /** Drops the reads of the namespace and of the workers, and returns whether reads are kept at all. */
-    public boolean forget(String namespace) {
-        Predicate<Key> concerned = key -> key.namespace().equals(namespace) || key.namespace().isEmpty();
+    /** Drops the reads of these kinds, of the namespace and of the workers, and returns whether reads are kept at all. */
+    public boolean forget(String namespace, Set<Informers.Kind> kinds) {
+        Predicate<Key> concerned = key -> kinds.contains(key.kind()) && (key.namespace().equals(namespace) || key.namespace().isEmpty());
         synchronized (running) {
             running.keySet().removeIf(concerned);
             reads.keySet().removeIf(concerned);

@@ -40,12 +40,12 @@ final class TopologyProbes {
     CompletableFuture<Map<Endpoint, Answer>> of(Collection<Endpoint> endpoints) {
         long now = System.nanoTime();
         probes.values().removeIf(p -> p.answer().isDone() && now - p.asked() >= KEPT.toNanos());
-        Answer silent = new Answer(SILENT, now + TIMEOUT.toNanos());
         Map<Endpoint, CompletableFuture<Answer>> asked = new HashMap<>();
         for (Endpoint endpoint : endpoints) {
             Probe probe = probes.computeIfAbsent(
                     endpoint, e -> new Probe(now, CompletableFuture.supplyAsync(() -> new Answer(ask(e), System.nanoTime()), executor)));
-            asked.put(endpoint, probe.answer().copy().completeOnTimeout(silent, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+            long deadline = probe.asked() + TIMEOUT.toNanos();
+            asked.put(endpoint, probe.answer().copy().completeOnTimeout(new Answer(SILENT, deadline), deadline - now, TimeUnit.NANOSECONDS));
         }
         return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
                 .thenApply(all -> asked.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue().join())));

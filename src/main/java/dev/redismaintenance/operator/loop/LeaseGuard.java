@@ -59,10 +59,10 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         return overtaken ? Optional.of(ReconcileResult.after(pace.afterStep())) : Optional.empty();
     }
 
-    /** Returns a result if the resource was left to another process a moment ago, and that is still at work. It observes nothing. */
+    /** Returns a result if another process is at work, and the resource is new or was left to it a moment ago. It observes nothing. */
     Optional<ReconcileResult> standByAgain(NamespaceMemory namespace, String name, Instant now) throws KubernetesException {
         Optional<ResourceMemory> resource = namespace.find(name);
-        boolean recent = resource.flatMap(own -> own.standingBy().get()).filter(at -> now.isBefore(at.plus(pace.refused()))).isPresent();
+        boolean recent = resource.isEmpty() || resource.flatMap(own -> own.standingBy().get()).filter(at -> now.isBefore(at.plus(pace.refused()))).isPresent();
         Optional<NamespaceLease.Holder> other = recent ? namespace.lease().recentOtherOperator() : Optional.empty();
         if (other.isEmpty()) {
             resource.ifPresent(own -> own.standingBy().set(Optional.empty()));

@@ -123,25 +123,25 @@ public final class MaintenanceLoop {
 
     /** Returns empty if the resource needs another lock than the one that was tried. Nothing was changed then. */
     private Optional<ReconcileResult> underLock(NamespaceMemory namespace, String name) throws KubernetesException {
+        // the reading may wait for a server that has gone, so it is taken without the lock
+        IdleState.Reading reading = readyMonitor.read(namespace.name(), namespace.find(name).map(ResourceMemory::idle).orElseGet(IdleState::new));
         Optional<ClusterMemory> cluster = namespace.find(name).flatMap(own -> own.cluster().get());
         if (cluster.isPresent() && !cluster.get().tryLock(name, clock.instant())) {
             return Optional.of(ReconcileResult.after(pace.waiting()));
         }
         try {
-            return reconcile(namespace, name, cluster);
+            return reconcile(namespace, name, cluster, reading);
         } finally {
             cluster.ifPresent(locked -> wakeups.unlock(namespace.name(), locked, clock.instant()));
         }
     }
 
     /** The resources are listed under the lock, so that they show what the maintenance before has written. */
-    private Optional<ReconcileResult> reconcile(NamespaceMemory namespace, String name, Optional<ClusterMemory> cluster)
-            throws KubernetesException {
+    private Optional<ReconcileResult> reconcile(NamespaceMemory namespace, String name, Optional<ClusterMemory> cluster,
+            IdleState.Reading reading) throws KubernetesException {
         // a resource that another thread meets during the list may be missing from it
         Map<String, ResourceMemory> gone = new HashMap<>(namespace.resources());
-        if (namespace.find(name).filter(resource -> resource.idle().isIdle()).isEmpty()) {
-            kubernetes.refresh(namespace.name());
-        }
+        refresh(namespace, name);
         List<NodeMaintenance> all = CascadingDeletion.ignoredIn(kubernetes.maintenances(namespace.name()));
         Optional<NodeMaintenance> found = all.stream().filter(m -> m.getMetadata().getName().equals(name)).findFirst();
         if (found.isEmpty()) {
@@ -161,13 +161,26 @@ public final class MaintenanceLoop {
         if (!own.cluster().get().equals(cluster)) {
             return Optional.empty();
         }
-        ReconcileResult result = reconcile(resource, all, namespace, own);
+        ReconcileResult result = reconcile(resource, all, namespace, own, reading);
         return Optional.of(result).filter(done -> own.cluster().get().equals(cluster));
     }
 
-    private ReconcileResult reconcile(NodeMaintenance resource, List<NodeMaintenance> all, NamespaceMemory namespace, ResourceMemory own)
-            throws KubernetesException {
-        IdleState.Reading reading = readyMonitor.read(namespace.name(), own.idle());
+    /** While this process has the Lease, no other changes a snapshot. {@link PodPlanner} reads them again before a disruptive step. */
+    private void refresh(NamespaceMemory namespace, String name) {
+        Optional<ResourceMemory> known = namespace.find(name);
+        if (known.filter(resource -> resource.idle().isIdle()).isPresent()) {
+            return;
+        }
+        if (known.isPresent() && namespace.lease().holds()) {
+            kubernetes.refreshPodsAndMaintenances(namespace.name());
+        } else {
+            kubernetes.refresh(namespace.name());
+        }
+    }
+
+    private ReconcileResult reconcile(NodeMaintenance resource, List<NodeMaintenance> all, NamespaceMemory namespace, ResourceMemory own,
+            IdleState.Reading reading) throws KubernetesException {
+
         Optional<Duration> rest = ReadyMonitor.remainingRest(own.idle(), reading, clock.instant());
         if (rest.isPresent()) {
             return ReconcileResult.after(rest.get());

@@ -6,6 +6,8 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ClusterMemory;
+import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.SharedAnswers;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.resource.Automatic;
@@ -57,6 +59,7 @@ final class PodEvictor implements AutoCloseable {
     private final EvictionSettings settings;
     private final Wakeups wakeups;
     private final Clock clock;
+    private final long began = System.nanoTime();
 
     /** The clusters whose budget has refused a pod while another one was starting. It would refuse the next one too. */
     private final Set<ClusterMemory> exhausted = new HashSet<>();
@@ -110,7 +113,7 @@ final class PodEvictor implements AutoCloseable {
     private Optional<Decision> confirmAndEvict(Reconciliation r, Step.EvictPod step, NodeMaintenance child, MachineSituation worker)
             throws KubernetesException {
         NodeMaintenance owner = r.resource();
-        Observation seen = observer.look(child, r.all(), false, r.now());
+        Observation seen = observe(r, child);
         Request move = seen.request(child, r.now()).in(Scope.MOVE);
         // the eviction must not wait for a setting that the pod's own loop has stopped making
         Remembered.Reverted reverted = r.namespace().of(child).reverted().observe(child, seen.situation(), r.now());
@@ -126,6 +129,21 @@ final class PodEvictor implements AutoCloseable {
         boolean othersStart = step.purpose() != Purpose.MOVE
                 && (evicted || worker.parts().stream().anyMatch(p -> isStarting(p, step.purpose(), worker)));
         return request(r, step, s.pod().map(PodFacts::name).orElse(step.pod()), othersStart);
+    }
+
+    /** The evictions of one reconciliation share the servers' answers for a moment. The pods show which have been evicted since. */
+    private Observation observe(Reconciliation r, NodeMaintenance child) throws KubernetesException {
+        SharedAnswers rounds = locked.orElseThrow().cluster().answers();
+        String name = child.getMetadata().getName();
+        Optional<ServerAnswers> shared = rounds.join(name, clock.instant(), Optional.of(began));
+        if (shared.isPresent()) {
+            return observer.look(child, r.all(), false, r.now(), shared.get());
+        }
+        kubernetes.refresh(r.namespace().name());
+        ServerAnswers answers = rounds.begin(name, clock.instant());
+        Observation seen = observer.look(child, r.all(), false, r.now(), answers);
+        rounds.share(answers, clock.instant());
+        return seen;
     }
 
     private static boolean isStarting(Part part, Purpose purpose, MachineSituation worker) {

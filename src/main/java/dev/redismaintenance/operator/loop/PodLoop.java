@@ -140,7 +140,10 @@ record PodLoop(
                     .filter(peer -> !peer.settled() || (peer.is(Peer.Is.SIBLING) && peer.wants() && !isDrainable(s, peer)))
                     .map(Peer::name)
                     .distinct()
-                    .forEach(name -> wakeups.wake(r.namespace().name(), name));
+                    .forEach(name -> {
+                        r.namespace().find(name).ifPresent(peer -> peer.idle().wake());
+                        wakeups.wake(r.namespace().name(), name);
+                    });
         }
     }
 

@@ -16,10 +16,13 @@ import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.operator.underway.PendingFailovers;
+import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Clock;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,12 +48,24 @@ record PodPlanner(Kubernetes kubernetes, Observer observer, Clock clock, Pace pa
             // an idle resource has used cached lists
             return Optional.empty();
         }
-        if (areCurrent(r, first.get(), pods.get()) && shared.isEmpty()) {
+        // a release counts for seconds anyway, so the present round is recent enough for it
+        boolean recent = shared.isEmpty() || !(first.get().decision() instanceof Decision.Act);
+        if (areSnapshotsCurrent(r, first.get()) && areCurrent(r, first.get(), pods.get()) && recent) {
             return first;
         }
         Optional<PodPlan> second = decideAfresh(r);
         Optional<Set<String>> again = second.flatMap(plan -> DecisionDependencies.of(r, plan));
         return again.isEmpty() || areCurrent(r, second.get(), again.get()) ? second : Optional.empty();
+    }
+
+    /** Drops the cached snapshots and cordons before a step, and returns whether the snapshots were up to date. */
+    private boolean areSnapshotsCurrent(Reconciliation r, PodPlan plan) throws KubernetesException {
+        if (!kubernetes.selectsPods() || !(plan.decision() instanceof Decision.Act)) {
+            return true;
+        }
+        List<Snapshot> cached = kubernetes.snapshots(r.namespace().name());
+        kubernetes.refresh(r.namespace().name());
+        return cached.equals(kubernetes.snapshots(r.namespace().name()));
     }
 
     /** A pod that differs is read from the API server from then on, until the cache has caught up. */
