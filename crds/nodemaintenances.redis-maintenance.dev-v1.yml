@@ -215,10 +215,10 @@ spec:
                 type: "string"
               nodeName:
                 description: "Name of a Kubernetes Node. All Redis and Valkey nodes\
-                  \ of this namespace that run there go into maintenance, one after\
-                  \ another, and the Kubernetes Node is cordoned unless it already\
-                  \ is. The operator creates a NodeMaintenance for each pod. Set either\
-                  \ podName or nodeName. It cannot be changed."
+                  \ of this namespace that run there go into maintenance, and the\
+                  \ Kubernetes Node is cordoned unless it already is. The operator\
+                  \ creates a NodeMaintenance for each pod. Set either podName or\
+                  \ nodeName. It cannot be changed."
                 maxLength: 253
                 minLength: 1
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
@@ -453,7 +453,8 @@ spec:
                       description: "Type of the condition: Ready, Reconciling, Stalled,\
                         \ QuorumVerified, SnapshotTaken, Closed, ShardsMigrated, ReplicasEvicted,\
                         \ EndpointsRebound, Restored, Overdue, ReducedRedundancy,\
-                        \ NodesDiffer, KeysLost, StaleClients or ClientsAffected."
+                        \ NodesDiffer, KeysLost, StaleClients, ClientsAffected or\
+                        \ SameVersion."
                       maxLength: 316
                       minLength: 1
                       pattern: "^[A-Za-z][A-Za-z0-9]*$"

@@ -42,11 +42,13 @@ final class Conflicts {
     }
 
     private Optional<String> find() {
-        List<Peer> first = question.others().peers().stream().filter(this::goesFirst).toList();
+        List<Peer> first =
+                question.others().peers().stream().filter(this::goesFirst).toList();
         if (first.isEmpty()) {
             return Optional.empty();
         }
-        List<Peer> strangers = first.stream().filter(p -> !p.is(Peer.Is.SIBLING)).toList();
+        List<Peer> strangers =
+                first.stream().filter(p -> !p.is(Peer.Is.SIBLING)).toList();
         return together(strangers).or(() -> {
             boolean movesSlots = !slotsOfVoters(view).equals(slotsOfVoters(question.after()));
             List<Peer> busy = first.stream()
@@ -75,9 +77,13 @@ final class Conflicts {
     /** A peer whose node is unknown may be in any shard. */
     private boolean sharesShard(Peer peer) {
         Optional<NodeId> own = question.moving().home();
-        Set<NodeId> shards = Stream.concat(own.stream(), question.touched().stream()).map(this::shardOf).collect(Collectors.toSet());
-        boolean sameWorker = !peer.is(Peer.Is.SIBLING) && own.filter(id -> leavingWith(peer).anyMatch(id::equals)).isPresent();
-        return sameWorker || peer.node().filter(id -> !shards.contains(shardOf(id))).isEmpty();
+        Set<NodeId> shards = Stream.concat(own.stream(), question.touched().stream())
+                .map(this::shardOf)
+                .collect(Collectors.toSet());
+        boolean sameWorker = !peer.is(Peer.Is.SIBLING)
+                && own.filter(id -> leavingWith(peer).anyMatch(id::equals)).isPresent();
+        return sameWorker
+                || peer.node().filter(id -> !shards.contains(shardOf(id))).isEmpty();
     }
 
     private NodeId shardOf(NodeId node) {
@@ -101,19 +107,25 @@ final class Conflicts {
         Optional<Member> lacking = gone.stream()
                 .flatMap(id -> view.primaryOf(id).stream())
                 .filter(primary -> primary.voter() && !keepsCopies(primary, gone))
-                .min(Comparator.comparing((Member primary) -> !own.equals(Optional.of(primary.id()))).thenComparing(Member::name));
+                .min(Comparator.comparing((Member primary) -> !own.equals(Optional.of(primary.id())))
+                        .thenComparing(Member::name));
         return lacking.map(primary -> {
             List<Peer> inShard = strangers.stream()
                     .filter(p -> leavingWith(p).map(this::shardOf).anyMatch(primary.id()::equals))
                     .toList();
-            return waitingFor(inShard.isEmpty() ? strangers : inShard) + ". Together they would leave the shard of " + primary.name()
-                    + " (slots " + primary.slots() + ") too few in-sync copies";
+            return waitingFor(inShard.isEmpty() ? strangers : inShard) + ". Together they would leave the shard of "
+                    + primary.name() + " (slots " + primary.slots() + ") too few in-sync copies";
         });
     }
 
     private boolean keepsCopies(Member primary, Set<NodeId> gone) {
-        int replicas = primary.setting(Setting.MIN_REPLICAS_TO_WRITE).map(Integer::parseInt).orElse(0);
-        return view.shardOf(primary.id()).filter(m -> !gone.contains(m.id()) && RedundancyKept.isGoodCopy(m)).count() > replicas;
+        int replicas = primary.setting(Setting.MIN_REPLICAS_TO_WRITE)
+                .map(Integer::parseInt)
+                .orElse(0);
+        return view.shardOf(primary.id())
+                        .filter(m -> !gone.contains(m.id()) && RedundancyKept.isGoodCopy(m))
+                        .count()
+                > replicas;
     }
 
     /** A primary that has a maintenance hands its vote over. The others go down with their workers. */
@@ -124,7 +136,8 @@ final class Conflicts {
         question.others().peers().forEach(p -> p.node().ifPresent(down::remove));
         return view.survivableFailures(down) >= 0
                 ? Optional.empty()
-                : Optional.of(waitingFor(strangers) + ". Together they would take away the majority of the voting primaries");
+                : Optional.of(
+                        waitingFor(strangers) + ". Together they would take away the majority of the voting primaries");
     }
 
     /** Returns the node of a maintenance, and the others on the worker that it asks for. */
@@ -140,7 +153,9 @@ final class Conflicts {
     }
 
     private static String waitingFor(List<Peer> peers) {
-        List<String> names = peers.stream().map(p -> "NodeMaintenance " + p.name() + " (pod " + p.podName() + ")").toList();
+        List<String> names = peers.stream()
+                .map(p -> "NodeMaintenance " + p.name() + " (pod " + p.podName() + ")")
+                .toList();
         return "waiting for " + ClusterHealthy.some(names) + ", which changes this cluster first";
     }
 }

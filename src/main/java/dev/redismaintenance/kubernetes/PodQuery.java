@@ -17,7 +17,12 @@ import java.util.stream.Stream;
  * @param all         selects every pod, which is expensive in a big namespace
  */
 public record PodQuery(
-        Set<String> names, Set<String> fresh, Set<Reach.Controller> controllers, Set<String> addresses, Set<String> machines, boolean all) {
+        Set<String> names,
+        Set<String> fresh,
+        Set<Reach.Controller> controllers,
+        Set<String> addresses,
+        Set<String> machines,
+        boolean all) {
     public static final PodQuery NONE = new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), false);
     public static final PodQuery ALL = new PodQuery(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), true);
 

@@ -38,7 +38,8 @@ public enum Stage {
     /** Returns whether it changes nothing until a person, an update or another pod does something. */
     public boolean settled() {
         return switch (this) {
-            case VACATED, RELEASED, PLANNING, PLANNED, STALLED, GIVEN_UP, AWAITING_UPDATE, RETURN_STALLED, ENDED -> true;
+            case VACATED, RELEASED, PLANNING, PLANNED, STALLED, GIVEN_UP, AWAITING_UPDATE, RETURN_STALLED, ENDED ->
+                true;
             case PENDING, QUEUED, ENTERING, COPYING, MOVING_SLOTS, RETURNING, CLEANING_UP -> false;
         };
     }
@@ -54,6 +55,10 @@ public enum Stage {
 
     /** Returns whether its end was asked for. */
     public boolean returns() {
-        return this == RETURNING || this == AWAITING_UPDATE || this == CLEANING_UP || this == RETURN_STALLED || this == ENDED;
+        return this == RETURNING
+                || this == AWAITING_UPDATE
+                || this == CLEANING_UP
+                || this == RETURN_STALLED
+                || this == ENDED;
     }
 }

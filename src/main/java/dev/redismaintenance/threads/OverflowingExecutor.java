@@ -18,13 +18,21 @@ public final class OverflowingExecutor extends ThreadPoolExecutor {
     private static final int MOST_EXTRA_THREADS = 256;
     private static final long EXTRA_IDLE_SECONDS = 2;
 
-    private final Executor later = CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+    private final Executor later =
+            CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
     private final ThreadPoolExecutor extra;
 
     public OverflowingExecutor(int threads, ThreadFactory factory) {
         super(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         // a task that gets no extra thread is still in the queue
-        extra = new ThreadPoolExecutor(0, MOST_EXTRA_THREADS, EXTRA_IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory, new DiscardPolicy());
+        extra = new ThreadPoolExecutor(
+                0,
+                MOST_EXTRA_THREADS,
+                EXTRA_IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                factory,
+                new DiscardPolicy());
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.redismaintenance.gate;
 
-
 import dev.redismaintenance.memory.Topology;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +10,11 @@ class ConflictsTest {
 
     /** Returns a maintenance of the pod and its worker that has begun, and has not handed over yet. */
     private static Peer begun(Asking asking, String pod) {
-        return new Peer("other", pod, Optional.of(asking.cluster().id(pod)), Optional.empty(),
+        return new Peer(
+                "other",
+                pod,
+                Optional.of(asking.cluster().id(pod)),
+                Optional.empty(),
                 Set.of(Peer.Is.WANTING, Peer.Is.EARLIER, Peer.Is.BEGUN));
     }
 
@@ -28,12 +31,19 @@ class ConflictsTest {
     @Test
     void the_wait_names_the_shard_that_both_workers_have() {
         Topology topology = Topology.of(5, 1, 0).onMachine("shared", "cache-1", "cache-5");
-        Says.waits(GateName.NoOtherOperation, answer(topology, "cache-0", "cache-1"), "NodeMaintenance other", "the shard of cache-0 (slots 0-");
+        Says.waits(
+                GateName.NoOtherOperation,
+                answer(topology, "cache-0", "cache-1"),
+                "NodeMaintenance other",
+                "the shard of cache-0 (slots 0-");
     }
 
     @Test
     void the_wait_names_the_majority_if_the_other_worker_has_primaries_without_a_maintenance() {
         Topology topology = Topology.of(3, 2, 0).onMachine("shared", "cache-1", "cache-2", "cache-3");
-        Says.waits(GateName.NoOtherOperation, answer(topology, "cache-4", "cache-3"), "the majority of the voting primaries");
+        Says.waits(
+                GateName.NoOtherOperation,
+                answer(topology, "cache-4", "cache-3"),
+                "the majority of the voting primaries");
     }
 }

@@ -21,7 +21,8 @@ final class ParsedSnapshots {
         Map<String, Snapshot> known = last.getOrDefault(namespace, Map.of());
         Map<String, Snapshot> listed = new HashMap<>();
         List<Snapshot> snapshots = PagedList.list("configmaps", source, map -> {
-            String version = map.getMetadata().getUid() + "/" + map.getMetadata().getResourceVersion();
+            String version =
+                    map.getMetadata().getUid() + "/" + map.getMetadata().getResourceVersion();
             listed.put(version, Optional.ofNullable(known.get(version)).orElseGet(() -> SnapshotMap.read(map)));
             return Optional.of(listed.get(version));
         });

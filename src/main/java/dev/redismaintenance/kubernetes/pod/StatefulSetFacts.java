@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param automatic it has the {@link AutomaticOptIn}
  * @param first     the ordinal of its first pod
  */
-public record StatefulSetFacts(boolean automatic, int first, int replicas, Optional<UpdatePlan> update, Optional<String> connection) {
+public record StatefulSetFacts(
+        boolean automatic, int first, int replicas, Optional<UpdatePlan> update, Optional<String> connection) {
     public static StatefulSetFacts of(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         return new StatefulSetFacts(

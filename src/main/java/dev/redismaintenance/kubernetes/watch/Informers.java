@@ -85,7 +85,9 @@ public final class Informers {
     private record SnapshotVersion(String pod, Optional<String> version) {
         static SnapshotVersion of(ConfigMap map) {
             return new SnapshotVersion(
-                    Optional.ofNullable(map.getMetadata().getLabels()).orElse(Map.of()).getOrDefault(SnapshotMap.POD_LABEL, ""),
+                    Optional.ofNullable(map.getMetadata().getLabels())
+                            .orElse(Map.of())
+                            .getOrDefault(SnapshotMap.POD_LABEL, ""),
                     Optional.ofNullable(map.getMetadata().getResourceVersion()));
         }
     }

@@ -110,7 +110,8 @@ public final class PodSource {
         Set<String> names = new HashSet<>(query.fresh());
         query.names().stream().filter(name -> !pods.containsKey(name)).forEach(names::add);
         pods.values().stream()
-                .filter(pod -> query.matches(pod) && cache.lags(namespace, pod.name()) && !selected.containsKey(pod.name()))
+                .filter(pod ->
+                        query.matches(pod) && cache.lags(namespace, pod.name()) && !selected.containsKey(pod.name()))
                 .forEach(pod -> names.add(pod.name()));
         pods.putAll(selected);
         get(namespace, names, cache).forEach((name, pod) -> pods.compute(name, (key, cached) -> pod.orElse(null)));
@@ -190,6 +191,10 @@ public final class PodSource {
     }
 
     private Optional<PodFacts> getOne(String namespace, String name, PodCache cache) {
-        return cache.read(namespace, name, () -> Optional.ofNullable(client.pods().inNamespace(namespace).withName(name).get()));
+        return cache.read(
+                namespace,
+                name,
+                () -> Optional.ofNullable(
+                        client.pods().inNamespace(namespace).withName(name).get()));
     }
 }

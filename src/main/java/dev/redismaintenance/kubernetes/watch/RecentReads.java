@@ -101,7 +101,8 @@ public final class RecentReads {
 
     /** Drops the reads of these kinds, of the namespace and of the workers, and returns whether reads are kept at all. */
     public boolean forget(String namespace, Set<Informers.Kind> kinds) {
-        Predicate<Key> concerned = key -> kinds.contains(key.kind()) && (key.namespace().equals(namespace) || key.namespace().isEmpty());
+        Predicate<Key> concerned = key -> kinds.contains(key.kind())
+                && (key.namespace().equals(namespace) || key.namespace().isEmpty());
         synchronized (running) {
             running.keySet().removeIf(concerned);
             reads.keySet().removeIf(concerned);

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /**
  * Carries out one {@link DrainAction} in a namespace.
  *
-
+ *
  * @param webhook whether the webhook sees the namespace
  */
 record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhook, DrainMemory known) {
@@ -103,7 +103,8 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
                 .filter(one -> one.getMetadata().getName().equals(name))
                 .findFirst()
                 .map(Serialization::clone)
-                .orElseThrow(() -> new KubernetesException("NodeMaintenance " + name + " no longer exists", false, null));
+                .orElseThrow(
+                        () -> new KubernetesException("NodeMaintenance " + name + " no longer exists", false, null));
     }
 
     /** A pod that was released without a maintenance is protected again, because it may join a cluster later. */

@@ -101,16 +101,21 @@ public final class DrainLoop {
         for (NamespaceMemory namespace : memory.all()) {
             DrainMemory known = namespace.drains();
             // a turn is kept until the worker no longer says that it was declined, so the namespace is still checked
-            known.lastTurn().keySet().removeIf(target -> target instanceof DrainTarget.Worker
-                    ? !leaving.contains(target.name()) && !declined(machines, namespace.name()).contains(target.name())
-                    : !isRecent(known.lastTurn().get(target)));
+            known.lastTurn()
+                    .keySet()
+                    .removeIf(target -> target instanceof DrainTarget.Worker
+                            ? !leaving.contains(target.name())
+                                    && !declined(machines, namespace.name()).contains(target.name())
+                            : !isRecent(known.lastTurn().get(target)));
             known.fruitlessTurns().keySet().retainAll(known.lastTurn().keySet());
         }
     }
 
     /** The turn of a single pod matters while a request from before it can still count. */
     private boolean isRecent(Instant turn) {
-        return settings.webhook().filter(on -> since(turn).compareTo(on.requestFor()) < 0).isPresent();
+        return settings.webhook()
+                .filter(on -> since(turn).compareTo(on.requestFor()) < 0)
+                .isPresent();
     }
 
     /** Returns how long each drain of this check has waited for a pod that may not be evicted yet. */
@@ -199,7 +204,8 @@ public final class DrainLoop {
                 asking.updates(),
                 webhook.requestFor(),
                 now);
-        RunningDrains running = new RunningDrains(all, pods, automatic.isEmpty() ? Set.of() : downAtStart(namespace), asking.scaledAway(), known, now);
+        RunningDrains running = new RunningDrains(
+                all, pods, automatic.isEmpty() ? Set.of() : downAtStart(namespace), asking.scaledAway(), known, now);
         RequestedDrains drains = new RequestedDrains(requests, all, running, removals);
         known.drains().explain(drains.causes(declined));
         noteWaiting(known, drains.held());
@@ -264,7 +270,9 @@ public final class DrainLoop {
         List<DrainPlanner.Running> running = automatic.stream()
                 .map(m -> observed.of(
                         m,
-                        Intent.hasNodeName(m) ? DrainPlanner.schedulable(m.getSpec().getNodeName()) : "the webhook is off"))
+                        Intent.hasNodeName(m)
+                                ? DrainPlanner.schedulable(m.getSpec().getNodeName())
+                                : "the webhook is off"))
                 .toList();
         return DrainPlanner.next(leaving, running, declined, settings.cordonFor());
     }
@@ -294,7 +302,8 @@ public final class DrainLoop {
 
     /** An action that fails keeps no other from being taken, because the next one may be for another cluster. */
     private void act(NamespaceMemory known, List<DrainAction> actions) throws KubernetesException {
-        DrainActionRunner runner = new DrainActionRunner(kubernetes, known.name(), settings.webhookIn(known.name()).isPresent(), known.drains());
+        DrainActionRunner runner = new DrainActionRunner(
+                kubernetes, known.name(), settings.webhookIn(known.name()).isPresent(), known.drains());
         List<KubernetesException> failures = new ArrayList<>();
         for (DrainAction action : actions) {
             try {

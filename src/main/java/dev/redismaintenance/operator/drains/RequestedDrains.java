@@ -60,20 +60,31 @@ final class RequestedDrains {
         asked.forEach(one -> targets.add(one.target()));
         automatic.stream().filter(this::continues).forEach(m -> targets.add(RunningDrains.target(m)));
         // a declined worker has to stay in the list until its cordon ends
-        declined.stream().filter(requests.leaving()::contains).forEach(worker -> targets.add(new DrainTarget.Worker(worker)));
-        List<DrainPlanner.Running> current = automatic.stream().filter(this::isCurrent).map(m -> running.of(m, lapsed(m))).toList();
+        declined.stream()
+                .filter(requests.leaving()::contains)
+                .forEach(worker -> targets.add(new DrainTarget.Worker(worker)));
+        List<DrainPlanner.Running> current = automatic.stream()
+                .filter(this::isCurrent)
+                .map(m -> running.of(m, lapsed(m)))
+                .toList();
         List<DrainAction> actions = new ArrayList<>();
-        asked.stream().filter(this::servesNoCluster).forEach(one -> actions.add(new DrainAction.Release(one.pod().name())));
-        actions.addAll(DrainPlanner.next(targets.stream().map(this::leaving).toList(), current, declined, Duration.ZERO));
+        asked.stream()
+                .filter(this::servesNoCluster)
+                .forEach(one -> actions.add(new DrainAction.Release(one.pod().name())));
+        actions.addAll(
+                DrainPlanner.next(targets.stream().map(this::leaving).toList(), current, declined, Duration.ZERO));
         requests.lapsed().forEach(pod -> actions.add(new DrainAction.Withdraw(pod.name())));
         return actions;
     }
 
     private void remember() {
         running.remember();
-        automatic.stream().filter(this::isCurrent).forEach(m -> known.lastTurn().put(RunningDrains.target(m), requests.now()));
+        automatic.stream()
+                .filter(this::isCurrent)
+                .forEach(m -> known.lastTurn().put(RunningDrains.target(m), requests.now()));
         for (NodeMaintenance m : automatic) {
-            Optional<Instant> latest = askedOf(RunningDrains.target(m)).map(Asked::at).max(Comparator.naturalOrder());
+            Optional<Instant> latest =
+                    askedOf(RunningDrains.target(m)).map(Asked::at).max(Comparator.naturalOrder());
             latest.ifPresent(at -> known.lastRequest().put(m.getMetadata().getUid(), at));
             known.lastRequest().putIfAbsent(m.getMetadata().getUid(), requests.now());
         }
@@ -104,7 +115,8 @@ final class RequestedDrains {
      */
     private boolean isCurrent(NodeMaintenance m) {
         Stage stage = StageReader.of(m);
-        boolean replaced = running.where(m) != DrainPlanner.Pods.HERE && askedOf(RunningDrains.target(m)).findAny().isPresent();
+        boolean replaced = running.where(m) != DrainPlanner.Pods.HERE
+                && askedOf(RunningDrains.target(m)).findAny().isPresent();
         boolean givesWay = Automatic.ofSinglePod(m) && stage.returns() && (replaced || stage.settled());
         return running.where(m) == DrainPlanner.Pods.SCALED_AWAY || !givesWay;
     }
@@ -120,15 +132,22 @@ final class RequestedDrains {
 
     private DrainPlanner.Leaving leaving(DrainTarget target) {
         Optional<Instant> lastTurn = Optional.ofNullable(known.lastTurn().get(target));
-        // a request has to be repeated to get another turn, or a cancelled drain would fail shards over until it expires
+        // a request has to be repeated to get another turn, or a cancelled drain would fail shards over until it
+        // expires
         Optional<Asked> waiting = askedOf(target)
                 .filter(one -> !one.pod().leave().drainable())
-                .filter(one -> one.kind() == LeaveRequest.Kind.Update || lastTurn.filter(one.at()::isBefore).isEmpty())
+                .filter(one -> one.kind() == LeaveRequest.Kind.Update
+                        || lastTurn.filter(one.at()::isBefore).isEmpty())
                 .findFirst();
         Optional<String> worker = Optional.of(target.name()).filter(name -> target instanceof DrainTarget.Worker);
         Optional<String> removal = worker.map(removals::get);
-        boolean occupied = removal.isPresent() && requests.pods().stream().anyMatch(pod -> pod.kubernetesNode().equals(worker));
-        boolean manual = all.stream().anyMatch(m -> Intent.hasNodeName(m) && !Automatic.is(m) && Reported.holds(m) && RunningDrains.target(m).equals(target));
+        boolean occupied = removal.isPresent()
+                && requests.pods().stream().anyMatch(pod -> pod.kubernetesNode().equals(worker));
+        boolean manual = all.stream()
+                .anyMatch(m -> Intent.hasNodeName(m)
+                        && !Automatic.is(m)
+                        && Reported.holds(m)
+                        && RunningDrains.target(m).equals(target));
         return new DrainPlanner.Leaving(
                 target,
                 removal.or(() -> waiting.map(RequestedDrains::why)).orElse(""),
@@ -165,7 +184,10 @@ final class RequestedDrains {
         if (Intent.hasNodeName(m)) {
             // a pod that the last observation does not mention may have opted in since
             return pod.mark().isEmpty()
-                    && running.namespace().find(m.getMetadata().getName()).filter(memory -> memory.ignoredPods().get().contains(pod.name())).isPresent();
+                    && running.namespace()
+                            .find(m.getMetadata().getName())
+                            .filter(memory -> memory.ignoredPods().get().contains(pod.name()))
+                            .isPresent();
         }
         return pod.mark().isEmpty() && Reported.stalledBy(m, Reason.NotAClusterMember);
     }
@@ -183,8 +205,11 @@ final class RequestedDrains {
         Map<String, String> causes = new HashMap<>();
         for (Asked one : held()) {
             Optional<String> cause = maintenanceOf(one).map(m -> text(mostTelling(m, one.pod())));
-            if (one.target() instanceof DrainTarget.Worker worker && declined.contains(worker.name()) && cause.isEmpty()) {
-                cause = Optional.of("someone has deleted the automatic maintenance of " + worker.text() + ". Uncordon the Node, or create a NodeMaintenance for it");
+            if (one.target() instanceof DrainTarget.Worker worker
+                    && declined.contains(worker.name())
+                    && cause.isEmpty()) {
+                cause = Optional.of("someone has deleted the automatic maintenance of " + worker.text()
+                        + ". Uncordon the Node, or create a NodeMaintenance for it");
             }
             cause.ifPresent(text -> causes.put(one.pod().name(), text));
         }
@@ -194,7 +219,9 @@ final class RequestedDrains {
     /** The status of a worker quotes one of its pods, which may be of another cluster. */
     private NodeMaintenance mostTelling(NodeMaintenance m, PodFacts pod) {
         return Children.of(m, all).stream()
-                .filter(own -> own.getSpec().getPodName().equals(pod.name()) && Reported.answered(own) && !StageReader.of(own).servesNothing())
+                .filter(own -> own.getSpec().getPodName().equals(pod.name())
+                        && Reported.answered(own)
+                        && !StageReader.of(own).servesNothing())
                 .findFirst()
                 .orElse(m);
     }

@@ -35,7 +35,12 @@ import java.util.stream.Stream;
  * @param down the snapshots of pods that were down when their maintenance began. Such a pod may never be ready on another worker
  */
 record RunningDrains(
-        List<NodeMaintenance> all, List<PodFacts> pods, Set<String> down, Predicate<String> scaledAway, NamespaceMemory namespace, Instant now) {
+        List<NodeMaintenance> all,
+        List<PodFacts> pods,
+        Set<String> down,
+        Predicate<String> scaledAway,
+        NamespaceMemory namespace,
+        Instant now) {
 
     /** Returns whether the maintenance is one that {@link DrainLoop} begins and ends. Those of a worker's pods follow their owner. */
     static boolean takesTurns(NodeMaintenance m) {
@@ -43,7 +48,9 @@ record RunningDrains(
     }
 
     static DrainTarget target(NodeMaintenance m) {
-        return Intent.hasNodeName(m) ? new DrainTarget.Worker(m.getSpec().getNodeName()) : new DrainTarget.Pod(m.getSpec().getPodName());
+        return Intent.hasNodeName(m)
+                ? new DrainTarget.Worker(m.getSpec().getNodeName())
+                : new DrainTarget.Pod(m.getSpec().getPodName());
     }
 
     DrainMemory known() {
@@ -57,7 +64,8 @@ record RunningDrains(
         known().keep(uids);
         known().setWithoutTurn(automatic.stream()
                 .filter(m -> !Intent.hasNodeName(m) && !where(m).areAwaited(away(m)))
-                .filter(m -> Intent.wants(m) && Intent.wants(Children.owner(m, all).orElse(m)))
+                .filter(m ->
+                        Intent.wants(m) && Intent.wants(Children.owner(m, all).orElse(m)))
                 .map(RunningDrains::uid)
                 .collect(Collectors.toSet()));
     }
@@ -82,7 +90,10 @@ record RunningDrains(
 
     /** Returns the known clusters of the pods of a worker, or of one pod. */
     Set<ClusterId> clustersOf(DrainTarget target) {
-        return podsOf(target).flatMap(pod -> namespace.clusters().ofPod(pod.name()).stream()).map(ClusterMemory::id).collect(Collectors.toSet());
+        return podsOf(target)
+                .flatMap(pod -> namespace.clusters().ofPod(pod.name()).stream())
+                .map(ClusterMemory::id)
+                .collect(Collectors.toSet());
     }
 
     private Stream<PodFacts> podsOf(DrainTarget target) {
@@ -98,12 +109,16 @@ record RunningDrains(
             DrainPlanner.Pods where = where(own);
             boolean waits = where == DrainPlanner.Pods.HERE && cannotGoOn(own);
             boolean begun = Intent.wants(own) && Reported.notedBegun(own);
-            namespace.clusterOf(own).ifPresent(c -> turns.add(new DrainPlanner.PodTurn(own.getMetadata().getName(), c.id(), waits, begun, where)));
+            namespace
+                    .clusterOf(own)
+                    .ifPresent(c -> turns.add(
+                            new DrainPlanner.PodTurn(own.getMetadata().getName(), c.id(), waits, begun, where)));
         }
         nodes(m).stream()
                 .filter(node -> Intent.hasNodeName(m) && node.getMaintenance() == null)
                 .flatMap(node -> namespace.clusters().ofPod(node.getPodName()).stream())
-                .forEach(c -> turns.add(new DrainPlanner.PodTurn(m.getMetadata().getName(), c.id(), cannotGoOn(m), false, DrainPlanner.Pods.HERE)));
+                .forEach(c -> turns.add(new DrainPlanner.PodTurn(
+                        m.getMetadata().getName(), c.id(), cannotGoOn(m), false, DrainPlanner.Pods.HERE)));
         return turns;
     }
 
@@ -117,7 +132,9 @@ record RunningDrains(
     }
 
     private static List<NodeStatus> nodes(NodeMaintenance m) {
-        return Optional.ofNullable(m.getStatus()).map(NodeMaintenanceStatus::getNodes).orElse(List.of());
+        return Optional.ofNullable(m.getStatus())
+                .map(NodeMaintenanceStatus::getNodes)
+                .orElse(List.of());
     }
 
     DrainPlanner.Pods where(NodeMaintenance m) {
@@ -126,9 +143,13 @@ record RunningDrains(
     }
 
     private boolean awaitsScaledAway(NodeMaintenance m) {
-        List<String> names = Intent.hasNodeName(m) ? nodes(m).stream().map(NodeStatus::getPodName).toList() : List.of(m.getSpec().getPodName());
+        List<String> names = Intent.hasNodeName(m)
+                ? nodes(m).stream().map(NodeStatus::getPodName).toList()
+                : List.of(m.getSpec().getPodName());
         boolean endsAnyway = m.getSpec().isSkipShardsRestore() && !Intent.wants(m);
-        return !endsAnyway && names.stream().allMatch(scaledAway) && pods.stream().noneMatch(pod -> names.contains(pod.name()));
+        return !endsAnyway
+                && names.stream().allMatch(scaledAway)
+                && pods.stream().noneMatch(pod -> names.contains(pod.name()));
     }
 
     /** A successor that does not become ready holds up nobody for long: the safety checks of the next maintenance count it as down. */
@@ -147,21 +168,28 @@ record RunningDrains(
     /** @param m the maintenance of a worker, or of one of its pods */
     private DrainPlanner.Pods whereAll(NodeMaintenance m) {
         List<Optional<PodFacts>> found = Intent.hasNodeName(m)
-                ? nodes(m).stream().map(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods)).toList()
+                ? nodes(m).stream()
+                        .map(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods))
+                        .toList()
                 : List.of(podOf(m));
-        Optional<String> machine = Optional.ofNullable(Children.owner(m, all).orElse(m).getSpec().getNodeName());
-        List<Optional<String>> workers = found.stream().map(pod -> pod.flatMap(PodFacts::kubernetesNode)).toList();
+        Optional<String> machine =
+                Optional.ofNullable(Children.owner(m, all).orElse(m).getSpec().getNodeName());
+        List<Optional<String>> workers =
+                found.stream().map(pod -> pod.flatMap(PodFacts::kubernetesNode)).toList();
         if (found.isEmpty() || machine.isEmpty() || workers.contains(machine)) {
             return DrainPlanner.Pods.HERE;
         }
         if (workers.contains(Optional.<String>empty())) {
             return DrainPlanner.Pods.UNPLACED;
         }
-        return found.stream().flatMap(Optional::stream).allMatch(this::arrived) ? DrainPlanner.Pods.ELSEWHERE : DrainPlanner.Pods.ARRIVING;
+        return found.stream().flatMap(Optional::stream).allMatch(this::arrived)
+                ? DrainPlanner.Pods.ELSEWHERE
+                : DrainPlanner.Pods.ARRIVING;
     }
 
     private boolean arrived(PodFacts pod) {
-        return pod.ready() || pod.mark().map(Mark::snapshot).filter(down::contains).isPresent();
+        return pod.ready()
+                || pod.mark().map(Mark::snapshot).filter(down::contains).isPresent();
     }
 
     private Duration away(NodeMaintenance m) {
@@ -170,9 +198,17 @@ record RunningDrains(
 
     /** A pod that has to move first is at work until its eviction, unless that has stalled. */
     private Duration quiet(NodeMaintenance m) {
-        boolean rests = ofPods(m).stream().allMatch(own -> where(own) != DrainPlanner.Pods.HERE || cannotGoOn(own) || StageReader.of(own).settled());
+        boolean rests = ofPods(m).stream()
+                .allMatch(own -> where(own) != DrainPlanner.Pods.HERE
+                        || cannotGoOn(own)
+                        || StageReader.of(own).settled());
         boolean moves = Intent.hasNodeName(m) && ofPods(m).stream().anyMatch(own -> Children.scope(own) == Scope.MOVE);
-        return lasts(known().quietSince(), m, rests && (!moves || StageReader.of(m).stalled()) && ofPods(m).stream().anyMatch(Reported::notedBegun));
+        return lasts(
+                known().quietSince(),
+                m,
+                rests
+                        && (!moves || StageReader.of(m).stalled())
+                        && ofPods(m).stream().anyMatch(Reported::notedBegun));
     }
 
     /** Returns for how long a fact has held for this maintenance, and zero if it does not hold. */

@@ -54,12 +54,16 @@ public final class ReadyMonitor {
      */
     public void check(List<NamespaceMemory> namespaces, BiConsumer<String, String> outdated) {
         for (NamespaceMemory namespace : namespaces) {
-            namespace.resources().forEach((name, memory) -> memory.idle().baseline().ifPresent(baseline -> read(namespace.name(), baseline)
-                    .thenAccept(present -> {
-                        if (!stands(baseline, present)) {
-                            outdated.accept(namespace.name(), name);
-                        }
-                    })));
+            namespace
+                    .resources()
+                    .forEach((name, memory) -> memory.idle()
+                            .baseline()
+                            .ifPresent(baseline -> read(namespace.name(), baseline)
+                                    .thenAccept(present -> {
+                                        if (!stands(baseline, present)) {
+                                            outdated.accept(namespace.name(), name);
+                                        }
+                                    })));
         }
     }
 
@@ -73,11 +77,14 @@ public final class ReadyMonitor {
     private CompletableFuture<Reading> read(String namespace, Baseline baseline) {
         Set<String> pods = baseline.pods();
         Optional<Object> version = pods.isEmpty() ? kubernetes.version(namespace) : kubernetes.version(namespace, pods);
-        return probes.of(baseline.servers()).thenApply(answers -> new Reading(
-                version,
-                pods,
-                answers.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue().text())),
-                answers.values().stream().map(TopologyProbes.Answer::at).max(Comparator.naturalOrder())));
+        return probes.of(baseline.servers())
+                .thenApply(answers -> new Reading(
+                        version,
+                        pods,
+                        answers.entrySet().stream()
+                                .collect(Collectors.toMap(
+                                        Map.Entry::getKey, e -> e.getValue().text())),
+                        answers.values().stream().map(TopologyProbes.Answer::at).max(Comparator.naturalOrder())));
     }
 
     /** Returns the time until the next full observation, or empty if one is needed now. */
@@ -110,8 +117,15 @@ public final class ReadyMonitor {
                 .filter(left -> left.compareTo(usual) < 0)
                 .orElse(usual);
         // a member that is away may return in a pod of any name
-        Set<String> pods = allAnswer ? seen.situation().view().all().stream().map(Member::name).collect(Collectors.toCollection(HashSet::new)) : Set.of();
-        seen.situation().recorded().filter(recorded -> allAnswer).ifPresent(recorded -> pods.add(recorded.placement().podName()));
+        Set<String> pods = allAnswer
+                ? seen.situation().view().all().stream()
+                        .map(Member::name)
+                        .collect(Collectors.toCollection(HashSet::new))
+                : Set.of();
+        seen.situation()
+                .recorded()
+                .filter(recorded -> allAnswer)
+                .ifPresent(recorded -> pods.add(recorded.placement().podName()));
         return monitor(idle, before, servers, pods, interval, now);
     }
 

@@ -43,12 +43,20 @@ final class TopologyProbes {
         Map<Endpoint, CompletableFuture<Answer>> asked = new HashMap<>();
         for (Endpoint endpoint : endpoints) {
             Probe probe = probes.computeIfAbsent(
-                    endpoint, e -> new Probe(now, CompletableFuture.supplyAsync(() -> new Answer(ask(e), System.nanoTime()), executor)));
+                    endpoint,
+                    e -> new Probe(
+                            now, CompletableFuture.supplyAsync(() -> new Answer(ask(e), System.nanoTime()), executor)));
             long deadline = probe.asked() + TIMEOUT.toNanos();
-            asked.put(endpoint, probe.answer().copy().completeOnTimeout(new Answer(SILENT, deadline), deadline - now, TimeUnit.NANOSECONDS));
+            asked.put(
+                    endpoint,
+                    probe.answer()
+                            .copy()
+                            .completeOnTimeout(new Answer(SILENT, deadline), deadline - now, TimeUnit.NANOSECONDS));
         }
         return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
-                .thenApply(all -> asked.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue().join())));
+                .thenApply(all -> asked.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, e -> e.getValue().join())));
     }
 
     private String ask(Endpoint endpoint) {

@@ -20,8 +20,16 @@ final class DecisionDependencies {
 
     /** These steps disturb no client and choose no node. */
     private static final Set<Step.Kind> HARMLESS = Set.of(
-            Step.Kind.TakeSnapshot, Step.Kind.RecordSnapshot, Step.Kind.WriteMark, Step.Kind.SetSetting, Step.Kind.SetSettings,
-            Step.Kind.CountSlots, Step.Kind.Meet, Step.Kind.MeetAll, Step.Kind.RemoveMark, Step.Kind.DeleteSnapshot);
+            Step.Kind.TakeSnapshot,
+            Step.Kind.RecordSnapshot,
+            Step.Kind.WriteMark,
+            Step.Kind.SetSetting,
+            Step.Kind.SetSettings,
+            Step.Kind.CountSlots,
+            Step.Kind.Meet,
+            Step.Kind.MeetAll,
+            Step.Kind.RemoveMark,
+            Step.Kind.DeleteSnapshot);
 
     private DecisionDependencies() {}
 
@@ -54,7 +62,8 @@ final class DecisionDependencies {
 
     /** The copies of the own shard always count, because the safety checks rely on them. */
     private static Set<String> pods(Situation s, Stream<NodeId> nodes) {
-        Stream<Member> shard = s.ownersOfShard().stream().flatMap(primary -> s.view().shardOf(primary.id()));
+        Stream<Member> shard =
+                s.ownersOfShard().stream().flatMap(primary -> s.view().shardOf(primary.id()));
         return Stream.concat(nodes.flatMap(id -> s.view().member(id).stream()), shard)
                 .flatMap(member -> member.pod().stream())
                 .map(PodFacts::name)

@@ -35,7 +35,8 @@ final class DrainableLabeler {
         // another holder of the Lease may be giving the node its shard back, and sets the label itself
         if (change.isPresent() && r.lease().take(r.name()).isEmpty()) {
             // the pod may have been recreated under another name
-            kubernetes.sayDrainable(r.namespace().name(), seen.pod().orElseThrow().name(), change.get());
+            kubernetes.sayDrainable(
+                    r.namespace().name(), seen.pod().orElseThrow().name(), change.get());
         }
     }
 

@@ -60,9 +60,13 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     }
 
     /** Returns a result if another process is at work, and the resource is new or was left to it a moment ago. It observes nothing. */
-    Optional<ReconcileResult> standByAgain(NamespaceMemory namespace, String name, Instant now) throws KubernetesException {
+    Optional<ReconcileResult> standByAgain(NamespaceMemory namespace, String name, Instant now)
+            throws KubernetesException {
         Optional<ResourceMemory> resource = namespace.find(name);
-        boolean recent = resource.isEmpty() || resource.flatMap(own -> own.standingBy().get()).filter(at -> now.isBefore(at.plus(pace.refused()))).isPresent();
+        boolean recent = resource.isEmpty()
+                || resource.flatMap(own -> own.standingBy().get())
+                        .filter(at -> now.isBefore(at.plus(pace.refused())))
+                        .isPresent();
         Optional<NamespaceLease.Holder> other = recent ? namespace.lease().recentOtherOperator() : Optional.empty();
         if (other.isEmpty()) {
             resource.ifPresent(own -> own.standingBy().set(Optional.empty()));
@@ -81,7 +85,8 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
 
     private ReconcileResult standBy(NamespaceMemory namespace, NamespaceLease.Holder holder) {
         namespace.clusters().all().forEach(cluster -> cluster.foreignFailovers().forget());
-        return ReconcileResult.after(Collections.min(List.of(STAND_BY, pace.refused(), holder.left().plus(pace.waiting()))));
+        return ReconcileResult.after(
+                Collections.min(List.of(STAND_BY, pace.refused(), holder.left().plus(pace.waiting()))));
     }
 
     /** Stops all work on slots, and releases each Lease whose work has ended in time. The other Leases expire. */
@@ -104,7 +109,10 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
 
     private static void release(NamespaceMemory namespace) {
         try {
-            if (namespace.reconciliations().writeLock().tryLock(LAST_RECONCILIATION.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (namespace
+                    .reconciliations()
+                    .writeLock()
+                    .tryLock(LAST_RECONCILIATION.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
                     namespace.lease().release();
                 } finally {

@@ -43,13 +43,17 @@ record MachineStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, S
                 }
             }
         }
-        outcomes.sort(Comparator.comparing((Decision d) -> !(d instanceof Decision.Act)).thenComparing(d -> d instanceof Decision.Wait));
+        outcomes.sort(Comparator.comparing((Decision d) -> !(d instanceof Decision.Act))
+                .thenComparing(d -> d instanceof Decision.Wait));
         return outcomes;
     }
 
-    private Optional<Decision> run(Reconciliation r, Decision.Act act, MachineObservation seen, PodEvictor evictor) throws KubernetesException {
+    private Optional<Decision> run(Reconciliation r, Decision.Act act, MachineObservation seen, PodEvictor evictor)
+            throws KubernetesException {
         try {
-            Decision outcome = act.step() instanceof Step.EvictPod evict ? evictor.evict(r, act, evict, seen.situation()) : act(r, act, seen);
+            Decision outcome = act.step() instanceof Step.EvictPod evict
+                    ? evictor.evict(r, act, evict, seen.situation())
+                    : act(r, act, seen);
             boolean stays = outcome instanceof Decision.Refuse && !Intent.wants(r.resource());
             return Optional.of(stays ? endInPlace(r, act, seen, outcome.message()) : outcome);
         } catch (KubernetesException e) {
@@ -117,7 +121,8 @@ record MachineStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, S
     /** Counts for the rehearsal of a pod. The pod's own maintenance reuses the result. */
     private void countSlots(Reconciliation r, Step step, MachineObservation seen) throws KubernetesException {
         PendingPods.Look look = seen.situation().stops().stream()
-                .filter(one -> one.rehearsal().end() instanceof Decision.Act count && count.step().equals(step))
+                .filter(one -> one.rehearsal().end() instanceof Decision.Act count
+                        && count.step().equals(step))
                 .map(one -> seen.ahead().get(one.pod()))
                 .findFirst()
                 .orElseThrow();

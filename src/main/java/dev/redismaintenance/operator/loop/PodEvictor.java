@@ -82,14 +82,16 @@ final class PodEvictor implements AutoCloseable {
     }
 
     /** Returns the step if it was taken, or else a wait or a refusal. At the end of a maintenance, a refused pod stays where it is. */
-    Decision evict(Reconciliation r, Decision.Act act, Step.EvictPod step, MachineSituation worker) throws KubernetesException {
+    Decision evict(Reconciliation r, Decision.Act act, Step.EvictPod step, MachineSituation worker)
+            throws KubernetesException {
         NodeMaintenance child = Children.ofPod(step.pod(), Children.of(r.resource(), r.all()));
         Optional<ClusterMemory> cluster = r.namespace().clusterOf(child);
         if (cluster.filter(exhausted::contains).isPresent()) {
             return awaitOthers(step);
         }
         if (cluster.isEmpty() || !lock(r, cluster.get())) {
-            return Decisions.wait(Reason.EvictingPods, "pod " + step.pod() + " is evicted after the present step in its cluster");
+            return Decisions.wait(
+                    Reason.EvictingPods, "pod " + step.pod() + " is evicted after the present step in its cluster");
         }
         LOG.info("{}: {} ({})", act.reason(), act.message(), step);
         return confirmAndEvict(r, step, child, worker).orElse(act);
@@ -110,7 +112,8 @@ final class PodEvictor implements AutoCloseable {
         locked = Optional.empty();
     }
 
-    private Optional<Decision> confirmAndEvict(Reconciliation r, Step.EvictPod step, NodeMaintenance child, MachineSituation worker)
+    private Optional<Decision> confirmAndEvict(
+            Reconciliation r, Step.EvictPod step, NodeMaintenance child, MachineSituation worker)
             throws KubernetesException {
         NodeMaintenance owner = r.resource();
         Observation seen = observe(r, child);
@@ -148,17 +151,22 @@ final class PodEvictor implements AutoCloseable {
 
     private static boolean isStarting(Part part, Purpose purpose, MachineSituation worker) {
         // a pod that fits on no other worker does not start, and the budget would refuse for ever
-        boolean unscheduled = purpose == Purpose.EMPTY && part.seat().filter(pod -> pod.machine().isEmpty()).isPresent();
+        boolean unscheduled = purpose == Purpose.EMPTY
+                && part.seat().filter(pod -> pod.machine().isEmpty()).isPresent();
         Duration limit = unscheduled ? PATIENCE : EvictionPolicy.START_TIMEOUT;
         return part.seat().filter(pod -> pod.ready() && !pod.terminating()).isEmpty()
                 && worker.evicting().asked().stream()
                         .filter(e -> e.pod().equals(part.pod()) && e.purpose() == purpose)
-                        .filter(e -> part.seat().filter(pod -> pod.uid().equals(e.uid()) && !pod.terminating()).isEmpty())
+                        .filter(e -> part.seat()
+                                .filter(pod -> pod.uid().equals(e.uid()) && !pod.terminating())
+                                .isEmpty())
                         .anyMatch(e -> e.age().compareTo(limit) < 0);
     }
 
     private static Decision awaitOthers(Step.EvictPod step) {
-        return Decisions.wait(Reason.EvictingPods, "pod " + step.pod() + " is evicted when its budget allows it; other pods are starting");
+        return Decisions.wait(
+                Reason.EvictingPods,
+                "pod " + step.pod() + " is evicted when its budget allows it; other pods are starting");
     }
 
     private void annotate(NodeMaintenance owner, String notes) throws KubernetesException {
@@ -169,7 +177,8 @@ final class PodEvictor implements AutoCloseable {
     }
 
     /** @param pod the present name of the pod, which may have been recreated under another one */
-    private Optional<Decision> request(Reconciliation r, Step.EvictPod step, String pod, boolean othersStart) throws KubernetesException {
+    private Optional<Decision> request(Reconciliation r, Step.EvictPod step, String pod, boolean othersStart)
+            throws KubernetesException {
         NodeMaintenance owner = r.resource();
         Optional<Duration> noted = age(r, step, step.purpose());
         boolean drainFirst = Automatic.is(owner) && step.purpose() == Purpose.MOVE;

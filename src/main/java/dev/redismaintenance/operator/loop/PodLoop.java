@@ -137,7 +137,8 @@ record PodLoop(
     private void wakePeers(Reconciliation r, Situation s) {
         if (s.peers().stream().noneMatch(peer -> peer.is(Peer.Is.ENTERING))) {
             s.peers().stream()
-                    .filter(peer -> !peer.settled() || (peer.is(Peer.Is.SIBLING) && peer.wants() && !isDrainable(s, peer)))
+                    .filter(peer ->
+                            !peer.settled() || (peer.is(Peer.Is.SIBLING) && peer.wants() && !isDrainable(s, peer)))
                     .map(Peer::name)
                     .distinct()
                     .forEach(name -> {
@@ -148,7 +149,11 @@ record PodLoop(
     }
 
     private static boolean isDrainable(Situation s, Peer peer) {
-        return peer.node().flatMap(s.view()::member).flatMap(Member::pod).filter(pod -> !pod.leave().drainable()).isEmpty();
+        return peer.node()
+                .flatMap(s.view()::member)
+                .flatMap(Member::pod)
+                .filter(pod -> !pod.leave().drainable())
+                .isEmpty();
     }
 
     /** Takes the step. The next observation shows whether it worked; an error stays in the status until the decision changes. */

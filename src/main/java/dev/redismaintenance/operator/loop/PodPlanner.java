@@ -38,7 +38,10 @@ record PodPlanner(Kubernetes kubernetes, Observer observer, Clock clock, Pace pa
 
     /** Returns empty if the decision has to be made again: the pod is of another cluster than assumed, or the facts keep changing. */
     Optional<PodPlan> plan(Reconciliation r) throws KubernetesException {
-        Optional<ServerAnswers> shared = r.cluster().orElseThrow().answers().join(r.name(), r.now(), r.reading().answered());
+        Optional<ServerAnswers> shared = r.cluster()
+                .orElseThrow()
+                .answers()
+                .join(r.name(), r.now(), r.reading().answered());
         Optional<PodPlan> first = shared.isPresent() ? decide(r, shared.get()) : decideAfresh(r);
         Optional<Set<String>> pods = first.flatMap(plan -> DecisionDependencies.of(r, plan));
         if (pods.isEmpty()) {
@@ -95,7 +98,8 @@ record PodPlanner(Kubernetes kubernetes, Observer observer, Clock clock, Pace pa
             return Optional.empty();
         }
         Situation situation = withMemory(r, seen);
-        PodDecider decider = new PodDecider(r.resource(), seen, situation, managingOperator(r, situation), settings, r.now());
+        PodDecider decider =
+                new PodDecider(r.resource(), seen, situation, managingOperator(r, situation), settings, r.now());
         return Optional.of(new PodPlan(Optional.of(seen), situation, decider.decide()));
     }
 
@@ -123,8 +127,14 @@ record PodPlanner(Kubernetes kubernetes, Observer observer, Clock clock, Pace pa
         s.node().ifPresent(node -> nodes.put(r.name(), node));
         for (NodeMaintenance m : r.all()) {
             String name = m.getMetadata().getName();
-            if (nodes.containsKey(name) && StageReader.mayFailOver(m) && r.namespace().find(name).filter(known -> !known.phases().isNew()).isEmpty()) {
-                boolean wasLeaving = ConditionList.find(m, ConditionType.Restored).isPresent();
+            if (nodes.containsKey(name)
+                    && StageReader.mayFailOver(m)
+                    && r.namespace()
+                            .find(name)
+                            .filter(known -> !known.phases().isNew())
+                            .isEmpty()) {
+                boolean wasLeaving =
+                        ConditionList.find(m, ConditionType.Restored).isPresent();
                 failovers.inherit(name, nodes.get(name), wasLeaving, s.view(), r.now());
             }
         }
@@ -135,7 +145,9 @@ record PodPlanner(Kubernetes kubernetes, Observer observer, Clock clock, Pace pa
         Remembered.Reverted reverted = situation.remembered().reverted();
         String pod = r.resource().getSpec().getPodName();
         try {
-            return reverted.slots() || reverted.label() ? kubernetes.keeper(r.namespace().name(), pod) : Optional.empty();
+            return reverted.slots() || reverted.label()
+                    ? kubernetes.keeper(r.namespace().name(), pod)
+                    : Optional.empty();
         } catch (KubernetesException e) {
             LOG.debug("the operator that manages pod {} is not known: {}", pod, e.getMessage());
             return Optional.empty();

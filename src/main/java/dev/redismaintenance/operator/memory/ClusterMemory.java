@@ -40,7 +40,8 @@ public final class ClusterMemory {
 
     /** Takes the lock, or puts the maintenance into the queue for it. */
     public synchronized boolean tryLock(String maintenance, Instant now) {
-        if (locked || failingOver(now).filter(other -> !other.equals(maintenance)).isPresent()) {
+        if (locked
+                || failingOver(now).filter(other -> !other.equals(maintenance)).isPresent()) {
             waiting.add(maintenance);
             return false;
         }
@@ -52,7 +53,8 @@ public final class ClusterMemory {
     /** Releases the lock, and returns the maintenance that has waited longest for it. */
     public synchronized Optional<String> unlock(Instant now) {
         locked = false;
-        Optional<String> next = waiting.stream().findFirst().filter(name -> failingOver(now).isEmpty());
+        Optional<String> next =
+                waiting.stream().findFirst().filter(name -> failingOver(now).isEmpty());
         next.ifPresent(waiting::remove);
         return next;
     }

@@ -59,7 +59,8 @@ public final class DrainMemory {
 
     /** Forgets all maintenances but these. */
     public void keep(Set<String> uids) {
-        Stream.of(awaySince, quietSince, lastRequest).forEach(times -> times.keySet().retainAll(uids));
+        Stream.of(awaySince, quietSince, lastRequest)
+                .forEach(times -> times.keySet().retainAll(uids));
         setWithoutTurn(withoutTurn.stream().filter(uids::contains).collect(Collectors.toSet()));
     }
 

@@ -28,7 +28,8 @@ public final class IdleState {
      * @param answers how some servers see the cluster
      * @param answered the value of {@link System#nanoTime} at the last answer. An observation that began before it may miss what it shows
      */
-    public record Reading(Optional<Object> version, Set<String> pods, Map<Endpoint, String> answers, Optional<Long> answered) {}
+    public record Reading(
+            Optional<Object> version, Set<String> pods, Map<Endpoint, String> answers, Optional<Long> answered) {}
 
     public boolean isIdle() {
         return idleVersion.isPresent();

@@ -41,7 +41,10 @@ public final class KnownClusters {
 
     /** Returns the cluster in which the pod was last seen. */
     public synchronized Optional<ClusterMemory> ofPod(String pod) {
-        return clusters.entrySet().stream().filter(e -> e.getValue().pods().contains(pod)).map(Map.Entry::getKey).findFirst();
+        return clusters.entrySet().stream()
+                .filter(e -> e.getValue().pods().contains(pod))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     /**
@@ -50,19 +53,25 @@ public final class KnownClusters {
      * @param recorded the nodes in the snapshot, which count while no server answers
      * @param assumed the cluster whose lock the caller holds; it stands if no node is known
      */
-    public synchronized ClusterMemory identify(ClusterView view, Set<NodeId> recorded, ClusterMemory assumed, Instant now) {
+    public synchronized ClusterMemory identify(
+            ClusterView view, Set<NodeId> recorded, ClusterMemory assumed, Instant now) {
         Set<NodeId> nodes = new HashSet<>(view.members().keySet());
         nodes.addAll(view.blind() ? recorded : Set.of());
         if (nodes.isEmpty()) {
             return assumed;
         }
-        List<ClusterMemory> matching =
-                clusters.keySet().stream().filter(known -> !Collections.disjoint(clusters.get(known).nodes(), nodes)).toList();
-        // clusters that have joined become one; the one in which another maintenance is at work stays, so that its lock counts
+        List<ClusterMemory> matching = clusters.keySet().stream()
+                .filter(known -> !Collections.disjoint(clusters.get(known).nodes(), nodes))
+                .toList();
+        // clusters that have joined become one; the one in which another maintenance is at work stays, so that its lock
+        // counts
         ClusterMemory found = matching.stream()
                 .min(Comparator.comparing(known -> known.equals(assumed) || !known.isLocked()))
                 .orElseGet(() -> clusters.containsKey(assumed) ? unknown() : assumed);
-        Set<String> pods = view.all().stream().flatMap(m -> m.pod().stream()).map(PodFacts::name).collect(Collectors.toSet());
+        Set<String> pods = view.all().stream()
+                .flatMap(m -> m.pod().stream())
+                .map(PodFacts::name)
+                .collect(Collectors.toSet());
         boolean complete = !view.blind() && pods.size() == nodes.size();
         for (ClusterMemory known : matching) {
             Members before = clusters.remove(known);

@@ -21,14 +21,23 @@ import java.util.stream.Collectors;
 public record NamespaceMemory(
         String name,
         ReentrantReadWriteLock reconciliations,
- NamespaceLease lease, SlotWorkers workers, KnownClusters clusters, ListedClients listedClients,
+        NamespaceLease lease,
+        SlotWorkers workers,
+        KnownClusters clusters,
+        ListedClients listedClients,
         DrainMemory drains,
         Map<String, ResourceMemory> resources) {
 
     /** @param failoverResults see {@link PendingFailovers} */
     public static NamespaceMemory empty(
             String name, NamespaceLease lease, SlotWorkers workers, Consumer<Boolean> failoverResults) {
-        return new NamespaceMemory(name, new ReentrantReadWriteLock(), lease, workers, new KnownClusters(lease::holds, failoverResults), new ListedClients(),
+        return new NamespaceMemory(
+                name,
+                new ReentrantReadWriteLock(),
+                lease,
+                workers,
+                new KnownClusters(lease::holds, failoverResults),
+                new ListedClients(),
                 new DrainMemory(),
                 new ConcurrentHashMap<>());
     }

@@ -36,7 +36,8 @@ public final class SharedAnswers {
      */
     public synchronized Optional<ServerAnswers> join(String maintenance, Instant now, Optional<Long> notBefore) {
         expire(now);
-        return round.filter(answers -> notBefore.filter(time -> began - time <= 0).isEmpty() && served.add(maintenance));
+        return round.filter(
+                answers -> notBefore.filter(time -> began - time <= 0).isEmpty() && served.add(maintenance));
     }
 
     /** Begins a round. Others can join it once {@link #share} was called. */

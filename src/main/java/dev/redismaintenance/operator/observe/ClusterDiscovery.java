@@ -89,10 +89,18 @@ public final class ClusterDiscovery {
         FoundPasswords passwords = passwordFinder.in(namespace);
         Found found;
         do {
-            Map<String, PodFacts> pods = search.pods().stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
+            Map<String, PodFacts> pods =
+                    search.pods().stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
             Route route = route(namespace, requested, start.begin(pods));
             Collection<PodFacts> asked = route.invalid().isPresent() ? List.of() : pods.values();
-            Survey survey = new Survey(servers, executor, asked, route.chosen().port(), route.settings(), answers, passwords.with(route.chosen()));
+            Survey survey = new Survey(
+                    servers,
+                    executor,
+                    asked,
+                    route.chosen().port(),
+                    route.settings(),
+                    answers,
+                    passwords.with(route.chosen()));
             if (route.invalid().isEmpty()) {
                 start.ask(survey);
                 passwords.requireSecretsRead();
@@ -103,13 +111,18 @@ public final class ClusterDiscovery {
     }
 
     /** Asks each pod with its own connection settings. A pod may run anything, so it gets a password only if it demands one. */
-    List<Reply> askEach(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers answers)
+    List<Reply> askEach(
+            String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers answers)
             throws KubernetesException {
         FoundPasswords passwords = passwordFinder.in(namespace);
         Map<List<Object>, Route> routes = new HashMap<>();
         List<CompletableFuture<Reply>> replies = new ArrayList<>();
         for (PodFacts pod : pods) {
-            List<Object> alike = List.of(pod.connection(), pod.reach().controller(), pod.reach().listening(), pod.connection().map(own -> pod.name()));
+            List<Object> alike = List.of(
+                    pod.connection(),
+                    pod.reach().controller(),
+                    pod.reach().listening(),
+                    pod.connection().map(own -> pod.name()));
             if (!routes.containsKey(alike)) {
                 routes.put(alike, route(namespace, requested, List.of(pod)));
             }
@@ -130,13 +143,18 @@ public final class ClusterDiscovery {
         Endpoint place = new Endpoint(pod.ip().orElseThrow(), route.chosen().port(), route.settings());
         try {
             return new Reply.Report(logins.ask(
-                    pod, place, login -> login.equals(place) ? ServerIdentifier.of(servers, answers, login) : answers.report(servers, login)));
+                    pod,
+                    place,
+                    login -> login.equals(place)
+                            ? ServerIdentifier.of(servers, answers, login)
+                            : answers.report(servers, login)));
         } catch (ServerException e) {
             return new Reply.Failure(e, route.chosen());
         }
     }
 
-    private Route route(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods) throws KubernetesException {
+    private Route route(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods)
+            throws KubernetesException {
         try {
             ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, requested, pods);
             return new Route(chosen, connections.read(namespace, chosen), Optional.empty());
@@ -149,9 +167,11 @@ public final class ClusterDiscovery {
     /** Returns the commands that the account may not run on each of these servers. */
     Map<NodeId, Denied> denied(Map<NodeId, Endpoint> nodes, ServerAnswers answers) {
         Map<NodeId, CompletableFuture<Denied>> asked = new TreeMap<>();
-        nodes.forEach((id, server) -> asked.put(id, answers.denied(server)
-                .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> CompletableFuture.supplyAsync(() -> denied(server, answers), executor))));
+        nodes.forEach((id, server) -> asked.put(
+                id,
+                answers.denied(server)
+                        .map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> CompletableFuture.supplyAsync(() -> denied(server, answers), executor))));
         Map<NodeId, Denied> denied = new TreeMap<>();
         asked.forEach((id, answer) -> denied.put(id, answer.join()));
         return denied;

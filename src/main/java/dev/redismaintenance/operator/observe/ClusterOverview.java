@@ -59,10 +59,20 @@ public final class ClusterOverview {
         List<PodFacts> selected = (cacheMiss ? kubernetes.pods(namespace, uncached) : cached)
                 .stream().filter(nodes).toList();
         ClusterDiscovery.Found found = discovery.find(
-                namespace, Optional.empty(), PodQuery.named(selected.stream().map(PodFacts::name).toList()), new Selected(nodes), new ServerAnswers());
+                namespace,
+                Optional.empty(),
+                PodQuery.named(selected.stream().map(PodFacts::name).toList()),
+                new Selected(nodes),
+                new ServerAnswers());
         List<PodFacts> pods = found.pods().values().stream().filter(nodes).toList();
         ClusterView view = ViewBuilder.build(found.survey().probes(), Map.of());
-        return new Seen(pods, view, found.invalid().or(() -> view.blind() ? Optional.of(whyBlind(pods, found.survey(), found.chosen())) : Optional.empty()));
+        return new Seen(
+                pods,
+                view,
+                found.invalid()
+                        .or(() -> view.blind()
+                                ? Optional.of(whyBlind(pods, found.survey(), found.chosen()))
+                                : Optional.empty()));
     }
 
     /** Begins the search at all selected pods. */

@@ -54,7 +54,13 @@ public final class MachineObserver {
 
     /** @param tooLong the time after which a pod that makes no progress counts as overdue */
     public MachineObserver(
-            Kubernetes kubernetes, Observer observer, Census census, OperatorMemory memory, Executor executor, Duration tooLong, EvictionSettings settings) {
+            Kubernetes kubernetes,
+            Observer observer,
+            Census census,
+            OperatorMemory memory,
+            Executor executor,
+            Duration tooLong,
+            EvictionSettings settings) {
         this.kubernetes = kubernetes;
         this.memory = memory;
         this.pending = new PendingPods(kubernetes, observer, census, settings, executor);
@@ -86,7 +92,9 @@ public final class MachineObserver {
         EvictionPolicy evictions = locations.evicting(resource, children, located, settings, now);
         PendingPods.Found coming;
         if (!Intent.wants(resource)) {
-            coming = Intent.dryRun(resource) ? pending.returning(resource, all, parts, now) : PendingPods.Found.unobserved(List.of());
+            coming = Intent.dryRun(resource)
+                    ? pending.returning(resource, all, parts, now)
+                    : PendingPods.Found.unobserved(List.of());
         } else {
             coming = entering(new PendingPods.Entering(resource, all, evictions, now), parts, cordon.isPresent());
         }
@@ -119,20 +127,29 @@ public final class MachineObserver {
         return new MachineObservation(situation, all, children, coming.looks());
     }
 
-    private PendingPods.Found entering(PendingPods.Entering e, List<Part> parts, boolean workerExists) throws KubernetesException {
+    private PendingPods.Found entering(PendingPods.Entering e, List<Part> parts, boolean workerExists)
+            throws KubernetesException {
         String machine = e.resource().getSpec().getNodeName();
-        List<String> known = Optional.ofNullable(e.resource().getStatus()).map(NodeMaintenanceStatus::getNodes).orElse(List.of()).stream()
-                .filter(node -> node.getMaintenance() == null)
-                .map(NodeStatus::getPodName)
-                .filter(pod -> parts.stream().noneMatch(p -> p.pod().equals(pod)))
-                .toList();
+        List<String> known =
+                Optional.ofNullable(e.resource().getStatus())
+                        .map(NodeMaintenanceStatus::getNodes)
+                        .orElse(List.of())
+                        .stream()
+                        .filter(node -> node.getMaintenance() == null)
+                        .map(NodeStatus::getPodName)
+                        .filter(pod -> parts.stream().noneMatch(p -> p.pod().equals(pod)))
+                        .toList();
         KnownClusters clusters = memory.of(e.namespace()).clusters();
         Set<ClusterMemory> busy = parts.stream()
                 .filter(p -> p.holdsUpCluster(machine))
                 .flatMap(p -> clusters.ofPod(p.pod()).stream())
                 .collect(Collectors.toSet());
-        List<String> waiting = known.stream().filter(pod -> clusters.ofPod(pod).filter(busy::contains).isPresent()).toList();
-        List<Part> underWay = parts.stream().filter(p -> !p.stage().servesNothing() && !p.hasLeft(machine)).toList();
+        List<String> waiting = known.stream()
+                .filter(pod -> clusters.ofPod(pod).filter(busy::contains).isPresent())
+                .toList();
+        List<Part> underWay = parts.stream()
+                .filter(p -> !p.stage().servesNothing() && !p.hasLeft(machine))
+                .toList();
         boolean needless = Intent.dryRun(e.resource())
                 ? !underWay.isEmpty()
                 : waiting.size() == known.size() && underWay.stream().anyMatch(p -> p.stage() == Stage.ENTERING);
@@ -167,12 +184,17 @@ public final class MachineObserver {
                 child.getMetadata().getDeletionTimestamp() != null,
                 told,
                 StageReader.reason(child),
-                ConditionList.find(child, ConditionType.Ready).map(Condition::getMessage).orElse("it has just been created"),
+                ConditionList.find(child, ConditionType.Ready)
+                        .map(Condition::getMessage)
+                        .orElse("it has just been created"),
                 Children.scope(child) == Scope.MOVE,
                 Optional.ofNullable(located.get(pod)));
         Part known = part.apply(Children.knows(child, owner));
         // a dry run of the end stops a pod that is still on its way in
-        boolean toStop = known.entering() && !Intent.wants(owner) && Intent.dryRun(owner) && !child.getSpec().isDryRun();
+        boolean toStop = known.entering()
+                && !Intent.wants(owner)
+                && Intent.dryRun(owner)
+                && !child.getSpec().isDryRun();
         return toStop ? part.apply(false) : known;
     }
 }

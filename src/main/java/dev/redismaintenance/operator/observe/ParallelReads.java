@@ -27,13 +27,15 @@ final class ParallelReads<T> {
     }
 
     void start(Read<T> read) {
-        CompletableFuture<T> result = CompletableFuture.supplyAsync(() -> {
-            try {
-                return read.get();
-            } catch (KubernetesException e) {
-                throw new CompletionException(e);
-            }
-        }, executor);
+        CompletableFuture<T> result = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return read.get();
+                    } catch (KubernetesException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                executor);
         reads.add(result);
         running.add(result);
     }
@@ -47,10 +49,15 @@ final class ParallelReads<T> {
                 before = running.size();
                 running = running.stream().filter(read -> !read.isDone()).toList();
                 if (!running.isEmpty() && running.size() < before) {
-                    anyRunning().completeOnTimeout(PATIENCE, PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+                    anyRunning()
+                            .completeOnTimeout(PATIENCE, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                            .join();
                 }
             } while (running.size() < before);
-            return reads.stream().filter(read -> !running.contains(read)).map(CompletableFuture::join).toList();
+            return reads.stream()
+                    .filter(read -> !running.contains(read))
+                    .map(CompletableFuture::join)
+                    .toList();
         } catch (CompletionException e) {
             if (e.getCause() instanceof KubernetesException failure) {
                 throw failure;

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 
 /** Finds the other NodeMaintenances of a cluster, and how each relates to the one that is being decided. */
 final class PeerReader {
-    private static final Comparator<NodeMaintenance> OLDEST_FIRST = Comparator.comparing(
-                    (NodeMaintenance m) -> Optional.ofNullable(m.getMetadata().getCreationTimestamp()).orElse(""))
+    private static final Comparator<NodeMaintenance> OLDEST_FIRST = Comparator.comparing((NodeMaintenance m) ->
+                    Optional.ofNullable(m.getMetadata().getCreationTimestamp()).orElse(""))
             .thenComparing(m -> m.getMetadata().getUid());
 
     private final NodeMaintenance self;
@@ -65,33 +65,46 @@ final class PeerReader {
                 .filter(m -> !Intent.hasNodeName(m) && !uid(m).equals(uid(self)))
                 .filter(m -> isOfOwnPod(m) || node(m).flatMap(view::member).isPresent())
                 .toList();
-        Set<String> started = others.stream().filter(this::hasBegun).map(m -> uid(request(m))).collect(Collectors.toSet());
+        Set<String> started =
+                others.stream().filter(this::hasBegun).map(m -> uid(request(m))).collect(Collectors.toSet());
         Stream<Peer> pending = all.stream()
                 .filter(m -> Intent.hasNodeName(m) && Reported.holds(m) && !Children.ownedBy(self, m))
                 .flatMap(worker -> pending(worker, started.contains(uid(worker))));
-        return Stream.concat(others.stream().map(m -> peer(m, started.contains(uid(request(m))))), pending).toList();
+        return Stream.concat(others.stream().map(m -> peer(m, started.contains(uid(request(m))))), pending)
+                .toList();
     }
 
     /** Returns the pods of a worker's maintenance that have no NodeMaintenance of their own yet. */
     private Stream<Peer> pending(NodeMaintenance worker, boolean started) {
-        Set<String> created = Children.of(worker, all).stream().map(PeerReader::pod).collect(Collectors.toSet());
+        Set<String> created =
+                Children.of(worker, all).stream().map(PeerReader::pod).collect(Collectors.toSet());
         Set<Peer.Is> is = Peer.Is.of(Map.of(
-                Peer.Is.WANTING, true,
-                Peer.Is.EARLIER, earlier(worker),
-                Peer.Is.STARTED, started,
-                Peer.Is.SETTLED, StageReader.of(worker).settled()));
+                Peer.Is.WANTING,
+                true,
+                Peer.Is.EARLIER,
+                earlier(worker),
+                Peer.Is.STARTED,
+                started,
+                Peer.Is.SETTLED,
+                StageReader.of(worker).settled()));
         return pods.values().stream()
-                .filter(p -> p.kubernetesNode().equals(Optional.of(worker.getSpec().getNodeName())))
+                .filter(p ->
+                        p.kubernetesNode().equals(Optional.of(worker.getSpec().getNodeName())))
                 .map(PodFacts::name)
-                .filter(pod -> nodes.containsKey(pod) && !created.contains(pod) && !pod.equals(pod(self)) && covers(worker, pod))
-                .map(pod -> new Peer(worker.getMetadata().getName(), pod, Optional.of(nodes.get(pod)), Optional.empty(), is));
+                .filter(pod -> nodes.containsKey(pod)
+                        && !created.contains(pod)
+                        && !pod.equals(pod(self))
+                        && covers(worker, pod))
+                .map(pod -> new Peer(
+                        worker.getMetadata().getName(), pod, Optional.of(nodes.get(pod)), Optional.empty(), is));
     }
 
     /** An automatic maintenance leaves out the pods that have not opted in. Its status names the others. */
     private static boolean covers(NodeMaintenance worker, String pod) {
         return !Automatic.is(worker)
                 || !Reported.answered(worker)
-                || worker.getStatus().getNodes().stream().anyMatch(node -> node.getPodName().equals(pod));
+                || worker.getStatus().getNodes().stream()
+                        .anyMatch(node -> node.getPodName().equals(pod));
     }
 
     private Peer peer(NodeMaintenance m, boolean started) {
@@ -114,11 +127,14 @@ final class PeerReader {
                 Map.entry(Peer.Is.ALONE, Automatic.ofSinglePod(m)),
                 Map.entry(Peer.Is.HAS_TURN, hasTurn),
                 // an update goes on only when its last pod serves again, so that a bad one stops at its first pod
-                Map.entry(Peer.Is.EXCLUSIVE, (hasTurn && isUpdate(self)) || (!settled && (movedSlots(m) || beganInOwnShard(m)))),
+                Map.entry(
+                        Peer.Is.EXCLUSIVE,
+                        (hasTurn && isUpdate(self)) || (!settled && (movedSlots(m) || beganInOwnShard(m)))),
                 Map.entry(Peer.Is.ENTERING, stage == Stage.ENTERING),
                 Map.entry(Peer.Is.CLEANING_UP, stage == Stage.CLEANING_UP)));
         // a snapshot may be another maintenance's, or be taken after the pod has moved; nodeName cannot change
-        Optional<String> serviced = worker.map(o -> o.getSpec().getNodeName()).or(() -> placement(m).flatMap(Placement::machine));
+        Optional<String> serviced =
+                worker.map(o -> o.getSpec().getNodeName()).or(() -> placement(m).flatMap(Placement::machine));
         return new Peer(m.getMetadata().getName(), pod(m), node(m), serviced, is);
     }
 
@@ -142,7 +158,8 @@ final class PeerReader {
 
     /** A maintenance of the same pod is part of the same activation, and is not waited for. */
     private boolean hasBegun(NodeMaintenance m) {
-        boolean marked = Optional.ofNullable(pods.get(pod(m))).flatMap(PodFacts::mark).isPresent();
+        boolean marked =
+                Optional.ofNullable(pods.get(pod(m))).flatMap(PodFacts::mark).isPresent();
         return !isOfOwnPod(m) && (marked || snapshots.containsKey(uid(m)));
     }
 
@@ -165,7 +182,9 @@ final class PeerReader {
     }
 
     private boolean movedSlots(NodeMaintenance m) {
-        return Optional.ofNullable(snapshots.get(uid(m))).filter(s -> !s.transfers().isEmpty()).isPresent();
+        return Optional.ofNullable(snapshots.get(uid(m)))
+                .filter(s -> !s.transfers().isEmpty())
+                .isPresent();
     }
 
     /** The view does not show this once a spare has replaced one of the two nodes. */

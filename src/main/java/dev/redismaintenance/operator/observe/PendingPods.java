@@ -51,7 +51,11 @@ public final class PendingPods {
 
     /** @param pods those that have no NodeMaintenance of their own yet, in the order of the rehearsals */
     record Found(
-            List<String> pods, List<String> ignored, Map<String, Trouble> troubles, Map<String, Look> looks, List<ClusterRehearsal> clusters) {
+            List<String> pods,
+            List<String> ignored,
+            Map<String, Trouble> troubles,
+            Map<String, Look> looks,
+            List<ClusterRehearsal> clusters) {
         static Found unobserved(List<String> pods) {
             return new Found(pods, List.of(), Map.of(), Map.of(), List.of());
         }
@@ -78,7 +82,9 @@ public final class PendingPods {
 
     /** @param waiting the pods that are known to wait for another pod of their cluster, and need not be observed */
     Found entering(Entering e, List<String> waiting) throws KubernetesException {
-        List<PodFacts> pods = withoutMaintenance(e).stream().filter(p -> !waiting.contains(p.name())).toList();
+        List<PodFacts> pods = withoutMaintenance(e).stream()
+                .filter(p -> !waiting.contains(p.name()))
+                .toList();
         ServerAnswers answers = new ServerAnswers();
         Map<String, Look> looks = new LinkedHashMap<>();
         if (Automatic.is(e.resource())) {
@@ -90,9 +96,11 @@ public final class PendingPods {
         Census.Found found = census.on(e.resource(), pods, answers);
         Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
         List<String> ignored = new ArrayList<>(found.ignored());
-        for (String pod : Stream.concat(found.nodes().stream(), found.suspects().stream()).toList()) {
+        for (String pod :
+                Stream.concat(found.nodes().stream(), found.suspects().stream()).toList()) {
             Look look = looks.containsKey(pod) ? looks.get(pod) : look(e, pod, answers);
-            if (found.suspects().contains(pod) && look.observation().situation().target().isEmpty()) {
+            if (found.suspects().contains(pod)
+                    && look.observation().situation().target().isEmpty()) {
                 ignored.add(pod);
             } else {
                 looks.put(pod, look);
@@ -102,21 +110,28 @@ public final class PendingPods {
     }
 
     private static Found with(Found found, List<String> waiting) {
-        List<String> pods = Stream.concat(found.pods().stream(), waiting.stream()).toList();
+        List<String> pods =
+                Stream.concat(found.pods().stream(), waiting.stream()).toList();
         return new Found(pods, found.ignored(), found.troubles(), found.looks(), found.clusters());
     }
 
     /** Returns the pods of the namespace, except those that have begun, and those on the worker that have not opted in. */
     private List<PodFacts> withoutMaintenance(Entering e) throws KubernetesException {
         List<NodeMaintenance> children = Children.of(e.resource(), e.all());
-        List<PodFacts> pods = kubernetes.pods(e.namespace(), PodQuery.on(e.resource().getSpec().getNodeName())).stream()
-                .filter(p -> children.stream().noneMatch(c -> c.getSpec().getPodName().equals(p.name()) || Children.isMarkedBy(c.getMetadata().getName(), p)))
+        List<PodFacts> pods = kubernetes
+                .pods(e.namespace(), PodQuery.on(e.resource().getSpec().getNodeName()))
+                .stream()
+                .filter(p -> children.stream()
+                        .noneMatch(c -> c.getSpec().getPodName().equals(p.name())
+                                || Children.isMarkedBy(c.getMetadata().getName(), p)))
                 .toList();
         if (!Automatic.is(e.resource())) {
             return pods;
         }
-        List<PodFacts> optedIn = kubernetes.asking(e.namespace(), pods.stream().filter(e::isHere).toList());
-        return Stream.concat(optedIn.stream(), pods.stream().filter(p -> !e.isHere(p))).toList();
+        List<PodFacts> optedIn =
+                kubernetes.asking(e.namespace(), pods.stream().filter(e::isHere).toList());
+        return Stream.concat(optedIn.stream(), pods.stream().filter(p -> !e.isHere(p)))
+                .toList();
     }
 
     /**
@@ -124,9 +139,12 @@ public final class PendingPods {
      *
      * @param looks receives the observations if all workloads have answered
      */
-    private Optional<Found> withoutSlowClusters(Entering e, List<PodFacts> pods, ServerAnswers answers, Map<String, Look> looks)
+    private Optional<Found> withoutSlowClusters(
+            Entering e, List<PodFacts> pods, ServerAnswers answers, Map<String, Look> looks)
             throws KubernetesException {
-        List<PodFacts> here = pods.stream().filter(p -> e.isHere(p) && p.running() && p.ip().isPresent()).toList();
+        List<PodFacts> here = pods.stream()
+                .filter(p -> e.isHere(p) && p.running() && p.ip().isPresent())
+                .toList();
         Collection<List<PodFacts>> workloads = here.stream()
                 .collect(Collectors.groupingBy(p -> p.reach().controller(), LinkedHashMap::new, Collectors.toList()))
                 .values();
@@ -143,16 +161,28 @@ public final class PendingPods {
                 return Optional.empty();
             }
             // a cluster of several workloads is rehearsed only with all its pods on the worker
-            Set<String> missing = pods.stream().filter(e::isHere).map(PodFacts::name).filter(pod -> !done.containsKey(pod)).collect(Collectors.toSet());
+            Set<String> missing = pods.stream()
+                    .filter(e::isHere)
+                    .map(PodFacts::name)
+                    .filter(pod -> !done.containsKey(pod))
+                    .collect(Collectors.toSet());
             done.values().removeIf(look -> !Collections.disjoint(podsOf(List.of(look)), missing));
             Found found = rehearse(e, done, List.of(), new LinkedHashMap<>());
-            if (found.troubles().isEmpty() && found.clusters().stream().anyMatch(c -> c.rehearsal().stop().isEmpty())) {
-                return Optional.of(with(found, here.stream().map(PodFacts::name).filter(pod -> !done.containsKey(pod)).toList()));
+            if (found.troubles().isEmpty()
+                    && found.clusters().stream()
+                            .anyMatch(c -> c.rehearsal().stop().isEmpty())) {
+                return Optional.of(with(
+                        found,
+                        here.stream()
+                                .map(PodFacts::name)
+                                .filter(pod -> !done.containsKey(pod))
+                                .toList()));
             }
         }
     }
 
-    private Map<String, Look> lookAtMembers(Entering e, List<PodFacts> workload, ServerAnswers answers) throws KubernetesException {
+    private Map<String, Look> lookAtMembers(Entering e, List<PodFacts> workload, ServerAnswers answers)
+            throws KubernetesException {
         Map<String, Look> looks = new LinkedHashMap<>();
         for (String pod : census.members(e.resource(), workload, answers)) {
             looks.put(pod, look(e, pod, answers));
@@ -169,10 +199,12 @@ public final class PendingPods {
         return new Look(child, observer.look(child, e.all(), true, e.now(), answers));
     }
 
-    private Found rehearse(Entering e, Map<String, Look> looks, List<String> ignored, Map<String, Trouble> troubles) throws KubernetesException {
+    private Found rehearse(Entering e, Map<String, Look> looks, List<String> ignored, Map<String, Trouble> troubles)
+            throws KubernetesException {
         looks.forEach((pod, look) -> look.observation().blocked().ifPresent(trouble -> troubles.put(pod, trouble)));
         Collection<List<Look>> byCluster = looks.values().stream()
-                .collect(Collectors.groupingBy(look -> look.observation().cluster().id(), LinkedHashMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(
+                        look -> look.observation().cluster().id(), LinkedHashMap::new, Collectors.toList()))
                 .values();
         List<ClusterRehearsal> clusters = new ArrayList<>();
         for (List<Look> cluster : byCluster) {
@@ -181,8 +213,14 @@ public final class PendingPods {
                 clusters.add(new ClusterRehearsal(pods, rehearse(e, cluster, troubles)));
             }
         }
-        Stream<String> rehearsed = clusters.stream().flatMap(c -> c.rehearsal().parts().stream()).map(MachineRehearsal.One::pod);
-        return new Found(Stream.concat(rehearsed, looks.keySet().stream()).distinct().toList(), ignored, troubles, looks, clusters);
+        Stream<String> rehearsed =
+                clusters.stream().flatMap(c -> c.rehearsal().parts().stream()).map(MachineRehearsal.One::pod);
+        return new Found(
+                Stream.concat(rehearsed, looks.keySet().stream()).distinct().toList(),
+                ignored,
+                troubles,
+                looks,
+                clusters);
     }
 
     /** A pod that is away is no member of the view, but its maintenance is known. */
@@ -198,9 +236,11 @@ public final class PendingPods {
     }
 
     /** @param troubles receives why a pod that would have to move to another worker cannot */
-    private MachineRehearsal rehearse(Entering e, List<Look> cluster, Map<String, Trouble> troubles) throws KubernetesException {
+    private MachineRehearsal rehearse(Entering e, List<Look> cluster, Map<String, Trouble> troubles)
+            throws KubernetesException {
         List<MachineRehearsal.Candidate> candidates = cluster.stream()
-                .map(l -> new MachineRehearsal.Candidate(l.observation().situation(), Reported.request(l.maintenance(), e.now())))
+                .map(l -> new MachineRehearsal.Candidate(
+                        l.observation().situation(), Reported.request(l.maintenance(), e.now())))
                 .toList();
         MachineRehearsal plain = MachineRehearsal.of(candidates);
         if (!e.evicting().whenNeeded() || !plain.movesSlotsOrFails()) {
@@ -210,9 +250,15 @@ public final class PendingPods {
         EvictionCandidates.Choices choices = movers(e, candidates, refused);
         // a new worker may never come, so it counts only where nothing else helps
         Optional<MachineRehearsal> moving = moving(candidates, choices.present(), refused)
-                .or(() -> refused ? moving(candidates, choices.withNewNodes(), true).filter(r -> !r.refused()) : Optional.empty());
-        boolean awaitsSibling = candidates.get(0).situation().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && !p.settled());
-        troubles.putAll(refused && moving.isEmpty() && !awaitsSibling ? choices.present().troubles() : Map.of());
+                .or(() -> refused
+                        ? moving(candidates, choices.withNewNodes(), true).filter(r -> !r.refused())
+                        : Optional.empty());
+        boolean awaitsSibling =
+                candidates.get(0).situation().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && !p.settled());
+        troubles.putAll(
+                refused && moving.isEmpty() && !awaitsSibling
+                        ? choices.present().troubles()
+                        : Map.of());
         return moving.filter(r -> !awaitsSibling).orElse(plain);
     }
 
@@ -222,13 +268,20 @@ public final class PendingPods {
         return choice.pods().isEmpty()
                 ? Optional.empty()
                 : Optional.of(MachineRehearsal.moving(candidates, choice.pods()))
-                        .filter(r -> (refused && (choice.troubles().isEmpty() || !r.refused())) || !r.movesSlotsOrFails());
+                        .filter(r ->
+                                (refused && (choice.troubles().isEmpty() || !r.refused())) || !r.movesSlotsOrFails());
     }
 
     /** An operator that may not check whether pods can run elsewhere moves none, if the slots can move instead. */
-    private EvictionCandidates.Choices movers(Entering e, List<MachineRehearsal.Candidate> candidates, boolean refused) throws KubernetesException {
+    private EvictionCandidates.Choices movers(Entering e, List<MachineRehearsal.Candidate> candidates, boolean refused)
+            throws KubernetesException {
         try {
-            return movers.of(e.resource(), candidates.stream().map(MachineRehearsal.Candidate::situation).toList(), e.evicting().asked());
+            return movers.of(
+                    e.resource(),
+                    candidates.stream()
+                            .map(MachineRehearsal.Candidate::situation)
+                            .toList(),
+                    e.evicting().asked());
         } catch (KubernetesException failure) {
             if (refused || !failure.forbidden()) {
                 throw failure;
@@ -238,7 +291,8 @@ public final class PendingPods {
     }
 
     /** Rehearses the return, for a dry run of the end. */
-    Found returning(NodeMaintenance resource, List<NodeMaintenance> all, List<Part> begun, Instant now) throws KubernetesException {
+    Found returning(NodeMaintenance resource, List<NodeMaintenance> all, List<Part> begun, Instant now)
+            throws KubernetesException {
         Map<String, Look> looks = new LinkedHashMap<>();
         List<MachineReturn.Candidate> order = new ArrayList<>();
         ServerAnswers answers = new ServerAnswers();
@@ -249,12 +303,18 @@ public final class PendingPods {
             looks.put(pod, new Look(ending, seen));
             order.add(new MachineReturn.Candidate(seen.situation(), request, seen.hindrance(ending, request, false)));
         }
-        return new Found(List.of(), List.of(), Map.of(), looks, List.of(new ClusterRehearsal(looks.keySet(), MachineReturn.of(order))));
+        return new Found(
+                List.of(),
+                List.of(),
+                Map.of(),
+                looks,
+                List.of(new ClusterRehearsal(looks.keySet(), MachineReturn.of(order))));
     }
 
     /** Returns the resource as it will be when it is ended. It is a dry run, so that nothing is asked only because of it. */
     private static NodeMaintenance ending(NodeMaintenance child, NodeMaintenance owner) {
-        NodeMaintenance ending = Children.knows(child, owner) ? Serialization.clone(child) : Children.told(child, owner);
+        NodeMaintenance ending =
+                Children.knows(child, owner) ? Serialization.clone(child) : Children.told(child, owner);
         ending.getMetadata().setDeletionTimestamp(null);
         ending.getSpec().setMode(Mode.Off);
         ending.getSpec().setDryRun(true);

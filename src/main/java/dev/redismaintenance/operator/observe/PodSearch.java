@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Finds the pods of an observation. The members of a cluster are known only after its servers have answered, so the search starts with
- * the known pods and widens with each answer. 
+ * the known pods and widens with each answer.
  */
 final class PodSearch {
     /** One answer of a server names all members, so more rounds are needed only while pods keep changing. */

@@ -31,7 +31,8 @@ public final class LostKeysReport {
     }
 
     static List<PodFindings.Entry> ofMachine(NodeMaintenance resource, List<NodeMaintenance> pods) {
-        return added(resource, pods.stream().flatMap(LostKeysReport::earlier), Intent.wants(resource) && pods.isEmpty());
+        return added(
+                resource, pods.stream().flatMap(LostKeysReport::earlier), Intent.wants(resource) && pods.isEmpty());
     }
 
     static void add(ConditionList conditions, List<PodFindings.Entry> lost) {
@@ -41,7 +42,8 @@ public final class LostKeysReport {
         }
     }
 
-    private static List<PodFindings.Entry> added(NodeMaintenance resource, Stream<PodFindings.Entry> seen, boolean startsAgain) {
+    private static List<PodFindings.Entry> added(
+            NodeMaintenance resource, Stream<PodFindings.Entry> seen, boolean startsAgain) {
         Stream<PodFindings.Entry> all = startsAgain ? seen : Stream.concat(earlier(resource), seen);
         return PodFindings.firstOfEachPod(all).stream().limit(MOST_PODS).toList();
     }
@@ -54,7 +56,8 @@ public final class LostKeysReport {
         return new PodFindings.Entry(
                 lost.pod(),
                 Finding.RestartedEmpty,
-                "Primary " + lost.pod() + " restarted during the maintenance with " + Plural.of(lost.after(), "key") + " instead of "
-                        + lost.before() + ", and its replicas copy that state: restore the shard from a backup, unless it is a cache");
+                "Primary " + lost.pod() + " restarted during the maintenance with " + Plural.of(lost.after(), "key")
+                        + " instead of " + lost.before()
+                        + ", and its replicas copy that state: restore the shard from a backup, unless it is a cache");
     }
 }

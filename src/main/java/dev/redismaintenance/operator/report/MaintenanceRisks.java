@@ -207,8 +207,9 @@ final class MaintenanceRisks {
      */
     private Stream<Risk> fewerReplicas() {
         Stream<NodeId> lenders = s.loans().stream().flatMap(loan -> loan.former().stream());
-        Stream<NodeId> leaving =
-                Stream.concat(Stream.of(recorded.node()), down.stream().filter(node -> s.subject().machine().isEmpty()).sorted());
+        Stream<NodeId> leaving = Stream.concat(
+                Stream.of(recorded.node()),
+                down.stream().filter(node -> s.subject().machine().isEmpty()).sorted());
         return Stream.concat(leaving, lenders)
                 .flatMap(node -> s.view().primaryOf(node).stream())
                 .filter(primary -> primary.voter() && !down.contains(primary.id()))

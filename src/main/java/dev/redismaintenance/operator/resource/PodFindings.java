@@ -32,10 +32,15 @@ public final class PodFindings {
 
     /** Returns the findings with these reasons. A condition with such a reason stands in for them if none is stored. */
     public static List<Entry> of(NodeMaintenance resource, ConditionType type, List<Finding> reasons) {
-        List<Entry> entries = stored(resource).stream().filter(e -> reasons.contains(e.reason())).toList();
+        List<Entry> entries = stored(resource).stream()
+                .filter(e -> reasons.contains(e.reason()))
+                .toList();
         Optional<Condition> condition = ConditionList.find(resource, type).filter(c -> entries.isEmpty());
         return condition
-                .flatMap(c -> reasons.stream().filter(r -> r.name().equals(c.getReason())).findFirst().map(r -> List.of(new Entry("", r, c.getMessage()))))
+                .flatMap(c -> reasons.stream()
+                        .filter(r -> r.name().equals(c.getReason()))
+                        .findFirst()
+                        .map(r -> List.of(new Entry("", r, c.getMessage()))))
                 .orElse(entries);
     }
 
@@ -47,7 +52,10 @@ public final class PodFindings {
                     .toList();
         } catch (RuntimeException e) {
             // the parser's exceptions have no common class
-            LOG.debug("the annotation {} was changed by hand, so the conditions stand in for it: {}", ANNOTATION, e.getMessage());
+            LOG.debug(
+                    "the annotation {} was changed by hand, so the conditions stand in for it: {}",
+                    ANNOTATION,
+                    e.getMessage());
             return List.of();
         }
     }

@@ -57,7 +57,9 @@ public final class Reported {
     public static boolean givenUp(NodeMaintenance m) {
         return answered(m)
                 && m.getMetadata().getDeletionTimestamp() == null
-                && ConditionList.find(m, ConditionType.Ready).map(Condition::getReason).equals(Optional.of(Reason.GivenUp.name()));
+                && ConditionList.find(m, ConditionType.Ready)
+                        .map(Condition::getReason)
+                        .equals(Optional.of(Reason.GivenUp.name()));
     }
 
     /** Returns whether the status says since when the Kubernetes Node or the pod is closed. */

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /** Derives the {@link Stage} of a NodeMaintenance. Other maintenances, and the operator after a restart, learn its progress from here. */
 public final class StageReader {
     /** The reasons of {@code Ready} while a failover may have been requested. */
-    private static final Set<Reason> FAILING_OVER = Set.of(Reason.HandingOver, Reason.RestoringShards, Reason.WaitingForHandover);
+    private static final Set<Reason> FAILING_OVER =
+            Set.of(Reason.HandingOver, Reason.RestoringShards, Reason.WaitingForHandover);
 
     private static final Map<String, Reason> REASONS =
             Stream.of(Reason.values()).collect(Collectors.toUnmodifiableMap(Reason::name, reason -> reason));
@@ -29,18 +30,20 @@ public final class StageReader {
             return wanted ? entering : Stage.RETURN_STALLED;
         }
         Stage unknown = wanted ? Stage.ENTERING : Stage.RETURNING;
-        return reason.map(known -> wanted ? entering(m, known) : returning(m, known)).orElse(unknown);
+        return reason.map(known -> wanted ? entering(m, known) : returning(m, known))
+                .orElse(unknown);
     }
 
     private static Stage entering(NodeMaintenance m, Reason reason) {
-        Stage stage = switch (reason) {
-            case InMaintenance -> Stage.RELEASED;
-            case WaitingForRelease -> Stage.VACATED;
-            case WaitingForTurn -> Stage.QUEUED;
-            case WaitingForReplica -> Stage.COPYING;
-            case CountingSlots, MovingSlots -> Stage.MOVING_SLOTS;
-            default -> Stage.ENTERING;
-        };
+        Stage stage =
+                switch (reason) {
+                    case InMaintenance -> Stage.RELEASED;
+                    case WaitingForRelease -> Stage.VACATED;
+                    case WaitingForTurn -> Stage.QUEUED;
+                    case WaitingForReplica -> Stage.COPYING;
+                    case CountingSlots, MovingSlots -> Stage.MOVING_SLOTS;
+                    default -> Stage.ENTERING;
+                };
         return stage.servesNothing() ? stage : dryRun(m, reason).orElse(stage);
     }
 
@@ -57,8 +60,11 @@ public final class StageReader {
 
     /** A maintenance that became a dry run in the middle of a slot move counts as one when that move has stopped. */
     private static Optional<Stage> dryRun(NodeMaintenance m, Reason reason) {
-        boolean moving = Optional.ofNullable(m.getStatus().getMove()).map(MoveStatus::getTotalBytes).isPresent();
-        return Optional.of(reason == Reason.Planned ? Stage.PLANNED : Stage.PLANNING).filter(stage -> Intent.dryRun(m) && !moving);
+        boolean moving = Optional.ofNullable(m.getStatus().getMove())
+                .map(MoveStatus::getTotalBytes)
+                .isPresent();
+        return Optional.of(reason == Reason.Planned ? Stage.PLANNED : Stage.PLANNING)
+                .filter(stage -> Intent.dryRun(m) && !moving);
     }
 
     /** Returns the reason of {@code Ready}, if this version knows it. */
@@ -68,7 +74,9 @@ public final class StageReader {
 
     /** Returns whether the status releases the worker. It counts for an earlier generation too, because somebody may have read it. */
     public static boolean releases(NodeMaintenance m) {
-        return Intent.wants(m) && Reported.is(m, ConditionType.Ready) && reason(m).equals(Optional.of(Reason.InMaintenance));
+        return Intent.wants(m)
+                && Reported.is(m, ConditionType.Ready)
+                && reason(m).equals(Optional.of(Reason.InMaintenance));
     }
 
     /** Returns whether it is ending, nothing hinders it, and it has not found its node restored yet. */

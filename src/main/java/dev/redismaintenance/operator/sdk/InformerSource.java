@@ -105,7 +105,9 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
     public void onResourceUpdated(NodeMaintenance resource, NodeMaintenance before) {
         Stage stage = StageReader.of(resource);
         boolean progress = stage != StageReader.of(before)
-                || !Objects.equals(resource.getMetadata().getGeneration(), before.getMetadata().getGeneration());
+                || !Objects.equals(
+                        resource.getMetadata().getGeneration(),
+                        before.getMetadata().getGeneration());
         changed(resource, progress);
         if (progress && (stage.settled() || stage == Stage.COPYING)) {
             triggerOwner(resource);
@@ -121,7 +123,8 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
     private void triggerOwner(NodeMaintenance resource) {
         resource.getMetadata().getOwnerReferences().stream()
                 .filter(owner -> owner.getKind().equals(resource.getKind()))
-                .forEach(owner -> trigger(new ResourceID(owner.getName(), resource.getMetadata().getNamespace())));
+                .forEach(owner -> trigger(
+                        new ResourceID(owner.getName(), resource.getMetadata().getNamespace())));
     }
 
     /** @param progress the stage or the spec has changed. Other changes of a worker's maintenance concern no cluster */

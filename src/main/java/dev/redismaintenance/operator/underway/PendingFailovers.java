@@ -41,7 +41,8 @@ public final class PendingFailovers {
     }
 
     /** Records a failover to or from this node that, by the status, an earlier process was about to request. */
-    public synchronized void inherit(String maintenance, NodeId node, boolean takesBack, ClusterView view, Instant now) {
+    public synchronized void inherit(
+            String maintenance, NodeId node, boolean takesBack, ClusterView view, Instant now) {
         foreign.inherited(node, now);
         // one that has happened must not hide that of another maintenance
         pending = pending.or(() -> Optional.of(new Failover(maintenance, Optional.empty(), node, takesBack, now, 0))

@@ -73,7 +73,14 @@ public final class DrainPlanner {
      * @param clusters those of its pods, as far as they are known
      */
     public record Leaving(
-            DrainTarget target, String why, Signal signal, boolean certain, Duration since, boolean needed, Duration waited, Set<ClusterId> clusters) {}
+            DrainTarget target,
+            String why,
+            Signal signal,
+            boolean certain,
+            Duration since,
+            boolean needed,
+            Duration waited,
+            Set<ClusterId> clusters) {}
 
     /** The location of the pods of an automatic maintenance. */
     public enum Pods {
@@ -118,8 +125,16 @@ public final class DrainPlanner {
      * @param lapsed why it ends when its target is not leaving any more
      */
     public record Running(
-            String maintenance, DrainTarget target, Duration quiet, Duration silence, Pods pods, Duration away, boolean ending, int fruitless,
-            String lapsed, List<PodTurn> turns) {}
+            String maintenance,
+            DrainTarget target,
+            Duration quiet,
+            Duration silence,
+            Pods pods,
+            Duration away,
+            boolean ending,
+            int fruitless,
+            String lapsed,
+            List<PodTurn> turns) {}
 
     private DrainPlanner(List<Leaving> leaving, List<Running> running, Set<String> declined) {
         this.leaving = leaving;
@@ -133,9 +148,12 @@ public final class DrainPlanner {
      * @param declined the workers whose automatic maintenance a person has deleted
      * @param cordonFor how long a cordon must last before a maintenance starts
      */
-    public static List<DrainAction> next(List<Leaving> leaving, List<Running> running, Set<String> declined, Duration cordonFor) {
+    public static List<DrainAction> next(
+            List<Leaving> leaving, List<Running> running, Set<String> declined, Duration cordonFor) {
         DrainPlanner p = new DrainPlanner(leaving, running, declined);
-        return Stream.of(p.forgetDeclined(), running.stream().flatMap(p::end), p.begin(cordonFor)).flatMap(actions -> actions).toList();
+        return Stream.of(p.forgetDeclined(), running.stream().flatMap(p::end), p.begin(cordonFor))
+                .flatMap(actions -> actions)
+                .toList();
     }
 
     public static String schedulable(String machine) {
@@ -143,7 +161,10 @@ public final class DrainPlanner {
     }
 
     private Stream<DrainAction> forgetDeclined() {
-        return declined.stream().filter(machine -> find(new DrainTarget.Worker(machine)).isEmpty()).sorted().map(DrainAction.Forget::new);
+        return declined.stream()
+                .filter(machine -> find(new DrainTarget.Worker(machine)).isEmpty())
+                .sorted()
+                .map(DrainAction.Forget::new);
     }
 
     private Stream<DrainAction> end(Running r) {
@@ -158,7 +179,9 @@ public final class DrainPlanner {
             return Stream.of(new DrainAction.End(r.maintenance(), r.lapsed(), false));
         }
         if (r.pods() == Pods.ELSEWHERE && (target.get().certain() || r.away().compareTo(AWAY) >= 0)) {
-            String why = r.target() instanceof DrainTarget.Pod ? "the pod was replaced" : "all its pods run on other Kubernetes Nodes";
+            String why = r.target() instanceof DrainTarget.Pod
+                    ? "the pod was replaced"
+                    : "all its pods run on other Kubernetes Nodes";
             return Stream.of(new DrainAction.End(r.maintenance(), why, true));
         }
         List<DrainAction> moved = endMovedPods(r);
@@ -170,25 +193,34 @@ public final class DrainPlanner {
         Map<PodTurn, Running> awaited = new LinkedHashMap<>();
         r.turns().stream()
                 .filter(turn -> turn.begun() && turn.where() == Pods.ELSEWHERE)
-                .forEach(turn -> waitingIn(turn.cluster(), r.target()).findFirst().ifPresent(other -> awaited.put(turn, other)));
+                .forEach(turn ->
+                        waitingIn(turn.cluster(), r.target()).findFirst().ifPresent(other -> awaited.put(turn, other)));
         if (!awaited.isEmpty() && awaited.size() == r.turns().size()) {
-            String why = "all its pods run on other Kubernetes Nodes, and " + isWaiting(awaited.values().iterator().next());
+            String why = "all its pods run on other Kubernetes Nodes, and "
+                    + isWaiting(awaited.values().iterator().next());
             return List.of(new DrainAction.End(r.maintenance(), why, true));
         }
         return awaited.entrySet().stream()
-                .<DrainAction>map(e -> new DrainAction.End(e.getKey().maintenance(), "its pod runs on another Kubernetes Node, and " + isWaiting(e.getValue()), true))
+                .<DrainAction>map(e -> new DrainAction.End(
+                        e.getKey().maintenance(),
+                        "its pod runs on another Kubernetes Node, and " + isWaiting(e.getValue()),
+                        true))
                 .toList();
     }
 
     private Optional<DrainAction> endUnusedTurn(Running r, Signal signal) {
         boolean unused = r.quiet().compareTo(TURN.multipliedBy(1L << Math.min(r.fruitless(), MOST_DOUBLINGS))) >= 0;
         // an announced drain that has changed nothing loses nothing, and would otherwise go first because it is older
-        boolean onlyAnnounced = signal == Signal.ANNOUNCEMENT && r.turns().stream().noneMatch(PodTurn::begun);
-        boolean comesBack = signal == Signal.EVICTION && r.silence().compareTo(EVICTION_PAUSE) < 0 && r.turns().stream().noneMatch(PodTurn::waits);
+        boolean onlyAnnounced =
+                signal == Signal.ANNOUNCEMENT && r.turns().stream().noneMatch(PodTurn::begun);
+        boolean comesBack = signal == Signal.EVICTION
+                && r.silence().compareTo(EVICTION_PAUSE) < 0
+                && r.turns().stream().noneMatch(PodTurn::waits);
         return r.turns().stream()
                 .filter(turn -> onlyAnnounced || (unused && turn.begun() && turn.where() == Pods.HERE))
                 .flatMap(turn -> waitingIn(turn.cluster(), r.target()))
-                .filter(other -> signalOf(other) == Signal.REQUEST || (signalOf(other) == Signal.EVICTION && !comesBack))
+                .filter(other ->
+                        signalOf(other) == Signal.REQUEST || (signalOf(other) == Signal.EVICTION && !comesBack))
                 .findFirst()
                 .map(other -> new DrainAction.End(
                         r.maintenance(),
@@ -199,7 +231,9 @@ public final class DrainPlanner {
 
     private Stream<DrainAction> begin(Duration cordonFor) {
         return leaving.stream()
-                .filter(l -> l.needed() && !(l.target() instanceof DrainTarget.Worker && declined.contains(l.target().name())))
+                .filter(l -> l.needed()
+                        && !(l.target() instanceof DrainTarget.Worker
+                                && declined.contains(l.target().name())))
                 .filter(l -> l.certain() || l.since().compareTo(cordonFor) >= 0)
                 .filter(l -> l.waited().compareTo(PAUSE) >= 0)
                 .filter(l -> running.stream().noneMatch(r -> r.target().equals(l.target())))
@@ -220,8 +254,11 @@ public final class DrainPlanner {
 
     private Stream<Running> waitingIn(ClusterId cluster, DrainTarget besides) {
         return running.stream()
-                .filter(other -> !other.ending() && !other.target().equals(besides) && find(other.target()).isPresent())
-                .filter(other -> other.turns().stream().anyMatch(turn -> turn.waits() && turn.cluster().equals(cluster)));
+                .filter(other -> !other.ending()
+                        && !other.target().equals(besides)
+                        && find(other.target()).isPresent())
+                .filter(other -> other.turns().stream()
+                        .anyMatch(turn -> turn.waits() && turn.cluster().equals(cluster)));
     }
 
     private static String isWaiting(Running other) {

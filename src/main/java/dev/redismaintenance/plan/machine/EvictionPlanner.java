@@ -155,7 +155,12 @@ final class EvictionPlanner {
     List<Decision> evictAll() {
         return s.parts().stream()
                 .filter(p -> isHere(p) && s.evicting().empties(p.pod()) && !wasEvicted(p, Purpose.EMPTY))
-                .flatMap(p -> evict(p, Purpose.EMPTY, "it is in maintenance, and all pods must leave Kubernetes Node " + s.kubernetesNode()).stream()).toList();
+                .flatMap(p -> evict(
+                        p,
+                        Purpose.EMPTY,
+                        "it is in maintenance, and all pods must leave Kubernetes Node " + s.kubernetesNode())
+                        .stream())
+                .toList();
     }
 
     /** Evicts a moved pod before its maintenance ends. If the pod does not become ready, that maintenance ends anyway and reports it. */

@@ -34,7 +34,9 @@ public record LeaveRequests(
     public record Asked(PodFacts pod, LeaveRequest.Kind kind, Instant at) {
         /** A drain asks for the whole worker. */
         public DrainTarget target() {
-            return kind == LeaveRequest.Kind.Drain ? new DrainTarget.Worker(pod.kubernetesNode().orElseThrow()) : new DrainTarget.Pod(pod.name());
+            return kind == LeaveRequest.Kind.Drain
+                    ? new DrainTarget.Worker(pod.kubernetesNode().orElseThrow())
+                    : new DrainTarget.Pod(pod.name());
         }
     }
 

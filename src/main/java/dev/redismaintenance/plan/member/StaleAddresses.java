@@ -34,22 +34,31 @@ public final class StaleAddresses {
         return Optional.of(Decisions.act(
                 new Step.MeetAll(meetings),
                 Reason.ReportingAddress,
-                replica.name() + " and " + Plural.of(meetings.size(), "other node") + " have restarted, and lack each other's new "
-                        + "addresses; running CLUSTER MEET on " + replica.name()));
+                replica.name() + " and " + Plural.of(meetings.size(), "other node")
+                        + " have restarted, and lack each other's new " + "addresses; running CLUSTER MEET on "
+                        + replica.name()));
     }
 
     /** Returns the pod's address if a primary has it for the node. One that is announced or translated cannot be compared. */
     private static Optional<String> address(Situation s, Member node) {
-        boolean comparable = node.reachable() && !node.isolated() && Membership.announced(node).isEmpty() && !Membership.announcedToClients(node);
-        return node.pod().filter(pod -> comparable && !pod.terminating()).flatMap(pod -> s.view().voters()
-                .flatMap(voter -> voter.row(node.id()).stream())
-                .map(row -> row.address().host())
-                .filter(pod::at)
-                .findFirst());
+        boolean comparable = node.reachable()
+                && !node.isolated()
+                && Membership.announced(node).isEmpty()
+                && !Membership.announcedToClients(node);
+        return node.pod()
+                .filter(pod -> comparable && !pod.terminating())
+                .flatMap(pod -> s.view()
+                        .voters()
+                        .flatMap(voter -> voter.row(node.id()).stream())
+                        .map(row -> row.address().host())
+                        .filter(pod::at)
+                        .findFirst());
     }
 
     private static boolean misses(Member seeker, Member sought) {
-        return seeker.row(sought.id()).flatMap(row -> sought.pod().filter(pod -> !pod.at(row.address().host()))).isPresent();
+        return seeker.row(sought.id())
+                .flatMap(row -> sought.pod().filter(pod -> !pod.at(row.address().host())))
+                .isPresent();
     }
 
     private static Step.Meet meeting(Member via, Member other, String host) {

@@ -44,10 +44,11 @@ final class IdleConnections {
             session.transport().close();
             return;
         }
-        CompletableFuture.delayedExecutor(idle.toMillis(), TimeUnit.MILLISECONDS, Runnable::run).execute(() -> {
-            if (connections.remove(server, entry)) {
-                session.transport().abort();
-            }
-        });
+        CompletableFuture.delayedExecutor(idle.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> {
+                    if (connections.remove(server, entry)) {
+                        session.transport().abort();
+                    }
+                });
     }
 }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 class PodCacheTest {
     private final List<String> changes = new ArrayList<>();
-    private final PodCache cache =
-            new PodCache((namespace, name, pod) -> changes.add(pod.map(PodFacts::name).orElse("gone")));
+    private final PodCache cache = new PodCache(
+            (namespace, name, pod) -> changes.add(pod.map(PodFacts::name).orElse("gone")));
     private final ItemStore<Pod> store = cache.cache().store(Optional.empty(), () -> true);
 
     private static PodBuilder pod(String name, String image, String... args) {
@@ -59,7 +59,12 @@ class PodCacheTest {
         PodBuilder server = pod("cache-0", "valkey/valkey:9.1");
         put(server);
         cache.written("cache", "cache-0");
-        server.editMetadata().addToLabels("written", "yes").endMetadata().editSpec().withNodeName("worker-1").endSpec();
+        server.editMetadata()
+                .addToLabels("written", "yes")
+                .endMetadata()
+                .editSpec()
+                .withNodeName("worker-1")
+                .endSpec();
         cache.read("cache", "cache-0", () -> Optional.of(server.build()));
         assertTrue(cache.lags("cache", "cache-0"));
         put(server);

@@ -74,9 +74,7 @@ class ReadyMonitorTest {
         Thread.sleep(600);
         world.foreignHands();
         world.cluster.personMovesSlots("cache-0", "cache-1", SlotRanges.of(0, 9));
-        assertEquals(
-                List.of("patch"),
-                outdated());
+        assertEquals(List.of("patch"), outdated());
         operator.reconcile(InMemoryKubernetes.NAMESPACE, "patch");
         assertTrue(world.ready("patch").startsWith("False"), world.ready("patch"));
     }

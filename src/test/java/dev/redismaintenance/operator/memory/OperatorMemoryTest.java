@@ -152,7 +152,14 @@ class OperatorMemoryTest {
         runAndEnd("patch", 0);
         operator.memory().expire();
         assertNotEquals(
-                ElectionPause.NONE, operator.memory().of(NAMESPACE).clusters().ofPod("cache-1").orElseThrow().failovers().elections());
+                ElectionPause.NONE,
+                operator.memory()
+                        .of(NAMESPACE)
+                        .clusters()
+                        .ofPod("cache-1")
+                        .orElseThrow()
+                        .failovers()
+                        .elections());
         assertEquals(Optional.empty(), operator.memory().of("copy").clusters().ofPod("cache-1"));
     }
 

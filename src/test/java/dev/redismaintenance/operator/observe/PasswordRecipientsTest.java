@@ -107,7 +107,12 @@ class PasswordRecipientsTest {
         SlotWorkers workers = new SlotWorkers(new JedisSlotWork(), Runnable::run, Clock.systemUTC(), () -> false);
         OperatorMemory memory = new OperatorMemory(
                 name -> NamespaceMemory.empty(name, lease, workers, promoted -> {}), Clock.systemUTC());
-        return new Observer(cluster.api(), new JedisServers(), memory, new ClusterDiscovery(cluster.api(), new JedisServers(), Runnable::run), 0)
+        return new Observer(
+                        cluster.api(),
+                        new JedisServers(),
+                        memory,
+                        new ClusterDiscovery(cluster.api(), new JedisServers(), Runnable::run),
+                        0)
                 .look(resource, List.of(resource), false, Instant.EPOCH)
                 .situation()
                 .trouble()

@@ -341,7 +341,9 @@ class AutomaticTest {
             second(begun.size() % 2 == 0 ? drains : other, begun.size() % 2 == 0 ? other : drains);
             String last = begun.isEmpty() ? "" : begun.get(begun.size() - 1);
             world.kubernetes.names().stream()
-                    .filter(name -> MACHINES.contains(name) && !name.equals(last) && world.ready(name).equals("True InMaintenance"))
+                    .filter(name -> MACHINES.contains(name)
+                            && !name.equals(last)
+                            && world.ready(name).equals("True InMaintenance"))
                     .forEach(begun::add);
         }
         assertEquals(List.of("worker-0", "worker-1", "worker-2", "worker-0"), begun);

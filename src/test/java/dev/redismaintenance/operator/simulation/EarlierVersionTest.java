@@ -216,10 +216,12 @@ class EarlierVersionTest {
         MaintenanceLoop today = world.operator();
         world.kubernetes.apply("patch", "cache-0", spec -> {});
         world.untilReady(today, "patch", Reason.InMaintenance);
-        NodeMaintenance resource = Serialization.clone(world.kubernetes.get("patch").orElseThrow());
-        resource.getStatus().setConditions(resource.getStatus().getConditions().stream()
-                .filter(condition -> !condition.getType().equals("SameVersion"))
-                .toList());
+        NodeMaintenance resource =
+                Serialization.clone(world.kubernetes.get("patch").orElseThrow());
+        resource.getStatus()
+                .setConditions(resource.getStatus().getConditions().stream()
+                        .filter(condition -> !condition.getType().equals("SameVersion"))
+                        .toList());
         world.kubernetes.put(resource);
         MachineScene.turns(world, today, 2);
 

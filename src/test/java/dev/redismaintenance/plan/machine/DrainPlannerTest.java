@@ -24,7 +24,15 @@ class DrainPlannerTest {
     private static final ClusterId QUEUE = new ClusterId(2);
 
     private static Leaving leaving(String worker, Signal signal, boolean certain, int seconds, Duration waited) {
-        return new Leaving(new DrainTarget.Worker(worker), "why", signal, certain, Duration.ofSeconds(seconds), true, waited, Set.of(CACHE));
+        return new Leaving(
+                new DrainTarget.Worker(worker),
+                "why",
+                signal,
+                certain,
+                Duration.ofSeconds(seconds),
+                true,
+                waited,
+                Set.of(CACHE));
     }
 
     private static Leaving cordoned(String worker, int seconds) {
@@ -40,11 +48,16 @@ class DrainPlannerTest {
     }
 
     private static Running running(String worker, Duration time, Pods pods, PodTurn... turns) {
-        return new Running(worker, new DrainTarget.Worker(worker), time, time, pods, time, false, 0, "it is over", List.of(turns));
+        return new Running(
+                worker, new DrainTarget.Worker(worker), time, time, pods, time, false, 0, "it is over", List.of(turns));
     }
 
     private static Running released(String worker, int quiet) {
-        return running(worker, Duration.ofSeconds(quiet), Pods.HERE, new PodTurn(worker + "-0", CACHE, false, true, Pods.HERE));
+        return running(
+                worker,
+                Duration.ofSeconds(quiet),
+                Pods.HERE,
+                new PodTurn(worker + "-0", CACHE, false, true, Pods.HERE));
     }
 
     private static Running waiting(String worker, ClusterId cluster) {
@@ -60,7 +73,9 @@ class DrainPlannerTest {
     }
 
     private static List<DrainAction> begins(String... workers) {
-        return Stream.of(workers).<DrainAction>map(worker -> new DrainAction.Begin(new DrainTarget.Worker(worker), "why")).toList();
+        return Stream.of(workers)
+                .<DrainAction>map(worker -> new DrainAction.Begin(new DrainTarget.Worker(worker), "why"))
+                .toList();
     }
 
     private static void assertEnds(String maintenance, boolean stay, List<DrainAction> actions) {
@@ -83,7 +98,8 @@ class DrainPlannerTest {
 
     @Test
     void nothing_begins_where_it_is_not_needed() {
-        Leaving empty = new Leaving(new DrainTarget.Worker("a"), "", Signal.REQUEST, true, LONG_AGO, false, LONG_AGO, Set.of());
+        Leaving empty =
+                new Leaving(new DrainTarget.Worker("a"), "", Signal.REQUEST, true, LONG_AGO, false, LONG_AGO, Set.of());
         assertEquals(List.of(), next(List.of(empty)));
     }
 
@@ -126,7 +142,11 @@ class DrainPlannerTest {
     @Test
     void a_cluster_that_is_stuck_on_a_worker_does_not_keep_the_moved_pod_of_another_in_maintenance() {
         Running half = running(
-                "b", Duration.ZERO, Pods.HERE, new PodTurn("b-cache-0", CACHE, false, true, Pods.ELSEWHERE), new PodTurn("b", QUEUE, true, false, Pods.HERE));
+                "b",
+                Duration.ZERO,
+                Pods.HERE,
+                new PodTurn("b-cache-0", CACHE, false, true, Pods.ELSEWHERE),
+                new PodTurn("b", QUEUE, true, false, Pods.HERE));
         assertEnds("b-cache-0", true, next(List.of(cordoned("a", 10), cordoned("b", 11)), half, waiting("a", CACHE)));
     }
 
@@ -163,14 +183,27 @@ class DrainPlannerTest {
     @Test
     void one_that_a_person_has_deleted_is_not_made_again_before_the_cordon_is_over() {
         assertEquals(List.of(), DrainPlanner.next(List.of(cordoned("a", 100)), List.of(), Set.of("a"), CORDON_FOR));
-        assertEquals(List.of(new DrainAction.Forget("a")), DrainPlanner.next(List.of(), List.of(), Set.of("a"), CORDON_FOR));
-        assertEquals(List.of(), next(List.of(leaving("a", Signal.REQUEST, false, 100, Duration.ofSeconds(1)))), "it is not known yet who has ended it");
+        assertEquals(
+                List.of(new DrainAction.Forget("a")), DrainPlanner.next(List.of(), List.of(), Set.of("a"), CORDON_FOR));
+        assertEquals(
+                List.of(),
+                next(List.of(leaving("a", Signal.REQUEST, false, 100, Duration.ofSeconds(1)))),
+                "it is not known yet who has ended it");
     }
 
     @Test
     void a_worker_gets_no_second_maintenance_while_its_first_is_ending() {
         Running ending = new Running(
-                "a", new DrainTarget.Worker("a"), Duration.ZERO, Duration.ZERO, Pods.HERE, Duration.ZERO, true, 0, "", List.of());
+                "a",
+                new DrainTarget.Worker("a"),
+                Duration.ZERO,
+                Duration.ZERO,
+                Pods.HERE,
+                Duration.ZERO,
+                true,
+                0,
+                "",
+                List.of());
         assertEquals(begins("b"), next(List.of(cordoned("a", 100), cordoned("b", 100)), ending));
     }
 }
