@@ -26,8 +26,6 @@ public enum ConditionType {
     Overdue,
     /** A further failure would cost more than before the maintenance. Only there while True; set before the first change. */
     ReducedRedundancy,
-    /** No earlier version of the operator has worked on this maintenance. Those versions drop the condition. */
-    SameVersion,
     /** A node that takes over differs in users, modules or settings, or could not be compared. Only there while True. */
     NodesDiffer,
     /** A primary has restarted during the maintenance, and most of its keys are gone. Only there while True. */
@@ -35,5 +33,7 @@ public enum ConditionType {
     /** Clients kept sending commands to the node after it gave up its slots. Unknown if they cannot be listed; otherwise absent. */
     StaleClients,
     /** Applications will notice the maintenance; a dry run says most. Unknown if they cannot be checked; otherwise absent. */
-    ClientsAffected
+    ClientsAffected,
+    /** No earlier version of the operator has worked on this maintenance. Those versions drop the condition. */
+    SameVersion
 }

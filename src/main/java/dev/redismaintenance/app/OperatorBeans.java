@@ -107,7 +107,8 @@ final class OperatorBeans {
     @Singleton
     MaintenanceLoop loop(Kubernetes kubernetes, OperatorMetrics metrics, OperatorConfig config) {
         String process = Optional.ofNullable(System.getenv("HOSTNAME")).orElse("operator");
-        return new MaintenanceLoop(kubernetes, JedisServers.keepingConnections(), new CountedSlotWork(new JedisSlotWork(), metrics::moved), questions(),
+        return new MaintenanceLoop(kubernetes, JedisServers.keepingConnections(),
+                new CountedSlotWork(new JedisSlotWork(), metrics::moved), questions(),
                 labour(), metrics, Clock.systemUTC(), Pace.DEFAULT.withOverdue(config.overdueAfter()),
                 new OperatorSettings(config.overrideGates(), config.healRestartedClusters(), config.snapshotsKept(),
                         config.rescheduleTimeout(), config.deleteAfterRefusedEviction(), config.waitForClientsSeconds()),

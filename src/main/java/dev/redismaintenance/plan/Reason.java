@@ -66,8 +66,8 @@ public enum Reason {
     HeldByOthers("Another NodeMaintenance keeps the node in maintenance.", "End the other one too: the last one restores the node."),
     // waiting
     WaitingForTurn(
-            "A maintenance that conflicts with this one goes first, someone is moving slots, a shard has failed over unexpectedly, or the pods "
-                    + "are being updated by their owner. The message says which.",
+            "A maintenance that conflicts with this one goes first, someone is moving slots, a shard has failed over unexpectedly, or "
+                    + "the pods are being updated by their owner. The message says which.",
             "Wait: the maintenance continues when the other operation has finished, and at most a minute after a failover. To pause an "
                     + "update of the pods, set a partition in their StatefulSet."),
     WaitingForLease(

@@ -302,7 +302,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public List<Snapshot> snapshots(String namespace) throws KubernetesException {
-        return reads.of(Informers.Kind.SNAPSHOTS, "snapshots", namespace, () -> parsed.list(namespace, client.configMaps().inNamespace(namespace).withLabel(SnapshotMap.LABEL)
+        return reads.of(Informers.Kind.SNAPSHOTS, "snapshots", namespace, () -> parsed.list(namespace,
+                client.configMaps().inNamespace(namespace).withLabel(SnapshotMap.LABEL)
                         .withLabelNotIn(SnapshotMap.LABEL, SnapshotMap.REQUESTED)));
     }
 

@@ -21,6 +21,7 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.MachinePlanner;
 import dev.redismaintenance.plan.machine.MachineSituation;
 import dev.redismaintenance.plan.machine.Part;
@@ -70,7 +71,8 @@ record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepR
     }
 
     private List<Decision> decide(NodeMaintenance resource, MachineSituation situation) {
-        return Supported.option(resource, settings.overrideGates()).map(trouble -> List.of(trouble.refusal())).orElseGet(() -> Intent.wants(resource)
+        Optional<Trouble> unsupported = Supported.option(resource, settings.overrideGates());
+        return unsupported.map(trouble -> List.of(trouble.refusal())).orElseGet(() -> Intent.wants(resource)
                 ? MachinePlanner.enter(situation, Intent.dryRun(resource))
                 : MachinePlanner.leave(situation, !resource.getSpec().isSkipShardsRestore(), Intent.dryRun(resource)));
     }

@@ -124,7 +124,8 @@ public final class MaintenanceLoop {
     /** Returns empty if the resource needs another lock than the one that was tried. Nothing was changed then. */
     private Optional<ReconcileResult> underLock(NamespaceMemory namespace, String name) throws KubernetesException {
         // the reading may wait for a server that has gone, so it is taken without the lock
-        IdleState.Reading reading = readyMonitor.read(namespace.name(), namespace.find(name).map(ResourceMemory::idle).orElseGet(IdleState::new));
+        IdleState idle = namespace.find(name).map(ResourceMemory::idle).orElseGet(IdleState::new);
+        IdleState.Reading reading = readyMonitor.read(namespace.name(), idle);
         Optional<ClusterMemory> cluster = namespace.find(name).flatMap(own -> own.cluster().get());
         if (cluster.isPresent() && !cluster.get().tryLock(name, clock.instant())) {
             return Optional.of(ReconcileResult.after(pace.waiting()));

@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Evicts the pods of one reconciliation of a worker's maintenance. It keeps the lock of a cluster until it goes on to another, or is closed.
+ * Evicts the pods of one reconciliation of a worker's maintenance. It keeps the lock of a cluster until it goes on to another.
  *
  * <ol>
  * <li>The servers confirm once more that the pod serves nothing, and that its shard has another copy in sync.

@@ -257,7 +257,8 @@ public final class Census {
         PodFacts pod = answer.pod();
         boolean server = optedIn || pod.reach().listening().server() && !pod.reach().ignored();
         List<Answer> others = all.stream().filter(a -> !a.pod().name().equals(pod.name())).toList();
-        return server && answer.silent() && others.stream().filter(a -> siblings(pod, a.pod())).noneMatch(a -> a.none() || a.report().isPresent())
+        return server && answer.silent()
+                && others.stream().filter(a -> siblings(pod, a.pod())).noneMatch(a -> a.none() || a.report().isPresent())
                 && others.stream().anyMatch(a -> a.silent() && alike(pod, a.pod()) && !ofKnownCluster(a.pod(), all));
     }
 

@@ -140,7 +140,8 @@ public final class Observer {
             // a move that ends while the servers are asked is half done in what they say
             Optional<SlotsSeen> moving = Optional.of(memory.workers().seen(podName, SlotRanges.NONE, now)).filter(SlotsSeen::moving);
             snapshots = kubernetes.snapshots(namespace);
-            ClusterDiscovery.Found found = discovery.find(namespace, Optional.ofNullable(self.getSpec().getConnection()), recordedPods(), this,
+            ClusterDiscovery.Found found = discovery.find(namespace, Optional.ofNullable(self.getSpec().getConnection()),
+                    recordedPods(), this,
                     answers);
             survey = found.survey();
             chosen = found.chosen();

@@ -55,7 +55,7 @@ final class ParallelReads<T> {
                 }
             } while (running.size() < before);
             return reads.stream()
-                    .filter(read -> !running.contains(read))
+                    .filter(CompletableFuture::isDone)
                     .map(CompletableFuture::join)
                     .toList();
         } catch (CompletionException e) {

@@ -355,7 +355,8 @@ final class Survey {
             if (!(late instanceof TimeoutException)) {
                 throw new CompletionException(late);
             }
-            ServerException silence = new ServerException(ServerException.Kind.Unreachable, place + " does not answer, and its pod is being deleted");
+            ServerException silence = new ServerException(ServerException.Kind.Unreachable,
+                    place + " does not answer, and its pod is being deleted");
             answers.noteSilence(place, silence);
             return new Asked(Probe.silent(q.pod(), silence.getMessage()), place, Optional.of(silence));
         });

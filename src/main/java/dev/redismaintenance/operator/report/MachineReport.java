@@ -84,7 +84,8 @@ public final class MachineReport {
 
     /** Returns what has to be stored before the status is written. */
     public static List<PodFindings.Entry> findings(NodeMaintenance resource, List<NodeMaintenance> children) {
-        return Stream.concat(LostKeysReport.ofMachine(resource, children).stream(), Outcomes.of(resource, children).entries().stream()).toList();
+        return Stream.concat(LostKeysReport.ofMachine(resource, children).stream(), Outcomes.of(resource, children).entries().stream())
+                .toList();
     }
 
     private NodeMaintenanceStatus build() {

@@ -80,7 +80,8 @@ public final class MachinePlanner {
         MachinePlanner p = new MachinePlanner(situation);
         Supplier<List<Decision>> comeBack = () -> ReturnPlanner.next(situation);
         return first(() -> p.out(restore), dryRun
-                ? List.of(() -> p.tell(Reason.LeavingNodes, Part::entering), one(p::counting), one(() -> p.leavingPlanned(restore)), comeBack)
+                ? List.of(() -> p.tell(Reason.LeavingNodes, Part::entering), one(p::counting), one(() -> p.leavingPlanned(restore)),
+                        comeBack)
                 : List.of(() -> p.tell(Reason.LeavingNodes, Part::begun), one(p::uncordon), comeBack));
     }
 
@@ -88,7 +89,8 @@ public final class MachinePlanner {
     public static List<MachineStep> foreseen(MachineSituation situation, boolean entering) {
         MachinePlanner p = new MachinePlanner(situation);
         return entering ? Stream.concat(p.ofTheWhole(p.toCordon()), p.toBegin()).toList()
-                : Stream.of(p.toTell(), p.ofTheWhole(p.uncordon()), MachineReturn.foreseen(situation.parts(), situation.rehearsed())).flatMap(steps -> steps).toList();
+                : Stream.of(p.toTell(), p.ofTheWhole(p.uncordon()), MachineReturn.foreseen(situation.parts(), situation.rehearsed()))
+                        .flatMap(steps -> steps).toList();
     }
 
     private Stream<MachineStep> ofTheWhole(Optional<Decision> cordon) {
@@ -158,7 +160,8 @@ public final class MachinePlanner {
     private List<Decision> advance() {
         EvictionPlanner evictions = new EvictionPlanner(s);
         Stream<Decision> underWay = s.parts().stream()
-                .flatMap(p -> (p.moves() && !p.ending() ? evictions.move(p) : Optional.<Decision>empty()).or(() -> underWay(p, false)).stream());
+                .flatMap(p -> Optional.of(p).filter(pod -> pod.moves() && !pod.ending()).flatMap(evictions::move)
+                        .or(() -> underWay(p, false)).stream());
         List<Decision> all = Stream.of(underWay, troubled().stream(), s.ahead().stream().flatMap(this::advance)).flatMap(some -> some)
                 .sorted(Comparator.comparing(MachinePlanner::rank)).toList();
         if (!s.automatic() && !s.begun()) {
@@ -183,7 +186,8 @@ public final class MachinePlanner {
 
     private Stream<Decision> advance(ClusterRehearsal cluster) {
         List<Part> begun = s.parts().stream().filter(p -> p.begun() && cluster.pods().contains(p.pod())).toList();
-        if (begun.stream().anyMatch(p -> p.holdsUpCluster(s.kubernetesNode())) || s.troubles().keySet().stream().anyMatch(cluster.pods()::contains)) {
+        if (begun.stream().anyMatch(p -> p.holdsUpCluster(s.kubernetesNode()))
+                || s.troubles().keySet().stream().anyMatch(cluster.pods()::contains)) {
             return Stream.empty();
         }
         Optional<Decision> stop = stop(cluster.rehearsal());

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 /**
  * In which order do the nodes of one cluster on a worker go, and what would be done for each?
  * <ol>
- * <li>Four orders are tried in thought: those first that need at most a failover, primaries first, replicas first, and the one in which each place goes to the node whose turn
- * leaves most safety then.</li>
+ * <li>Four orders are tried in thought: those first that need at most a failover, primaries first, replicas first, and the one in which
+ * each place goes to the node whose turn leaves most safety then.</li>
  * <li>Each node is rehearsed ({@link Rehearsal}) on the cluster as the ones before it would leave it, until one does not get there.</li>
  * <li>The order counts in which more get there; of such the one after whose worst step most failures are survived; then the one
  * that copies less.</li>
@@ -103,7 +103,8 @@ public record MachineRehearsal(List<One> parts) {
         }
         Set<String> quick = byPrimaries.stream().map(new MachineRehearsal(List.of())::then).map(alone -> alone.parts().get(0))
                 .filter(One::quick).map(One::pod).collect(Collectors.toSet());
-        Comparator<Candidate> quickFirst = Comparator.comparing(Candidate::urgency).thenComparing(c -> !quick.contains(c.request().podName()));
+        Comparator<Candidate> quickFirst = Comparator.comparing(Candidate::urgency)
+                .thenComparing(c -> !quick.contains(c.request().podName()));
         return best(Stream.of(inOrder(byPrimaries.stream().sorted(quickFirst).toList()), plain,
                 inOrder(candidates.stream().sorted(replicasFirst).toList()), placeByPlace(byPrimaries)));
     }
@@ -241,7 +242,8 @@ public record MachineRehearsal(List<One> parts) {
         peers.removeIf(p -> p.podName().equals(before.pod()) && !p.released());
         peers.add(new Peer(before.pod(), before.pod(), last.node(), last.began(), Peer.Is.of(Map.of(Peer.Is.WANTING, true, Peer.Is.EARLIER,
                 true,
-                Peer.Is.BEGUN, true, Peer.Is.SETTLED, true, Peer.Is.SIBLING, true, Peer.Is.RELEASED, before.rehearsal().end() instanceof Decision.Done))));
+                Peer.Is.BEGUN, true, Peer.Is.SETTLED, true, Peer.Is.SIBLING, true,
+                Peer.Is.RELEASED, before.rehearsal().end() instanceof Decision.Done))));
         Set<NodeId> lent = new HashSet<>(s.lent());
         last.recorded().stream().flatMap(r -> r.loans().stream()).map(Loan::spare).forEach(lent::add);
         SlotRanges guests = s.guests().plus(last.recorded().map(Recorded::told).orElse(SlotRanges.NONE));

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /**
  * In which order do the cluster nodes of a Kubernetes Node come back, and what would be done for each?
  * <ol>
- * <li>They come side by side. The plan lists them one after another: each is rehearsed ({@link Rehearsal}) on the cluster as the ones before it would leave it.</li>
+ * <li>They come side by side. The plan lists them one after another: each is rehearsed ({@link Rehearsal}) on the cluster as the
+ * ones before it would leave it.</li>
  * <li>One that is refused does not hold up the others: they are rehearsed beside it, and whenever one of them is back it is tried again.
  * (A replica is refused as long as the slots of its shard are on loan elsewhere, for the sake of its primary.)</li>
  * <li>Behind one that waits for what only the real cluster can show nothing is foreseen.</li>

@@ -16,7 +16,8 @@ import java.util.Optional;
  * @param seat    where the pod is now; empty if there is none
  */
 public record Part(
-        String pod, Stage stage, boolean ending, boolean told, Optional<Reason> reason, String message, boolean moves, Optional<PodLocation> seat) {
+        String pod, Stage stage, boolean ending, boolean told, Optional<Reason> reason, String message, boolean moves,
+        Optional<PodLocation> seat) {
 
     public static Part ahead(String pod) {
         return new Part(pod, Stage.PENDING, false, true, Optional.empty(), "", false, Optional.empty());
@@ -41,7 +42,7 @@ public record Part(
         return !ending && stage.returns();
     }
 
-    /** Returns whether further pods of its cluster have to wait for it. One that waits for a copy has chosen its spare, and lets them go. */
+    /** Returns whether further pods of its cluster wait for it. One that waits for a copy has chosen its spare, and lets them go. */
     public boolean holdsUpCluster(String machine) {
         return begun() && (moves || (!hasLeft(machine) && !stage.servesNothing() && stage != Stage.COPYING));
     }
