@@ -32,7 +32,7 @@ class EntriesAreTestsTest {
     void a_row_without_a_test_and_one_whose_test_does_not_exist_are_told() throws IOException {
         String text = String.join("\n", "| what happens | test |", "| --- | --- |", "| good | `EntriesAreTestsTest#every_row_names_tests_and_they_exist` |",
                 "| none | yes |", "| gone | `EntriesAreTestsTest#there_is_none` |", "| class | `NoSuchTest#at_all` |", "| bare | `EntriesAreTestsTest` |",
-                "| helper | `EntriesAreTestsTest#complaints` |", "| not a test | `SurveyTest#listen` |", "", "| a | b |", "| --- | --- |", "| other table | x |");
+                "| helper | `EntriesAreTestsTest#complaints` |", "| not a test | `MemberSearchTest#listen` |", "", "| a | b |", "| --- | --- |", "| other table | x |");
         List<String> complaints = complaints(rows(text));
         assertEquals(6, complaints.size(), "" + complaints);
         assertTrue(complaints.get(0).startsWith("no test is named in") && complaints.get(1).contains("there_is_none") && complaints.get(2).contains("NoSuchTest"), "" + complaints);

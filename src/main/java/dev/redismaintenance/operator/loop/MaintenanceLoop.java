@@ -9,10 +9,10 @@ import dev.redismaintenance.operator.memory.IdleState;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
-import dev.redismaintenance.operator.observe.Census;
+import dev.redismaintenance.operator.observe.PodClassifier;
 import dev.redismaintenance.operator.observe.ClusterDiscovery;
 import dev.redismaintenance.operator.observe.ClusterOverview;
-import dev.redismaintenance.operator.observe.MachineObserver;
+import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Intent;
@@ -33,14 +33,14 @@ import java.util.function.Consumer;
 
 /**
  * Reconciles one NodeMaintenance. It reads the resource again, and hands it to {@link PodLoop} or, with {@code nodeName}, to
- * {@link MachineLoop}. Both go the same way:
+ * {@link WorkerLoop}. Both go the same way:
  *
  * <ol>
- * <li>Observe pods, snapshots and servers ({@link Observer}, {@link MachineObserver}).</li>
- * <li>Decide, as a pure function of that observation ({@link PodDecider}, {@link MachinePlanner}).</li>
+ * <li>Observe pods, snapshots and servers ({@link Observer}, {@link WorkerObserver}).</li>
+ * <li>Decide, as a pure function of that observation ({@link PodDecider}, {@link WorkerPlanner}).</li>
  * <li>Act: take one step under the Lease ({@link LeaseGuard}), without waiting for its result ({@link StepRunner},
- *     {@link MachineStepRunner}).</li>
- * <li>Report the status and its events, if they have changed ({@link StatusReport}, {@link MachineReport}).</li>
+ *     {@link WorkerStepRunner}).</li>
+ * <li>Report the status and its events, if they have changed ({@link StatusReport}, {@link WorkerReport}).</li>
  * </ol>
  *
  * <p>A pod's step is the exception to this order: the status names it before it runs, so that a new process knows of it.
@@ -59,7 +59,7 @@ public final class MaintenanceLoop {
     private final Kubernetes kubernetes;
     private final OperatorMemory memory;
     private final PodLoop pods;
-    private final MachineLoop machines;
+    private final WorkerLoop machines;
     private final ClusterReportLoop reports;
     private final LeaseGuard leases;
     private final ReadyMonitor readyMonitor;
@@ -93,10 +93,10 @@ public final class MaintenanceLoop {
         this.pods = new PodLoop(kubernetes, new PodPlanner(kubernetes, observer, clock, pace, settings), runner,
                 new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()), new SubscriberCloser(kubernetes, servers),
                 leases, wakeups, listener, pace, settings);
-        this.machines = new MachineLoop(kubernetes,
-                new MachineObserver(kubernetes, observer, new Census(kubernetes, discovery), memory, questions, pace.waitsTooLong(),
+        this.machines = new WorkerLoop(kubernetes,
+                new WorkerObserver(kubernetes, observer, new PodClassifier(kubernetes, discovery), memory, questions, pace.waitsTooLong(),
                         settings.evictions()),
-                new MachineStepRunner(kubernetes, () -> new PodEvictor(kubernetes, observer, settings.evictions(), wakeups, clock), runner),
+                new WorkerStepRunner(kubernetes, () -> new PodEvictor(kubernetes, observer, settings.evictions(), wakeups, clock), runner),
                 leases, listener, pace, settings);
         this.reports = new ClusterReportLoop(kubernetes, new ClusterOverview(kubernetes, servers, questions), clock);
     }

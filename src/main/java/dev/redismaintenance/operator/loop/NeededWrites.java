@@ -6,8 +6,8 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.Quota;
 import dev.redismaintenance.kubernetes.Refusal;
-import dev.redismaintenance.operator.observe.MachineObservation;
 import dev.redismaintenance.operator.observe.PendingPods;
+import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
@@ -15,9 +15,9 @@ import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.machine.MachinePlanner;
-import dev.redismaintenance.plan.machine.MachineRehearsal;
-import dev.redismaintenance.plan.machine.MachineSituation;
+import dev.redismaintenance.plan.machine.WorkerPlanner;
+import dev.redismaintenance.plan.machine.WorkerRehearsal;
+import dev.redismaintenance.plan.machine.WorkerSituation;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,11 +43,11 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
         return new NeededWrites(writes, 1, 0);
     }
 
-    static NeededWrites ofMachine(NodeMaintenance resource, MachineObservation seen, Instant now) {
-        MachineSituation s = seen.situation();
+    static NeededWrites ofMachine(NodeMaintenance resource, WorkerObservation seen, Instant now) {
+        WorkerSituation s = seen.situation();
         Set<String> moving = s.rehearsed().stream()
-                .filter(MachineRehearsal.One::moves)
-                .map(MachineRehearsal.One::pod)
+                .filter(WorkerRehearsal.One::moves)
+                .map(WorkerRehearsal.One::pod)
                 .collect(Collectors.toSet());
         List<PlannedWrite> writes = new ArrayList<>();
         long snapshots = 0;
@@ -69,7 +69,7 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
             // the first step of a Kubernetes Node comes before its first status
             writes.add(new PlannedWrite.WriteStatus(resource));
             writes.add(new PlannedWrite.CreateEvent());
-        } else if (MachinePlanner.foreseen(s, true).stream().anyMatch(one -> one.step() instanceof Step.CordonNode)) {
+        } else if (WorkerPlanner.foreseen(s, true).stream().anyMatch(one -> one.step() instanceof Step.CordonNode)) {
             s.cordon()
                     .ifPresent(cordon -> writes.add(
                             new PlannedWrite.ChangeCordon(s.kubernetesNode(), cordon, cordon.with(s.self()))));
@@ -78,7 +78,7 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
         return new NeededWrites(writes, snapshots, maintenances);
     }
 
-    static boolean holdsCordon(MachineSituation s) {
+    static boolean holdsCordon(WorkerSituation s) {
         return s.cordon().filter(cordon -> cordon.heldFor(s.self())).isPresent();
     }
 

@@ -27,8 +27,8 @@ import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
-import dev.redismaintenance.plan.machine.MachineSituation;
-import dev.redismaintenance.plan.machine.Part;
+import dev.redismaintenance.plan.machine.WorkerPod;
+import dev.redismaintenance.plan.machine.WorkerSituation;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import java.time.Clock;
 import java.time.Duration;
@@ -82,7 +82,7 @@ final class PodEvictor implements AutoCloseable {
     }
 
     /** Returns the step if it was taken, or else a wait or a refusal. At the end of a maintenance, a refused pod stays where it is. */
-    Decision evict(Reconciliation r, Decision.Act act, Step.EvictPod step, MachineSituation worker)
+    Decision evict(Reconciliation r, Decision.Act act, Step.EvictPod step, WorkerSituation worker)
             throws KubernetesException {
         NodeMaintenance child = Children.ofPod(step.pod(), Children.of(r.resource(), r.all()));
         Optional<ClusterMemory> cluster = r.namespace().clusterOf(child);
@@ -113,7 +113,7 @@ final class PodEvictor implements AutoCloseable {
     }
 
     private Optional<Decision> confirmAndEvict(
-            Reconciliation r, Step.EvictPod step, NodeMaintenance child, MachineSituation worker)
+            Reconciliation r, Step.EvictPod step, NodeMaintenance child, WorkerSituation worker)
             throws KubernetesException {
         NodeMaintenance owner = r.resource();
         Observation seen = observe(r, child);
@@ -149,7 +149,7 @@ final class PodEvictor implements AutoCloseable {
         return seen;
     }
 
-    private static boolean isStarting(Part part, Purpose purpose, MachineSituation worker) {
+    private static boolean isStarting(WorkerPod part, Purpose purpose, WorkerSituation worker) {
         // a pod that fits on no other worker does not start, and the budget would refuse for ever
         boolean unscheduled = purpose == Purpose.EMPTY
                 && part.seat().filter(pod -> pod.machine().isEmpty()).isPresent();

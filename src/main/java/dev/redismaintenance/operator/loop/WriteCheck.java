@@ -5,7 +5,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.Quota;
-import dev.redismaintenance.operator.observe.MachineObservation;
+import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -33,7 +33,7 @@ record WriteCheck(Kubernetes kubernetes) {
     }
 
     /** Returns the decision, or a refusal. Once the first pod has begun, each pod checks for itself. */
-    Decision ofMachine(Reconciliation r, MachineObservation seen, Decision decided) throws KubernetesException {
+    Decision ofMachine(Reconciliation r, WorkerObservation seen, Decision decided) throws KubernetesException {
         boolean begins = decided instanceof Decision.Act act
                 && (act.step() instanceof Step.CordonNode || act.step() instanceof Step.BeginPod)
                 && seen.children().isEmpty()

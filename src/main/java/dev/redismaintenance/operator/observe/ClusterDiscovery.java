@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
  *
  * <ol>
  * <li>It chooses the connection settings and passwords from the request and the first pods.
- * <li>A {@link Survey} follows what the servers say of each other.
+ * <li>A {@link MemberSearch} follows what the servers say of each other.
  * <li>The pods that the answers point to are read ({@link PodSearch}), and the survey is repeated if there are new ones.
  * </ol>
  */
@@ -54,14 +54,14 @@ public final class ClusterDiscovery {
         List<PodFacts> begin(Map<String, PodFacts> pods);
 
         /** Asks the first servers, and follows their answers. */
-        void ask(Survey survey);
+        void ask(MemberSearch survey);
 
         /** Returns the pods that the result rests on or lacks. */
-        PodQuery leads(Survey survey);
+        PodQuery leads(MemberSearch survey);
     }
 
     /** @param invalid why no server was asked: the connection settings cannot be used */
-    record Found(Map<String, PodFacts> pods, Survey survey, ConnectionChoice chosen, Optional<Trouble> invalid) {}
+    record Found(Map<String, PodFacts> pods, MemberSearch survey, ConnectionChoice chosen, Optional<Trouble> invalid) {}
 
     /** What one pod's server has said by itself. */
     sealed interface Reply {
@@ -93,7 +93,7 @@ public final class ClusterDiscovery {
                     search.pods().stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
             Route route = route(namespace, requested, start.begin(pods));
             Collection<PodFacts> asked = route.invalid().isPresent() ? List.of() : pods.values();
-            Survey survey = new Survey(
+            MemberSearch survey = new MemberSearch(
                     servers,
                     executor,
                     asked,

@@ -91,18 +91,18 @@ public final class ClusterOverview {
         }
 
         @Override
-        public void ask(Survey survey) {
+        public void ask(MemberSearch survey) {
             survey.ask(selected);
             survey.follow();
         }
 
         @Override
-        public PodQuery leads(Survey survey) {
+        public PodQuery leads(MemberSearch survey) {
             return survey.leads(Set.of());
         }
     }
 
-    private static Trouble whyBlind(List<PodFacts> selected, Survey survey, ConnectionChoice chosen) {
+    private static Trouble whyBlind(List<PodFacts> selected, MemberSearch survey, ConnectionChoice chosen) {
         if (selected.isEmpty()) {
             return new Trouble(Reason.PodNotFound, "the namespace has no pod of this cluster");
         }

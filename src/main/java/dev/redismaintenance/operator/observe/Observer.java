@@ -123,7 +123,7 @@ public final class Observer {
         private List<Snapshot> snapshots;
         private Optional<PodFacts> pod = Optional.empty();
         private ConnectionChoice chosen;
-        private Survey survey;
+        private MemberSearch survey;
 
         Look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now, ServerAnswers answers) {
             this.answers = answers;
@@ -199,14 +199,14 @@ public final class Observer {
         }
 
         @Override
-        public PodQuery leads(Survey done) {
+        public PodQuery leads(MemberSearch done) {
             Set<NodeId> recorded = snapshots.stream().flatMap(s -> s.placement().stream()).flatMap(p -> p.positions().values().stream())
                     .filter(p -> pods.containsKey(p.podName())).map(Position::id).collect(Collectors.toSet());
             return done.leads(recorded).and(PodQuery.fresh(List.of(called())));
         }
 
         @Override
-        public void ask(Survey started) {
+        public void ask(MemberSearch started) {
             survey = started;
             // a pod that is still down costs a timeout, and so do the others on its worker: they are waited for together
             boolean down = begun().flatMap(Snapshot::placement).filter(Placement::wasDown).isPresent()
@@ -389,7 +389,7 @@ public final class Observer {
         /** Returns whether the annotation ignore lets a pod go that was asked to leave. */
         private boolean isIgnored() {
             return Automatic.ofSinglePod(self) && !survey.leadsOn()
-                    && pod.filter(p -> p.reach().ignored() && Census.isSingle(p, pods.values().stream())).isPresent();
+                    && pod.filter(p -> p.reach().ignored() && PodClassifier.isSingle(p, pods.values().stream())).isPresent();
         }
 
         private PodHints hints(String name) {

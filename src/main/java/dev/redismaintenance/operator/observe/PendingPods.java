@@ -17,9 +17,9 @@ import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.ClusterRehearsal;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
-import dev.redismaintenance.plan.machine.MachineRehearsal;
-import dev.redismaintenance.plan.machine.MachineReturn;
-import dev.redismaintenance.plan.machine.Part;
+import dev.redismaintenance.plan.machine.WorkerPod;
+import dev.redismaintenance.plan.machine.WorkerRehearsal;
+import dev.redismaintenance.plan.machine.WorkerReturn;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,12 +37,12 @@ import java.util.stream.Stream;
 
 /**
  * Observes the pods of a worker as their own NodeMaintenances would, and rehearses them cluster by cluster. While entering, these are the
- * cluster nodes ({@link Census}) that have no NodeMaintenance yet. For a dry run of the end, they are those whose maintenance goes on.
+ * cluster nodes ({@link PodClassifier}) without a NodeMaintenance. For a dry run of the end, they are those whose maintenance goes on.
  */
 public final class PendingPods {
     private final Kubernetes kubernetes;
     private final Observer observer;
-    private final Census census;
+    private final PodClassifier census;
     private final EvictionCandidates movers;
     private final Executor executor;
 
@@ -72,7 +72,12 @@ public final class PendingPods {
         }
     }
 
-    PendingPods(Kubernetes kubernetes, Observer observer, Census census, EvictionSettings settings, Executor executor) {
+    PendingPods(
+            Kubernetes kubernetes,
+            Observer observer,
+            PodClassifier census,
+            EvictionSettings settings,
+            Executor executor) {
         this.kubernetes = kubernetes;
         this.observer = observer;
         this.census = census;
@@ -93,7 +98,7 @@ public final class PendingPods {
                 return with(early.get(), waiting);
             }
         }
-        Census.Found found = census.on(e.resource(), pods, answers);
+        PodClassifier.Found found = census.on(e.resource(), pods, answers);
         Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
         List<String> ignored = new ArrayList<>(found.ignored());
         for (String pod :
@@ -214,7 +219,7 @@ public final class PendingPods {
             }
         }
         Stream<String> rehearsed =
-                clusters.stream().flatMap(c -> c.rehearsal().parts().stream()).map(MachineRehearsal.One::pod);
+                clusters.stream().flatMap(c -> c.rehearsal().parts().stream()).map(WorkerRehearsal.One::pod);
         return new Found(
                 Stream.concat(rehearsed, looks.keySet().stream()).distinct().toList(),
                 ignored,
@@ -236,20 +241,20 @@ public final class PendingPods {
     }
 
     /** @param troubles receives why a pod that would have to move to another worker cannot */
-    private MachineRehearsal rehearse(Entering e, List<Look> cluster, Map<String, Trouble> troubles)
+    private WorkerRehearsal rehearse(Entering e, List<Look> cluster, Map<String, Trouble> troubles)
             throws KubernetesException {
-        List<MachineRehearsal.Candidate> candidates = cluster.stream()
-                .map(l -> new MachineRehearsal.Candidate(
+        List<WorkerRehearsal.Candidate> candidates = cluster.stream()
+                .map(l -> new WorkerRehearsal.Candidate(
                         l.observation().situation(), Reported.request(l.maintenance(), e.now())))
                 .toList();
-        MachineRehearsal plain = MachineRehearsal.of(candidates);
+        WorkerRehearsal plain = WorkerRehearsal.of(candidates);
         if (!e.evicting().whenNeeded() || !plain.movesSlotsOrFails()) {
             return plain;
         }
         boolean refused = plain.refused();
         EvictionCandidates.Choices choices = movers(e, candidates, refused);
         // a new worker may never come, so it counts only where nothing else helps
-        Optional<MachineRehearsal> moving = moving(candidates, choices.present(), refused)
+        Optional<WorkerRehearsal> moving = moving(candidates, choices.present(), refused)
                 .or(() -> refused
                         ? moving(candidates, choices.withNewNodes(), true).filter(r -> !r.refused())
                         : Optional.empty());
@@ -263,23 +268,23 @@ public final class PendingPods {
     }
 
     /** A shard that cannot move may give its slots to one that can. */
-    private static Optional<MachineRehearsal> moving(
-            List<MachineRehearsal.Candidate> candidates, EvictionCandidates.Choice choice, boolean refused) {
+    private static Optional<WorkerRehearsal> moving(
+            List<WorkerRehearsal.Candidate> candidates, EvictionCandidates.Choice choice, boolean refused) {
         return choice.pods().isEmpty()
                 ? Optional.empty()
-                : Optional.of(MachineRehearsal.moving(candidates, choice.pods()))
+                : Optional.of(WorkerRehearsal.moving(candidates, choice.pods()))
                         .filter(r ->
                                 (refused && (choice.troubles().isEmpty() || !r.refused())) || !r.movesSlotsOrFails());
     }
 
     /** An operator that may not check whether pods can run elsewhere moves none, if the slots can move instead. */
-    private EvictionCandidates.Choices movers(Entering e, List<MachineRehearsal.Candidate> candidates, boolean refused)
+    private EvictionCandidates.Choices movers(Entering e, List<WorkerRehearsal.Candidate> candidates, boolean refused)
             throws KubernetesException {
         try {
             return movers.of(
                     e.resource(),
                     candidates.stream()
-                            .map(MachineRehearsal.Candidate::situation)
+                            .map(WorkerRehearsal.Candidate::situation)
                             .toList(),
                     e.evicting().asked());
         } catch (KubernetesException failure) {
@@ -291,24 +296,24 @@ public final class PendingPods {
     }
 
     /** Rehearses the return, for a dry run of the end. */
-    Found returning(NodeMaintenance resource, List<NodeMaintenance> all, List<Part> begun, Instant now)
+    Found returning(NodeMaintenance resource, List<NodeMaintenance> all, List<WorkerPod> begun, Instant now)
             throws KubernetesException {
         Map<String, Look> looks = new LinkedHashMap<>();
-        List<MachineReturn.Candidate> order = new ArrayList<>();
+        List<WorkerReturn.Candidate> order = new ArrayList<>();
         ServerAnswers answers = new ServerAnswers();
-        for (String pod : MachineReturn.order(begun)) {
+        for (String pod : WorkerReturn.order(begun)) {
             NodeMaintenance ending = ending(Children.ofPod(pod, Children.of(resource, all)), resource);
             Observation seen = observer.look(ending, all, true, now, answers);
             Request request = Reported.request(ending, now);
             looks.put(pod, new Look(ending, seen));
-            order.add(new MachineReturn.Candidate(seen.situation(), request, seen.hindrance(ending, request, false)));
+            order.add(new WorkerReturn.Candidate(seen.situation(), request, seen.hindrance(ending, request, false)));
         }
         return new Found(
                 List.of(),
                 List.of(),
                 Map.of(),
                 looks,
-                List.of(new ClusterRehearsal(looks.keySet(), MachineReturn.of(order))));
+                List.of(new ClusterRehearsal(looks.keySet(), WorkerReturn.of(order))));
     }
 
     /** Returns the resource as it will be when it is ended. It is a dry run, so that nothing is asked only because of it. */

@@ -28,7 +28,7 @@ record ReadFailure(
         String namespace,
         String name,
         Optional<PodFacts> pod,
-        Survey survey,
+        MemberSearch survey,
         ConnectionChoice chosen,
         Function<String, PodHints> hints) {
 

@@ -5,7 +5,7 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.text.TimeText;
-import dev.redismaintenance.operator.observe.MachineObservation;
+import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
@@ -67,7 +67,7 @@ final class ClientReport {
     }
 
     /** Quotes what the pods of a worker report, and what a dry run foresees for those that have not begun. */
-    static void ofMachine(ConditionList conditions, NodeMaintenance resource, MachineObservation seen) {
+    static void ofMachine(ConditionList conditions, NodeMaintenance resource, WorkerObservation seen) {
         List<Condition> stale = reported(seen, ConditionType.StaleClients).toList();
         List<Condition> named = stale.stream().filter(ClientReport::isTrue).toList();
         if (named.isEmpty()) {
@@ -97,7 +97,7 @@ final class ClientReport {
                 Stream.concat(reported(seen, ConditionType.ClientsAffected).flatMap(ClientReport::effects), foreseen));
     }
 
-    private static Stream<Condition> reported(MachineObservation seen, ConditionType type) {
+    private static Stream<Condition> reported(WorkerObservation seen, ConditionType type) {
         return seen.children().stream().flatMap(pod -> ConditionList.find(pod, type).stream());
     }
 

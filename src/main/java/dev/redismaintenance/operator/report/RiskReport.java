@@ -7,7 +7,7 @@ import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.operator.observe.MachineObservation;
+import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.report.MaintenanceRisks.Risk;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
@@ -75,7 +75,7 @@ final class RiskReport {
     }
 
     /** Quotes what the pods of a worker report, and what is foreseen for those that have not begun. */
-    static void ofMachine(ConditionList conditions, MachineObservation seen, boolean entering) {
+    static void ofMachine(ConditionList conditions, WorkerObservation seen, boolean entering) {
         List<Situation> ends = seen.situation().rehearsed().stream()
                 .filter(pod -> entering)
                 .map(pod -> pod.rehearsal().last())
@@ -93,7 +93,7 @@ final class RiskReport {
     }
 
     private static void join(
-            ConditionList conditions, ConditionType type, MachineObservation seen, Stream<Risk> foreseen) {
+            ConditionList conditions, ConditionType type, WorkerObservation seen, Stream<Risk> foreseen) {
         Stream<Risk> reported = seen.children().stream()
                 .flatMap(pod -> ConditionList.find(pod, type).stream())
                 .flatMap(RiskReport::risks);

@@ -7,7 +7,7 @@ import java.util.Set;
  *
  * @param pods all pods of the cluster, on any worker
  */
-public record ClusterRehearsal(Set<String> pods, MachineRehearsal rehearsal) {
+public record ClusterRehearsal(Set<String> pods, WorkerRehearsal rehearsal) {
     public ClusterRehearsal {
         pods = Set.copyOf(pods);
     }

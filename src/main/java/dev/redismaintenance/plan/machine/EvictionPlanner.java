@@ -27,14 +27,14 @@ import java.util.Optional;
  * </ol>
  */
 final class EvictionPlanner {
-    private final MachineSituation s;
+    private final WorkerSituation s;
 
-    EvictionPlanner(MachineSituation situation) {
+    EvictionPlanner(WorkerSituation situation) {
         this.s = situation;
     }
 
     /** Returns the next step for a pod that has to move first, or empty while its own maintenance is on its way. */
-    Optional<Decision> move(Part p) {
+    Optional<Decision> move(WorkerPod p) {
         Optional<EvictionRecord> asked = request(p, Purpose.MOVE);
         // a drain may have evicted the pod before the operator did
         boolean moved =
@@ -62,13 +62,13 @@ final class EvictionPlanner {
         return Optional.of(awaitStart(p, asked));
     }
 
-    private boolean isLeftToDrain(Part p, Optional<EvictionRecord> asked) {
+    private boolean isLeftToDrain(WorkerPod p, Optional<EvictionRecord> asked) {
         return s.automatic()
                 && p.seat().filter(PodLocation::terminating).isEmpty()
                 && asked.filter(e -> e.age().compareTo(DRAIN_TIME) < 0).isPresent();
     }
 
-    private Decision awaitStart(Part p, Optional<EvictionRecord> asked) {
+    private Decision awaitStart(WorkerPod p, Optional<EvictionRecord> asked) {
         Optional<String> cause = unreadyCause(p);
         String message = "pod " + p.pod() + " was evicted and is not ready on another Kubernetes Node yet"
                 + cause.map(w -> ": " + w).orElse("");
@@ -121,7 +121,7 @@ final class EvictionPlanner {
                     Reason.NotReadyElsewhere,
                     why + "; uncordoning Kubernetes Node " + s.kubernetesNode() + ", so that it can return");
         }
-        for (Part p : MachineReturn.lastFirst(s.parts())) {
+        for (WorkerPod p : WorkerReturn.lastFirst(s.parts())) {
             if (!p.ending() && isReady(p)) {
                 return Decisions.act(
                         new Step.EndPod(p.pod()),
@@ -133,7 +133,7 @@ final class EvictionPlanner {
                         .orElseThrow();
             }
         }
-        List<String> away = s.parts().stream().map(Part::pod).toList();
+        List<String> away = s.parts().stream().map(WorkerPod::pod).toList();
         String foreign = s.cordon().filter(Cordon::foreign).isPresent()
                 ? "; uncordon Kubernetes Node " + s.kubernetesNode() + ", so that it can return"
                 : "";
@@ -164,7 +164,7 @@ final class EvictionPlanner {
     }
 
     /** Evicts a moved pod before its maintenance ends. If the pod does not become ready, that maintenance ends anyway and reports it. */
-    Optional<Decision> evictToReturn(Part p) {
+    Optional<Decision> evictToReturn(WorkerPod p) {
         Optional<EvictionRecord> asked = request(p, Purpose.RETURN);
         if (asked.isPresent() && !stillExists(p, asked.get())) {
             return isReady(p) || asked.get().age().compareTo(START_TIMEOUT) >= 0
@@ -183,7 +183,7 @@ final class EvictionPlanner {
                         p, Purpose.RETURN, "it can return to Kubernetes Node " + s.kubernetesNode() + "; " + why));
     }
 
-    private Optional<Decision> evict(Part p, Purpose purpose, String why) {
+    private Optional<Decision> evict(WorkerPod p, Purpose purpose, String why) {
         return p.seat()
                 .map(location -> location.terminating()
                         ? Decisions.wait(
@@ -196,34 +196,34 @@ final class EvictionPlanner {
                                 "evicting pod " + p.pod() + ": " + why));
     }
 
-    private Optional<EvictionRecord> request(Part p, Purpose purpose) {
+    private Optional<EvictionRecord> request(WorkerPod p, Purpose purpose) {
         return s.evicting().asked().stream()
                 .filter(e -> e.pod().equals(p.pod()) && e.purpose() == purpose)
                 .findFirst();
     }
 
     /** Returns whether the pod that was to be evicted still exists, with the same UID. */
-    private static boolean stillExists(Part p, EvictionRecord asked) {
+    private static boolean stillExists(WorkerPod p, EvictionRecord asked) {
         return p.seat().filter(location -> location.uid().equals(asked.uid())).isPresent();
     }
 
-    private boolean wasEvicted(Part p, Purpose purpose) {
+    private boolean wasEvicted(WorkerPod p, Purpose purpose) {
         return request(p, purpose).filter(e -> !stillExists(p, e)).isPresent();
     }
 
-    private static boolean isReady(Part p) {
+    private static boolean isReady(WorkerPod p) {
         return p.seat().filter(PodLocation::ready).isPresent();
     }
 
-    private static Optional<String> unreadyCause(Part p) {
+    private static Optional<String> unreadyCause(WorkerPod p) {
         return p.seat().flatMap(PodLocation::unreadyCause);
     }
 
-    private boolean isElsewhere(Part p) {
+    private boolean isElsewhere(WorkerPod p) {
         return p.seat().flatMap(PodLocation::machine).isPresent() && !isHere(p);
     }
 
-    private boolean isHere(Part p) {
+    private boolean isHere(WorkerPod p) {
         return p.seat()
                 .flatMap(PodLocation::machine)
                 .filter(s.kubernetesNode()::equals)

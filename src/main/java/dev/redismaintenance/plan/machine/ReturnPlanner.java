@@ -18,22 +18,22 @@ final class ReturnPlanner {
     private ReturnPlanner() {}
 
     /** Returns a decision for each pod whose maintenance has not ended. A refusal comes last, because another pod's return may end it. */
-    static List<Decision> next(MachineSituation s) {
-        List<Part> left = MachineReturn.lastFirst(s.parts());
+    static List<Decision> next(WorkerSituation s) {
+        List<WorkerPod> left = WorkerReturn.lastFirst(s.parts());
         return left.stream()
                 .map(p -> p.ending() ? await(p) : end(s, p, left.size()))
                 .sorted(Comparator.comparing(decision -> decision instanceof Decision.Refuse))
                 .toList();
     }
 
-    private static Decision await(Part p) {
+    private static Decision await(WorkerPod p) {
         String quoted = PodText.about(p.pod(), p.message());
         return p.stage().stalled()
                 ? Decisions.refuse(p.reason().orElse(Reason.CannotRestore), quoted)
                 : Decisions.wait(Reason.LeavingNodes, quoted);
     }
 
-    private static Decision end(MachineSituation s, Part p, int left) {
+    private static Decision end(WorkerSituation s, WorkerPod p, int left) {
         // a pod whose maintenance is switched off may serve again, and then must not be evicted
         Optional<Decision> eviction = p.switchedOff() ? Optional.empty() : new EvictionPlanner(s).evictToReturn(p);
         return eviction.orElseGet(() -> Decisions.act(

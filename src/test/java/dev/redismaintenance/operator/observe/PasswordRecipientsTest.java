@@ -95,8 +95,8 @@ class PasswordRecipientsTest {
         return resource;
     }
 
-    private Census.Found census() throws Exception {
-        return new Census(cluster.api(), new ClusterDiscovery(cluster.api(), new JedisServers(), Runnable::run))
+    private PodClassifier.Found census() throws Exception {
+        return new PodClassifier(cluster.api(), new ClusterDiscovery(cluster.api(), new JedisServers(), Runnable::run))
                 .on(maintenance(null, "worker"), cluster.facts());
     }
 
@@ -140,7 +140,7 @@ class PasswordRecipientsTest {
     void a_pod_that_is_annotated_as_no_cluster_node_keeps_its_secret_and_stops_nothing() throws Exception {
         add("queue", VARIABLE, "");
         cluster.pods.get("queue").getMetadata().setAnnotations(Map.of(PodReader.IGNORE, "true"));
-        assertEquals(new Census.Found(List.of(), Map.of(), List.of("queue")), census());
+        assertEquals(new PodClassifier.Found(List.of(), Map.of(), List.of("queue")), census());
         assertEquals(List.of(), cluster.secretsRead);
     }
 

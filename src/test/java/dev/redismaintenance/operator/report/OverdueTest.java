@@ -11,14 +11,14 @@ import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.Values;
-import dev.redismaintenance.operator.observe.MachineObservation;
+import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
-import dev.redismaintenance.plan.machine.MachineSituation;
+import dev.redismaintenance.plan.machine.WorkerSituation;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -76,9 +76,9 @@ class OverdueTest {
         m.getSpec().setNodeName("worker-2");
         m.setStatus(new NodeMaintenanceStatus());
         m.getStatus().setSince("2026-11-24T08:00:00Z");
-        MachineSituation situation = new MachineSituation("worker-2", "cache/patch", Optional.of(new Cordon(true, Set.of("cache/patch"))), List.of(), List.of(), Map.of(),
+        WorkerSituation situation = new WorkerSituation("worker-2", "cache/patch", Optional.of(new Cordon(true, Set.of("cache/patch"))), List.of(), List.of(), Map.of(),
                 List.of(), true, true, false, false, List.of(), false, EvictionPolicy.NEVER, false);
-        NodeMaintenanceStatus status = MachineReport.of(m, new MachineObservation(situation, List.of(m), List.of(), Map.of()),
+        NodeMaintenanceStatus status = WorkerReport.of(m, new WorkerObservation(situation, List.of(m), List.of(), Map.of()),
                 new Decision.Done(Reason.InMaintenance, "cordoned", List.of()), false, FOUR_HOURS, now);
         return ConditionList.find(status.getConditions(), ConditionType.Overdue);
     }

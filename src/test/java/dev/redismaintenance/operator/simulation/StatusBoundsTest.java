@@ -13,7 +13,7 @@ import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
-import dev.redismaintenance.operator.report.MachineReport;
+import dev.redismaintenance.operator.report.WorkerReport;
 import dev.redismaintenance.operator.report.Outcomes;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Finding;
@@ -74,7 +74,7 @@ class StatusBoundsTest {
     @Test
     void what_an_owner_has_no_room_for_does_not_change_what_it_says() {
         note("cache-2", "x".repeat(40_000));
-        assertEquals(PodFindings.stored(owner), MachineReport.findings(owner, List.of(child)));
+        assertEquals(PodFindings.stored(owner), WorkerReport.findings(owner, List.of(child)));
     }
 
     @Test
@@ -83,7 +83,7 @@ class StatusBoundsTest {
         owner.getMetadata().setAnnotations(Map.of(PodFindings.ANNOTATION, "[{"));
         owner.setStatus(ended("pod cache-2: a spare is gone"));
         assertEquals(List.of("pod cache-2: a spare is gone", "pod cache-1: a replica is gone"),
-                MachineReport.findings(owner, List.of(child)).stream().map(PodFindings.Entry::text).toList());
+                WorkerReport.findings(owner, List.of(child)).stream().map(PodFindings.Entry::text).toList());
     }
 
     @Test

@@ -21,7 +21,7 @@ import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
 import dev.redismaintenance.plan.TargetNode;
-import dev.redismaintenance.plan.machine.MachineRehearsal.Candidate;
+import dev.redismaintenance.plan.machine.WorkerRehearsal.Candidate;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

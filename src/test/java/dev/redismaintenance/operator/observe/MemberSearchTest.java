@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which pod is which node, however nodes say where they are? */
-class SurveyTest {
+class MemberSearchTest {
     private final List<PodFacts> pods = new ArrayList<>();
     /** By where it listens. */
     private final Map<String, NodeReport> listening = new TreeMap<>();
@@ -235,7 +235,7 @@ class SurveyTest {
 
     /** By node: its pod, where it is talked to, and whether it does not answer. */
     private Map<Integer, String> found(String from) {
-        Survey survey = new Survey(servers(), Runnable::run, pods, 6379, settings);
+        MemberSearch survey = new MemberSearch(servers(), Runnable::run, pods, 6379, settings);
         survey.ask(pods.stream().filter(p -> p.name().equals(from)).toList());
         survey.follow();
         Map<Integer, String> found = new LinkedHashMap<>();

@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Is the way back of the cluster nodes of a Kubernetes Node foreseen as it is gone? Of a whole operator: {@code MachineForesightTest}. */
-class MachineReturnTest {
+class WorkerReturnTest {
     private static final String NODE = "worker-0";
 
     /** A maintenance that has reached what it asks for. */
     private record In(Simulation cluster, Maintenance maintenance) {
         /** As it will be looked at when it is ended, and the others are not. */
-        MachineReturn.Candidate candidate() {
+        WorkerReturn.Candidate candidate() {
             maintenance.off();
             if (cluster.decide(maintenance) instanceof Decision.Act act && act.step() instanceof Step.CountSlots) {
                 cluster.step(maintenance);
@@ -33,7 +33,7 @@ class MachineReturnTest {
             Situation situation = cluster.situation(maintenance);
             maintenance.on();
             cluster.run(maintenance);
-            return new MachineReturn.Candidate(situation, maintenance.request(), Optional.empty());
+            return new WorkerReturn.Candidate(situation, maintenance.request(), Optional.empty());
         }
 
         List<String> leave() {
@@ -54,8 +54,8 @@ class MachineReturnTest {
         In second = enter(queue, "queue-0");
         In third = enter(cache, "cache-4");
         List<In> order = List.of(third, second, first);
-        MachineRehearsal foreseen = MachineReturn.of(order.stream().map(In::candidate).toList());
-        assertEquals(List.of("cache-4", "queue-0", "cache-0"), foreseen.parts().stream().map(MachineRehearsal.One::pod).toList());
+        WorkerRehearsal foreseen = WorkerReturn.of(order.stream().map(In::candidate).toList());
+        assertEquals(List.of("cache-4", "queue-0", "cache-0"), foreseen.parts().stream().map(WorkerRehearsal.One::pod).toList());
         List<List<String>> done = order.stream().map(In::leave).toList();
         assertEquals(done, steps(foreseen));
         assertTrue(done.get(1).stream().anyMatch(step -> step.startsWith("MoveSlots")) && done.get(2).stream().anyMatch(step -> step.startsWith("Handover")), done::toString);
@@ -70,8 +70,8 @@ class MachineReturnTest {
         cache.cluster().tick(5);
         cache.pods().recreate("cache-4");
         cache.cluster().kill("cache-4");
-        MachineRehearsal foreseen = MachineReturn.of(Stream.of(second, first).map(In::candidate).toList());
-        assertEquals(List.of("cache-4"), foreseen.parts().stream().map(MachineRehearsal.One::pod).toList());
+        WorkerRehearsal foreseen = WorkerReturn.of(Stream.of(second, first).map(In::candidate).toList());
+        assertEquals(List.of("cache-4"), foreseen.parts().stream().map(WorkerRehearsal.One::pod).toList());
         assertEquals(Reason.WaitingForPod, foreseen.stop().orElseThrow().rehearsal().end().reason());
     }
 
@@ -80,16 +80,16 @@ class MachineReturnTest {
         Simulation cache = settled(Topology.of(3, 1, 0).onMachine(NODE, "cache-4"));
         In first = enter(cache, "cache-0");
         In second = enter(cache, "cache-4");
-        MachineReturn.Candidate helpless = new MachineReturn.Candidate(second.candidate().situation(), second.maintenance().request(),
+        WorkerReturn.Candidate helpless = new WorkerReturn.Candidate(second.candidate().situation(), second.maintenance().request(),
                 Optional.of(Decisions.refuse(Reason.SnapshotUnusable, "it is no snapshot")));
-        MachineRehearsal foreseen = MachineReturn.of(List.of(helpless, first.candidate()));
-        assertEquals(List.of(true, false), foreseen.parts().stream().map(MachineRehearsal.One::refused).toList());
+        WorkerRehearsal foreseen = WorkerReturn.of(List.of(helpless, first.candidate()));
+        assertEquals(List.of(true, false), foreseen.parts().stream().map(WorkerRehearsal.One::refused).toList());
         assertEquals(Optional.empty(), foreseen.stop());
         assertTrue(foreseen.parts().get(1).rehearsal().last().peers().stream().anyMatch(p -> p.podName().equals("cache-4") && p.begun() && p.settled() && !p.wants()), foreseen::toString);
         assertEquals(first.leave(), steps(foreseen).get(1));
     }
 
-    private static List<List<String>> steps(MachineRehearsal foreseen) {
+    private static List<List<String>> steps(WorkerRehearsal foreseen) {
         return foreseen.parts().stream().map(one -> one.rehearsal().steps().stream().map(f -> f.step().toString()).toList()).toList();
     }
 
@@ -107,8 +107,8 @@ class MachineReturnTest {
 
     private static Topology queue(Topology topology) {
         Map<String, String> machines = topology.machines().entrySet().stream().collect(Collectors.toMap(e -> queue(e.getKey()), Map.Entry::getValue));
-        return new Topology(topology.shards().stream().map(shard -> shard.stream().map(MachineReturnTest::queue).toList()).toList(),
-                topology.spares().stream().map(MachineReturnTest::queue).toList(), machines, Map.of());
+        return new Topology(topology.shards().stream().map(shard -> shard.stream().map(WorkerReturnTest::queue).toList()).toList(),
+                topology.spares().stream().map(WorkerReturnTest::queue).toList(), machines, Map.of());
     }
 
     private static String queue(String pod) {

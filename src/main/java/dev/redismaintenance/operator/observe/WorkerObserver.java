@@ -24,9 +24,9 @@ import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
-import dev.redismaintenance.plan.machine.MachineSituation;
-import dev.redismaintenance.plan.machine.Part;
 import dev.redismaintenance.plan.machine.PodLocation;
+import dev.redismaintenance.plan.machine.WorkerPod;
+import dev.redismaintenance.plan.machine.WorkerSituation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * Observes the maintenance of a Kubernetes Node: the NodeMaintenances that were created for its pods, and where those pods run. The servers
  * are asked ({@link PendingPods}) only when another pod may begin, when none is about to fail over, or for a dry run of the end.
  */
-public final class MachineObserver {
+public final class WorkerObserver {
     private final Kubernetes kubernetes;
     private final OperatorMemory memory;
     private final PendingPods pending;
@@ -53,10 +53,10 @@ public final class MachineObserver {
     private final EvictionSettings settings;
 
     /** @param tooLong the time after which a pod that makes no progress counts as overdue */
-    public MachineObserver(
+    public WorkerObserver(
             Kubernetes kubernetes,
             Observer observer,
-            Census census,
+            PodClassifier census,
             OperatorMemory memory,
             Executor executor,
             Duration tooLong,
@@ -70,24 +70,24 @@ public final class MachineObserver {
     }
 
     /** Returns what the resources alone show, for a status that says why nothing else could be read. */
-    public static MachineObservation fromResources(NodeMaintenance resource, List<NodeMaintenance> all) {
+    public static WorkerObservation fromResources(NodeMaintenance resource, List<NodeMaintenance> all) {
         List<NodeMaintenance> children = Children.of(resource, all);
-        List<Part> parts =
+        List<WorkerPod> parts =
                 children.stream().map(child -> part(child, resource, Map.of())).toList();
-        return new MachineObservation(
-                MachineSituation.unknown(resource.getSpec().getNodeName(), parts, Automatic.is(resource)),
+        return new WorkerObservation(
+                WorkerSituation.unknown(resource.getSpec().getNodeName(), parts, Automatic.is(resource)),
                 all,
                 children,
                 Map.of());
     }
 
-    public MachineObservation look(
+    public WorkerObservation look(
             NodeMaintenance resource, List<NodeMaintenance> all, Optional<Cordon> cordon, Instant now)
             throws KubernetesException {
         String machine = resource.getSpec().getNodeName();
         List<NodeMaintenance> children = Children.of(resource, all);
         Map<String, PodLocation> located = locations.of(children);
-        List<Part> parts =
+        List<WorkerPod> parts =
                 children.stream().map(child -> part(child, resource, located)).toList();
         EvictionPolicy evictions = locations.evicting(resource, children, located, settings, now);
         PendingPods.Found coming;
@@ -106,12 +106,12 @@ public final class MachineObserver {
                 && ConditionList.find(resource, ConditionType.Closed)
                         .map(Condition::getReason)
                         .equals(Optional.of(Finding.Uncordoned.name()));
-        MachineSituation situation = new MachineSituation(
+        WorkerSituation situation = new WorkerSituation(
                 machine,
                 resource.getMetadata().getNamespace() + "/"
                         + resource.getMetadata().getName(),
                 cordon,
-                Stream.concat(parts.stream(), coming.pods().stream().map(Part::ahead))
+                Stream.concat(parts.stream(), coming.pods().stream().map(WorkerPod::ahead))
                         .toList(),
                 coming.ignored(),
                 coming.troubles(),
@@ -124,10 +124,10 @@ public final class MachineObserver {
                 sinceLastPod(children, now).compareTo(tooLong) >= 0,
                 evictions,
                 Automatic.is(resource));
-        return new MachineObservation(situation, all, children, coming.looks());
+        return new WorkerObservation(situation, all, children, coming.looks());
     }
 
-    private PendingPods.Found entering(PendingPods.Entering e, List<Part> parts, boolean workerExists)
+    private PendingPods.Found entering(PendingPods.Entering e, List<WorkerPod> parts, boolean workerExists)
             throws KubernetesException {
         String machine = e.resource().getSpec().getNodeName();
         List<String> known =
@@ -147,7 +147,7 @@ public final class MachineObserver {
         List<String> waiting = known.stream()
                 .filter(pod -> clusters.ofPod(pod).filter(busy::contains).isPresent())
                 .toList();
-        List<Part> underWay = parts.stream()
+        List<WorkerPod> underWay = parts.stream()
                 .filter(p -> !p.stage().servesNothing() && !p.hasLeft(machine))
                 .toList();
         boolean needless = Intent.dryRun(e.resource())
@@ -176,9 +176,9 @@ public final class MachineObserver {
                 .orElse(Duration.ZERO);
     }
 
-    private static Part part(NodeMaintenance child, NodeMaintenance owner, Map<String, PodLocation> located) {
+    private static WorkerPod part(NodeMaintenance child, NodeMaintenance owner, Map<String, PodLocation> located) {
         String pod = child.getSpec().getPodName();
-        Function<Boolean, Part> part = told -> new Part(
+        Function<Boolean, WorkerPod> part = told -> new WorkerPod(
                 pod,
                 StageReader.of(child),
                 child.getMetadata().getDeletionTimestamp() != null,
@@ -189,7 +189,7 @@ public final class MachineObserver {
                         .orElse("it has just been created"),
                 Children.scope(child) == Scope.MOVE,
                 Optional.ofNullable(located.get(pod)));
-        Part known = part.apply(Children.knows(child, owner));
+        WorkerPod known = part.apply(Children.knows(child, owner));
         // a dry run of the end stops a pod that is still on its way in
         boolean toStop = known.entering()
                 && !Intent.wants(owner)

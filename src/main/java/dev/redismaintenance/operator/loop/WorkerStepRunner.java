@@ -4,8 +4,8 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.observe.MachineObservation;
 import dev.redismaintenance.operator.observe.PendingPods;
+import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
@@ -17,7 +17,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.machine.MachineSituation;
+import dev.redismaintenance.plan.machine.WorkerSituation;
 import dev.redismaintenance.server.ServerException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,11 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the steps of one reconciliation of a worker's maintenance. */
-record MachineStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, StepRunner podSteps) {
-    private static final Logger LOG = LoggerFactory.getLogger(MachineStepRunner.class);
+record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, StepRunner podSteps) {
+    private static final Logger LOG = LoggerFactory.getLogger(WorkerStepRunner.class);
 
     /** Returns each step or what happened instead, the most telling first. Returns none if the end has to go on without uncordoning. */
-    List<Decision> run(Reconciliation r, List<Decision.Act> acts, MachineObservation seen) throws KubernetesException {
+    List<Decision> run(Reconciliation r, List<Decision.Act> acts, WorkerObservation seen) throws KubernetesException {
         List<Decision> outcomes = new ArrayList<>();
         try (PodEvictor evictor = evictors.get()) {
             for (Decision.Act act : acts) {
@@ -48,7 +48,7 @@ record MachineStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, S
         return outcomes;
     }
 
-    private Optional<Decision> run(Reconciliation r, Decision.Act act, MachineObservation seen, PodEvictor evictor)
+    private Optional<Decision> run(Reconciliation r, Decision.Act act, WorkerObservation seen, PodEvictor evictor)
             throws KubernetesException {
         try {
             Decision outcome = act.step() instanceof Step.EvictPod evict
@@ -72,14 +72,14 @@ record MachineStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, S
     }
 
     /** Ends the maintenance of a pod whose eviction is refused. */
-    private Decision endInPlace(Reconciliation r, Decision.Act eviction, MachineObservation seen, String why)
+    private Decision endInPlace(Reconciliation r, Decision.Act eviction, WorkerObservation seen, String why)
             throws KubernetesException {
         String pod = ((Step.EvictPod) eviction.step()).pod();
         String message = "pod " + pod + " returns to service where it is: " + why;
         return act(r, new Decision.Act(new Step.EndPod(pod), Reason.LeavingNodes, message, eviction.gates()), seen);
     }
 
-    private Decision act(Reconciliation r, Decision.Act act, MachineObservation seen) throws KubernetesException {
+    private Decision act(Reconciliation r, Decision.Act act, WorkerObservation seen) throws KubernetesException {
         LOG.info("{}: {} ({})", act.reason(), act.message(), act.step());
         NodeMaintenance resource = r.resource();
         Step step = act.step();
@@ -112,14 +112,13 @@ record MachineStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, S
         kubernetes.deleteMaintenance(child);
     }
 
-    private void changeCordon(MachineSituation s, BiFunction<Cordon, String, Cordon> change)
-            throws KubernetesException {
+    private void changeCordon(WorkerSituation s, BiFunction<Cordon, String, Cordon> change) throws KubernetesException {
         Cordon cordon = s.cordon().orElseThrow();
         kubernetes.changeCordon(s.kubernetesNode(), cordon, change.apply(cordon, s.self()));
     }
 
     /** Counts for the rehearsal of a pod. The pod's own maintenance reuses the result. */
-    private void countSlots(Reconciliation r, Step step, MachineObservation seen) throws KubernetesException {
+    private void countSlots(Reconciliation r, Step step, WorkerObservation seen) throws KubernetesException {
         PendingPods.Look look = seen.situation().stops().stream()
                 .filter(one -> one.rehearsal().end() instanceof Decision.Act count
                         && count.step().equals(step))

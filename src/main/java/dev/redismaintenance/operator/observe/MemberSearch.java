@@ -41,21 +41,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which pods are the nodes of a cluster, and what does each answer? Found from any one of them, without a label:
+ * Follows the answers of servers from one pod to all pods of its cluster, for {@link ClusterDiscovery}. It needs no label.
  *
  * <ol>
- * <li>By address: where {@code CLUSTER NODES} names the IP of a pod, that pod is asked, at that IP and the port named there; where
- *     nothing listens, at our own port, since a port may be announced that only others reach. Then what that pod names, and so on.</li>
- * <li>By id: a node at an address that no pod has (announced, NAT) is one of the pods that have the same controller as a pod that
- *     has answered, or the one whose name its announced hostname begins with. These are asked who they are; only those whose id the
- *     cluster names count.</li>
- * <li>By id again, of those still missing, among pods that may be of the same cluster: where each shard has a controller of its own, or
- *     that plainly run a server. They may be anybody's, so the login is shown only to what asks for one ({@link ServerIdentifier}).</li>
- * <li>By address again, of nodes not found so far: a pod with its machine's address (hostNetwork) that neither says the named port nor
- *     has the controller of one that has answered may be anybody's, and another pod's server be reached through that machine (NodePort).</li>
+ * <li>A pod whose IP is in {@code CLUSTER NODES} is asked at the port named there. If nothing listens, the configured port is tried,
+ *     because an announced port may be only for clients.</li>
+ * <li>A node may announce an address that no pod has. The other pods of the members' controllers are then asked for their node IDs, and so
+ *     is the pod that its hostname names. An answer counts only if the cluster knows the ID.</li>
+ * <li>Nodes that are still missing are sought among pods with a similar controller or a server's command. These may be anybody's, so they
+ *     get the login only if they demand one ({@link ServerIdentifier}).</li>
+ * <li>A pod with its worker's address (hostNetwork) comes last, unless its port or controller matches. The address may also be a NodePort
+ *     of another pod's server.</li>
  * </ol>
  */
-final class Survey {
+final class MemberSearch {
     /** A pod's address is gone before its status says so, and a connection to it waits for the whole timeout. */
     private static final Duration STOPPING = Duration.ofMillis(150);
 
@@ -66,7 +65,7 @@ final class Survey {
     private final ConnectionSettings settings;
     private final ServerAnswers answers;
     private final Logins logins;
-    /** Every node names every other: who is where is looked for once. */
+    /** The pods by address. Every node names every other, so each address is looked up once. */
     private final Map<String, List<PodFacts>> places = new HashMap<>();
     private final Map<String, Asked> asked = new LinkedHashMap<>();
     /** What they say of the nodes, each line once: the servers of a big cluster say nearly the same. Read anew when others have answered. */
@@ -91,11 +90,11 @@ final class Survey {
     }
 
     /** @param port of those of which no other is known */
-    Survey(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings) {
+    MemberSearch(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings) {
         this(servers, executor, pods, port, settings, new ServerAnswers(), Logins.CONFIGURED);
     }
 
-    Survey(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings,
+    MemberSearch(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings,
             ServerAnswers answers, Logins logins) {
         this.logins = logins;
         this.answers = answers;
@@ -141,7 +140,7 @@ final class Survey {
         sift(fresh);
     }
 
-    /** Has any server told of others? */
+    /** Returns whether a server has named other nodes. */
     boolean leadsOn() {
         return asked.values().stream().anyMatch(a -> a.report().filter(r -> !r.alone()).isPresent());
     }
@@ -198,7 +197,7 @@ final class Survey {
         }
     }
 
-    /** Of these only those stay that others know; who is known by one that stays is known. Gives whether any did. */
+    /** Keeps the answers of those pods that a member knows, directly or through others. Returns whether there is one. */
     private boolean sift(List<PodFacts> some) {
         some.stream().map(PodFacts::name).filter(name -> report(name).isPresent()).forEach(name -> strangers.put(name, asked.remove(name)));
         told = Optional.empty();
@@ -216,7 +215,7 @@ final class Survey {
         return any;
     }
 
-    /** Has another node of the cluster answered? */
+    /** Asks the other pods of the members' controllers, and returns whether one is a member. */
     private boolean askKin() {
         Set<NodeId> missing = missing();
         List<PodFacts> kin = missing.isEmpty() ? List.of() : kin(missing);
@@ -274,12 +273,12 @@ final class Survey {
         return new Question(pod, List.of(row.address().host()), ports, Optional.of(row.id()), false);
     }
 
-    /** It has not been asked yet. */
+    /** Returns whether the pod has not been asked yet. */
     private boolean isNew(PodFacts pod) {
         return !asked.containsKey(pod.name()) && !strangers.containsKey(pod.name());
     }
 
-    /** Several pods have one IP where they share their machine's, or one of them has ended. */
+    /** Several pods have one IP where they share their worker's, or one of them has ended. */
     private Optional<PodFacts> at(String host, int itsPort) {
         List<PodFacts> there = places.computeIfAbsent(host, h -> pods.stream().filter(p -> p.at(h)).sorted(Comparator.comparing((PodFacts p) -> !p.running())).toList());
         List<PodFacts> up = there.size() > 1 ? there.stream().filter(PodFacts::running).toList() : there;
@@ -329,7 +328,7 @@ final class Survey {
                 .filter(p -> hostnames.contains(p.name()) || p.reach().controller().filter(controllers::contains).isPresent()).toList();
     }
 
-    /** At its machine's address a pod may be taken for another one. */
+    /** At its worker's address a pod may be taken for another one. */
     private List<PodFacts> likely(Set<Reach.Controller> controllers) {
         Set<String> instances = pods.stream().filter(p -> report(p.name()).filter(r -> !r.alone()).isPresent())
                 .flatMap(p -> p.reach().instance().stream()).collect(Collectors.toSet());

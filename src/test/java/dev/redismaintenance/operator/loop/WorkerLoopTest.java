@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A whole Kubernetes Node in maintenance, against the loop in memory; the servers' invariants are asserted after every turn. */
-class MachineLoopTest {
+class WorkerLoopTest {
     /** cache-0 and cache-4 are on one machine: a primary, and the replica of cache-1. */
     private final World world = new World(Topology.of(3, 1, 0).onMachine(NODE, "cache-4"));
     private final String before = world.state();

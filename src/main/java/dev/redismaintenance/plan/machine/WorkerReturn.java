@@ -18,20 +18,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * In which order do the cluster nodes of a Kubernetes Node come back, and what would be done for each?
+ * Simulates the return of a worker's nodes, for a dry run. This is a pure function.
  * <ol>
- * <li>They come side by side. The plan lists them one after another: each is rehearsed ({@link Rehearsal}) on the cluster as the
- * ones before it would leave it.</li>
- * <li>One that is refused does not hold up the others: they are rehearsed beside it, and whenever one of them is back it is tried again.
- * (A replica is refused as long as the slots of its shard are on loan elsewhere, for the sake of its primary.)</li>
- * <li>Behind one that waits for what only the real cluster can show nothing is foreseen.</li>
+ * <li>The nodes return side by side, but the plan lists them one after another. Each is rehearsed ({@link Rehearsal}) on the cluster as the
+ * earlier ones leave it.</li>
+ * <li>A refused node does not hold up the others, and is tried again after each of them. For example, a replica is refused until its
+ * primary has its slots back.</li>
+ * <li>The plan ends at a node that waits for something that only the real cluster can show.</li>
  * </ol>
- * A pure function.
  */
-public final class MachineReturn {
+public final class WorkerReturn {
     private final List<Turn> turns = new ArrayList<>();
 
-    private MachineReturn() {
+    private WorkerReturn() {
     }
 
     /**
@@ -42,70 +41,71 @@ public final class MachineReturn {
     public record Candidate(Situation situation, Request request, Optional<Decision> blocked) {
     }
 
-    private record Turn(Candidate candidate, MachineRehearsal.One one) {
+    private record Turn(Candidate candidate, WorkerRehearsal.One one) {
     }
 
-    static List<Part> lastFirst(List<Part> parts) {
-        List<Part> begun = new ArrayList<>(parts.stream().filter(Part::begun).toList());
+    static List<WorkerPod> lastFirst(List<WorkerPod> parts) {
+        List<WorkerPod> begun = new ArrayList<>(parts.stream().filter(WorkerPod::begun).toList());
         Collections.reverse(begun);
         return begun;
     }
 
     /** Pods in the order in which they come back: whoever does so already, whatever is asked for, then the others. One that has come to a stop is awaited by nobody. */
-    public static List<String> order(List<Part> parts) {
-        Stream<Part> ending = lastFirst(parts).stream().filter(p -> p.ending() && !p.stage().stalled());
-        return Stream.concat(ending.map(Part::pod), toEnd(parts).stream()).distinct().toList();
+    public static List<String> order(List<WorkerPod> parts) {
+        Stream<WorkerPod> ending = lastFirst(parts).stream().filter(p -> p.ending() && !p.stage().stalled());
+        return Stream.concat(ending.map(WorkerPod::pod), toEnd(parts).stream()).distinct().toList();
     }
 
     /** Pods that nobody has told to come back yet. */
-    static List<String> toEnd(List<Part> parts) {
-        return lastFirst(parts).stream().filter(p -> !p.ending()).map(Part::pod).toList();
+    static List<String> toEnd(List<WorkerPod> parts) {
+        return lastFirst(parts).stream().filter(p -> !p.ending()).map(WorkerPod::pod).toList();
     }
 
     /** Behind what is foreseen all others come as well; the steps of those that come already are not of this plan. */
-    static Stream<MachineStep> foreseen(List<Part> parts, List<MachineRehearsal.One> rehearsed) {
+    static Stream<WorkerStep> foreseen(List<WorkerPod> parts, List<WorkerRehearsal.One> rehearsed) {
         List<String> pods = new ArrayList<>(toEnd(parts));
-        List<MachineStep> steps = new ArrayList<>();
-        for (MachineRehearsal.One one : rehearsed) {
+        List<WorkerStep> steps = new ArrayList<>();
+        for (WorkerRehearsal.One one : rehearsed) {
             if (pods.remove(one.pod())) {
                 steps.add(end(one.pod(), one.rehearsal().steps()));
             } else if (toEnd(parts).contains(one.pod())) {
-                MachineStep before = steps.remove(steps.size() - 1);
-                steps.add(new MachineStep(before.step(), before.target(), before.message(),
+                WorkerStep before = steps.remove(steps.size() - 1);
+                steps.add(new WorkerStep(before.step(), before.target(), before.message(),
                         Stream.concat(before.within().stream(), one.rehearsal().steps().stream()).toList()));
             }
         }
         return Stream.concat(steps.stream(), pods.stream().map(pod -> end(pod, List.of())));
     }
 
-    private static MachineStep end(String pod, List<Rehearsal.Foreseen> within) {
-        return new MachineStep(new Step.EndPod(pod), pod, "the NodeMaintenance of pod " + pod
+    private static WorkerStep end(String pod, List<Rehearsal.Foreseen> within) {
+        return new WorkerStep(new Step.EndPod(pod), pod, "the NodeMaintenance of pod " + pod
                 + " is deleted, and the pod returns to service",
                 within);
     }
 
     /** @param order whose turn comes first; who is tried again has a turn more */
-    public static MachineRehearsal of(List<Candidate> order) {
-        MachineReturn all = new MachineReturn();
+    public static WorkerRehearsal of(List<Candidate> order) {
+        WorkerReturn all = new WorkerReturn();
         for (Candidate c : order) {
             if (!all.goesOn(c, all.rehearsed(c, c.situation(), 0))) {
                 break;
             }
         }
-        return new MachineRehearsal(all.turns.stream().map(Turn::one).toList());
+        return new WorkerRehearsal(all.turns.stream().map(Turn::one).toList());
     }
 
     /** @param from the first of the turns that this situation does not know */
-    private MachineRehearsal.One rehearsed(Candidate c, Situation situation, int from) {
+    private WorkerRehearsal.One rehearsed(Candidate c, Situation situation, int from) {
         Situation now = situation;
         for (Turn before : turns.subList(from, turns.size())) {
             now = after(now, before.candidate().request().name(), before.one().rehearsal());
         }
         Situation s = now;
-        return new MachineRehearsal.One(c.request().podName(), c.blocked().map(why -> new Rehearsal(List.of(), why, 0, s)).orElseGet(() -> Rehearsal.of(s, c.request(), false)));
+        return new WorkerRehearsal.One(c.request().podName(),
+                c.blocked().map(why -> new Rehearsal(List.of(), why, 0, s)).orElseGet(() -> Rehearsal.of(s, c.request(), false)));
     }
 
-    private boolean goesOn(Candidate c, MachineRehearsal.One one) {
+    private boolean goesOn(Candidate c, WorkerRehearsal.One one) {
         turns.add(new Turn(c, one));
         return one.refused() || one.arrives() && tryAgain();
     }
@@ -115,7 +115,7 @@ public final class MachineReturn {
             Turn turn = turns.get(i);
             boolean latest = turns.subList(i + 1, turns.size()).stream().noneMatch(t -> t.candidate() == turn.candidate());
             if (latest && turn.one().refused()) {
-                MachineRehearsal.One again = rehearsed(turn.candidate(), turn.one().rehearsal().last(), i + 1);
+                WorkerRehearsal.One again = rehearsed(turn.candidate(), turn.one().rehearsal().last(), i + 1);
                 if (!again.refused() || !again.rehearsal().steps().isEmpty()) {
                     return goesOn(turn.candidate(), again);
                 }

@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.plan.machine.MachineSituation;
+import dev.redismaintenance.plan.machine.WorkerSituation;
 import java.util.List;
 import java.util.Map;
 
@@ -11,12 +11,12 @@ import java.util.Map;
  * @param all   the NodeMaintenances of the namespace
  * @param ahead the observation of each pod that waits for its turn, by pod name
  */
-public record MachineObservation(
-        MachineSituation situation,
+public record WorkerObservation(
+        WorkerSituation situation,
         List<NodeMaintenance> all,
         List<NodeMaintenance> children,
         Map<String, PendingPods.Look> ahead) {
-    public MachineObservation with(MachineSituation other) {
-        return new MachineObservation(other, all, children, ahead);
+    public WorkerObservation with(WorkerSituation other) {
+        return new WorkerObservation(other, all, children, ahead);
     }
 }

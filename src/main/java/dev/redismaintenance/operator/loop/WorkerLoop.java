@@ -9,12 +9,12 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.idle.ReadyMonitor;
 import dev.redismaintenance.operator.memory.PhaseTracker;
-import dev.redismaintenance.operator.observe.MachineObservation;
-import dev.redismaintenance.operator.observe.MachineObserver;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.PendingPods;
-import dev.redismaintenance.operator.report.MachineReport;
+import dev.redismaintenance.operator.observe.WorkerObservation;
+import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.report.StatusWriter;
+import dev.redismaintenance.operator.report.WorkerReport;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PodFindings;
 import dev.redismaintenance.operator.resource.Reported;
@@ -22,9 +22,9 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
-import dev.redismaintenance.plan.machine.MachinePlanner;
-import dev.redismaintenance.plan.machine.MachineSituation;
-import dev.redismaintenance.plan.machine.Part;
+import dev.redismaintenance.plan.machine.WorkerPlanner;
+import dev.redismaintenance.plan.machine.WorkerPod;
+import dev.redismaintenance.plan.machine.WorkerSituation;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -36,15 +36,25 @@ import java.util.stream.Stream;
  * Reconciles a maintenance with {@code nodeName}, in the order that {@link MaintenanceLoop} describes. It acts only on the cordon, on pods,
  * and on the NodeMaintenances of those pods, which do the rest.
  */
-record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepRunner runner, LeaseGuard leases, LoopListener listener,
-        Pace pace, OperatorSettings settings) {
+record WorkerLoop(
+        Kubernetes kubernetes,
+        WorkerObserver observer,
+        WorkerStepRunner runner,
+        LeaseGuard leases,
+        LoopListener listener,
+        Pace pace,
+        OperatorSettings settings) {
 
     ReconcileResult reconcile(Reconciliation r) throws KubernetesException {
-        MachineObservation seen = MachineObserver.fromResources(r.resource(), r.all());
+        WorkerObservation seen = WorkerObserver.fromResources(r.resource(), r.all());
         try {
             r.lease().renew();
             seen = observer.look(r.resource(), r.all(), cordon(r.resource()), r.now());
-            r.memory().pods().retainAll(seen.situation().parts().stream().map(Part::pod).toList());
+            r.memory()
+                    .pods()
+                    .retainAll(seen.situation().parts().stream()
+                            .map(WorkerPod::pod)
+                            .toList());
             r.memory().ignoredPods().set(Set.copyOf(seen.situation().ignored()));
             List<Decision> decided = decide(r.resource(), seen.situation());
             Decision checked = new WriteCheck(kubernetes).ofMachine(r, seen, decided.get(0));
@@ -70,17 +80,25 @@ record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepR
         }
     }
 
-    private List<Decision> decide(NodeMaintenance resource, MachineSituation situation) {
+    private List<Decision> decide(NodeMaintenance resource, WorkerSituation situation) {
         Optional<Trouble> unsupported = Supported.option(resource, settings.overrideGates());
-        return unsupported.map(trouble -> List.of(trouble.refusal())).orElseGet(() -> Intent.wants(resource)
-                ? MachinePlanner.enter(situation, Intent.dryRun(resource))
-                : MachinePlanner.leave(situation, !resource.getSpec().isSkipShardsRestore(), Intent.dryRun(resource)));
+        return unsupported
+                .map(trouble -> List.of(trouble.refusal()))
+                .orElseGet(() -> Intent.wants(resource)
+                        ? WorkerPlanner.enter(situation, Intent.dryRun(resource))
+                        : WorkerPlanner.leave(
+                                situation, !resource.getSpec().isSkipShardsRestore(), Intent.dryRun(resource)));
     }
 
     /** Takes all steps among the decisions, and reports the first that was taken, or else the first decision. */
-    private ReconcileResult carryOut(Reconciliation r, MachineObservation seen, List<Decision> decisions) throws KubernetesException {
-        List<Decision.Act> acts = decisions.stream().filter(Decision.Act.class::isInstance).map(Decision.Act.class::cast).toList();
-        Decision decision = decisions.stream().filter(Decision::changes).findFirst().orElse(decisions.get(0));
+    private ReconcileResult carryOut(Reconciliation r, WorkerObservation seen, List<Decision> decisions)
+            throws KubernetesException {
+        List<Decision.Act> acts = decisions.stream()
+                .filter(Decision.Act.class::isInstance)
+                .map(Decision.Act.class::cast)
+                .toList();
+        Decision decision =
+                decisions.stream().filter(Decision::changes).findFirst().orElse(decisions.get(0));
         // a periodic recount leaves the status as it is
         boolean recount = decision.reason() == Reason.CountingSlots && Reported.restsOnCount(r.resource());
         if (recount && decision instanceof Decision.Wait) {
@@ -98,7 +116,7 @@ record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepR
         }
         List<Decision> outcomes = runner.run(r, acts, seen);
         if (outcomes.isEmpty()) {
-            MachineObservation without = seen.with(seen.situation().withoutCordon());
+            WorkerObservation without = seen.with(seen.situation().withoutCordon());
             return carryOut(r, without, decide(r.resource(), without.situation()));
         }
         ReconcileResult result = recount ? ReconcileResult.after(pace.afterStep()) : report(r, seen, outcomes.get(0));
@@ -106,14 +124,18 @@ record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepR
         return result;
     }
 
-    private ReconcileResult report(Reconciliation r, MachineObservation seen, Decision decided) throws KubernetesException {
+    private ReconcileResult report(Reconciliation r, WorkerObservation seen, Decision decided)
+            throws KubernetesException {
         NodeMaintenance resource = r.resource();
-        MachineSituation s = seen.situation();
-        boolean begun = !seen.children().isEmpty() || s.cordon().filter(c -> c.heldFor(s.self())).isPresent();
+        WorkerSituation s = seen.situation();
+        boolean begun = !seen.children().isEmpty()
+                || s.cordon().filter(c -> c.heldFor(s.self())).isPresent();
         boolean stalled = isStalled(r, seen, decided);
-        Decision decision = GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided);
-        NodeMaintenanceStatus status = MachineReport.of(resource, seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));
-        List<PodFindings.Entry> findings = MachineReport.findings(resource, seen.children());
+        Decision decision =
+                GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided);
+        NodeMaintenanceStatus status =
+                WorkerReport.of(resource, seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));
+        List<PodFindings.Entry> findings = WorkerReport.findings(resource, seen.children());
         boolean changed = !status.equals(resource.getStatus());
         Optional<ReconcileResult> deferred = changed ? leases.deferReport(r) : Optional.empty();
         if (deferred.isPresent()) {
@@ -132,21 +154,30 @@ record MachineLoop(Kubernetes kubernetes, MachineObserver observer, MachineStepR
             r.memory().idle().rest(resource);
         }
         Optional<Duration> rest = decision.reason() == Reason.InMaintenance
-                ? ReadyMonitor.monitorMachine(r.memory().idle(), r.reading(), r.now()) : Optional.empty();
+                ? ReadyMonitor.monitorMachine(r.memory().idle(), r.reading(), r.now())
+                : Optional.empty();
         // a pod that was just evicted is soon ready again
-        Duration waited = Stream.concat(Stream.of(MachineObserver.sinceLastPod(seen.children(), r.now())),
-                s.evicting().asked().stream().map(EvictionRecord::age)).min(Comparator.naturalOrder()).orElseThrow();
+        Duration waited = Stream.concat(
+                        Stream.of(WorkerObserver.sinceLastPod(seen.children(), r.now())),
+                        s.evicting().asked().stream().map(EvictionRecord::age))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
         return new ReconcileResult(rest.orElseGet(() -> pace.next(decision, waited, false)), released);
     }
 
     /** Only the pod whose turn has come can stall here. A pod that has begun reports for itself. */
-    private boolean isStalled(Reconciliation r, MachineObservation seen, Decision decided) {
+    private boolean isStalled(Reconciliation r, WorkerObservation seen, Decision decided) {
         Optional<Observation> next = seen.situation().stops().stream()
-                .filter(one -> one.rehearsal().end().reason() == decided.reason()).findFirst()
-                .map(one -> seen.ahead().get(one.pod())).map(PendingPods.Look::observation);
-        PhaseTracker.Phase phase = r.memory().phases().at(decided, next.map(Observation::copies).orElse(Copies.NONE), r.now());
-        return decided instanceof Decision.Wait && decided.reason() != Reason.CountingSlots
-                && next.filter(o -> !StallDetector.waitsForMaintenanceOnly(decided, o.situation())).isPresent()
+                .filter(one -> one.rehearsal().end().reason() == decided.reason())
+                .findFirst()
+                .map(one -> seen.ahead().get(one.pod()))
+                .map(PendingPods.Look::observation);
+        PhaseTracker.Phase phase =
+                r.memory().phases().at(decided, next.map(Observation::copies).orElse(Copies.NONE), r.now());
+        return decided instanceof Decision.Wait
+                && decided.reason() != Reason.CountingSlots
+                && next.filter(o -> !StallDetector.waitsForMaintenanceOnly(decided, o.situation()))
+                        .isPresent()
                 && StallDetector.isStalled(r, phase, pace);
     }
 }

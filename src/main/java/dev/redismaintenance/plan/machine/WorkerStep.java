@@ -10,4 +10,4 @@ import java.util.List;
  * @param target the name of the Kubernetes Node or the pod
  * @param within the resulting steps of the pod's own maintenance, as far as they can be predicted
  */
-public record MachineStep(Step step, String target, String message, List<Rehearsal.Foreseen> within) {}
+public record WorkerStep(Step step, String target, String message, List<Rehearsal.Foreseen> within) {}

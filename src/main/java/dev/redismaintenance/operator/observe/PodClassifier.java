@@ -37,25 +37,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which pods on a Kubernetes Node are cluster nodes?
+ * Sorts the pods of a worker by what their servers answer.
  * <ol>
- * <li>A pod whose server answers and knows other nodes, or owns slots.</li>
- * <li>A pod whose server does not answer, and that the server of any other pod of the namespace tells of. The address of a failed node may
- * have been given to another program since.</li>
- * <li>A pod whose server answers and does not say enough (a password, TLS): what it is has to be found out by a person. So has that of one
- * that does not answer, as long as no cluster node of the namespace does, or, where it may be there (its port is not closed), one does not
- * say enough that may be of its cluster: one like it, or any where nodes are named that have not answered. And so has that of a pod that
- * runs a server of which nothing tells the port. That was asked before the first went into maintenance, and is not again when the machine
- * is down.</li>
- * <li>A pod that is not ready and that no server names, or that does not run, may hold a node that is down. It is a suspect if its
- * controller has other members, or a server names it; the {@link Observer} decides.</li>
+ * <li>A pod is a cluster node if its server knows other nodes or owns slots. A silent pod is one if another server names it, unless its
+ * address has passed from a failed node to another program.</li>
+ * <li>A person has to decide about a pod whose server cannot be read, for example because of a password or TLS. The same holds for a silent
+ * pod if no cluster node of the namespace answers, if its own cluster may be unreadable or silent too, or if its port is unknown. A manual
+ * maintenance asks this only before it begins, because the pods are silent while the worker is down.</li>
+ * <li>A pod that is not ready or does not run may hold a node that is down. It is a suspect if its controller has other members, or a
+ * server names it. The {@link Observer} then decides.</li>
+ * <li>All other pods are ignored: nothing listens there, or no server in cluster mode, or one that belongs to no cluster.</li>
  * </ol>
- * The annotation that {@link UnlistedPod} names settles the third case for a pod that nothing connects with a cluster.
- * Where nothing listens at the port that the request says, the pod may be of another cluster, and is asked as though the request said nothing.
- * All others are none: nothing listens there, or not a server in cluster mode, or one that is no member of any cluster.
+ * The annotation that {@link UnlistedPod} names settles the second case for a pod that nothing connects with a cluster. A pod that does
+ * not listen on the requested port may be of another cluster, so it is asked again with its own settings.
  */
-public final class Census {
-    private static final Logger LOG = LoggerFactory.getLogger(Census.class);
+public final class PodClassifier {
+    private static final Logger LOG = LoggerFactory.getLogger(PodClassifier.class);
 
     private final Kubernetes kubernetes;
     private final ClusterDiscovery discovery;
@@ -88,7 +85,12 @@ public final class Census {
      * @param blame       what was tried
      * @param ownPassword the trouble is with the password that the pod refers to
      */
-    private record Answer(PodFacts pod, Optional<NodeReport> report, Optional<Trouble> trouble, Optional<Silence> silence, String blame,
+    private record Answer(
+            PodFacts pod,
+            Optional<NodeReport> report,
+            Optional<Trouble> trouble,
+            Optional<Silence> silence,
+            String blame,
             boolean ownPassword) {
         static Answer of(PodFacts pod, NodeReport report) {
             return new Answer(pod, Optional.of(report), Optional.empty(), Optional.empty(), "", false);
@@ -99,7 +101,8 @@ public final class Census {
         }
 
         static Answer of(PodFacts pod, Trouble trouble, ServerException cause) {
-            return new Answer(pod, Optional.empty(), Optional.of(trouble), Optional.empty(), "", FoundPasswords.explains(cause));
+            return new Answer(
+                    pod, Optional.empty(), Optional.of(trouble), Optional.empty(), "", FoundPasswords.explains(cause));
         }
 
         static Answer of(PodFacts pod, Silence silence, String blame) {
@@ -127,14 +130,18 @@ public final class Census {
         }
     }
 
-    public Census(Kubernetes kubernetes, ClusterDiscovery discovery) {
+    public PodClassifier(Kubernetes kubernetes, ClusterDiscovery discovery) {
         this.kubernetes = kubernetes;
         this.discovery = discovery;
     }
 
     /** Returns those of the running pods whose servers answer as members of a cluster. */
-    List<String> members(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
-        return ask(resource, pods, round).stream().filter(Answer::member).map(a -> a.pod().name()).toList();
+    List<String> members(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round)
+            throws KubernetesException {
+        return ask(resource, pods, round).stream()
+                .filter(Answer::member)
+                .map(a -> a.pod().name())
+                .toList();
     }
 
     Found on(NodeMaintenance resource, List<PodFacts> pods) throws KubernetesException {
@@ -143,7 +150,11 @@ public final class Census {
 
     Found on(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
         String machine = resource.getSpec().getNodeName();
-        List<PodFacts> here = pods.stream().filter(p -> p.running() && p.ip().isPresent() && p.kubernetesNode().filter(machine::equals).isPresent()).toList();
+        List<PodFacts> here = pods.stream()
+                .filter(p -> p.running()
+                        && p.ip().isPresent()
+                        && p.kubernetesNode().filter(machine::equals).isPresent())
+                .toList();
         List<Answer> answers = ask(resource, here, round);
         List<String> nodes = new ArrayList<>();
         Map<String, Trouble> troubles = new TreeMap<>();
@@ -161,19 +172,29 @@ public final class Census {
             }
         }
         Found found = new Found(nodes, troubles, ignored);
-        List<PodFacts> stopped = pods.stream().filter(p -> !here.contains(p) && p.kubernetesNode().filter(machine::equals).isPresent())
-                .filter(p -> p.reach().listening().server() || pods.stream().anyMatch(other -> other.running() && siblings(p, other)))
+        List<PodFacts> stopped = pods.stream()
+                .filter(p -> !here.contains(p)
+                        && p.kubernetesNode().filter(machine::equals).isPresent())
+                .filter(p -> p.reach().listening().server()
+                        || pods.stream().anyMatch(other -> other.running() && siblings(p, other)))
                 .toList();
         if (silent.isEmpty() && troubles.isEmpty() && stopped.isEmpty()) {
             return found;
         }
         List<Answer> all = new ArrayList<>(answers);
-        all.addAll(ask(resource, pods.stream().filter(p -> p.running() && p.ip().isPresent() && !here.contains(p)).toList(), round));
+        all.addAll(ask(
+                resource,
+                pods.stream()
+                        .filter(p -> p.running() && p.ip().isPresent() && !here.contains(p))
+                        .toList(),
+                round));
         if (!silent.isEmpty()) {
             all.addAll(ask(resource, unrecognised(resource, silent, all), round));
             judge(silent, all, resource, found);
         }
-        stopped.stream().filter(p -> ofKnownCluster(p, all)).forEach(p -> found.suspects().add(p.name()));
+        stopped.stream()
+                .filter(p -> ofKnownCluster(p, all))
+                .forEach(p -> found.suspects().add(p.name()));
         for (Answer a : answers) {
             if (troubles.containsKey(a.pod().name()) && !ofKnownCluster(a.pod(), all)) {
                 unlisted(resource, a, all, found);
@@ -184,7 +205,8 @@ public final class Census {
 
     /** Returns whether a server names the pod, or another pod of its controller is a member. */
     private static boolean ofKnownCluster(PodFacts pod, List<Answer> all) {
-        return rows(all).anyMatch(row -> SilentPod.names(row, pod)) || all.stream().anyMatch(a -> a.member() && siblings(pod, a.pod()));
+        return rows(all).anyMatch(row -> SilentPod.names(row, pod))
+                || all.stream().anyMatch(a -> a.member() && siblings(pod, a.pod()));
     }
 
     /** Returns whether none of these pods can form a cluster with the pod: it has no sibling there without the annotation ignore. */
@@ -193,15 +215,20 @@ public final class Census {
     }
 
     private static boolean siblings(PodFacts one, PodFacts other) {
-        return !one.name().equals(other.name()) && one.reach().controller().isPresent()
+        return !one.name().equals(other.name())
+                && one.reach().controller().isPresent()
                 && one.reach().controller().equals(other.reach().controller());
     }
 
     /** Handles a pod that cannot be read and that no known cluster lists. Unreadable pods of its controller may be its cluster. */
-    private void unlisted(NodeMaintenance resource, Answer answer, List<Answer> all, Found found) throws KubernetesException {
+    private void unlisted(NodeMaintenance resource, Answer answer, List<Answer> all, Found found)
+            throws KubernetesException {
         PodFacts pod = answer.pod();
-        boolean single = isSingle(pod, all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod));
-        if (pod.reach().ignored() && Automatic.is(resource) && kubernetes.hasOptedIn(resource.getMetadata().getNamespace(), pod)) {
+        boolean single =
+                isSingle(pod, all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod));
+        if (pod.reach().ignored()
+                && Automatic.is(resource)
+                && kubernetes.hasOptedIn(resource.getMetadata().getNamespace(), pod)) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.optedIn(trouble));
         } else if (pod.reach().ignored() && single) {
             found.troubles().remove(pod.name());
@@ -217,35 +244,60 @@ public final class Census {
         }
     }
 
-    /** Those that do not answer: what do the others say of them? */
+    /** Sorts the silent pods by what the other servers say of them. */
     private static void judge(List<Answer> silent, List<Answer> all, NodeMaintenance resource, Found found) {
         Set<String> named = named(all);
-        Set<String> failed = rows(all).filter(NodeRow::failed).map(row -> row.address().host()).collect(Collectors.toSet());
+        Set<String> failed = rows(all)
+                .filter(NodeRow::failed)
+                .map(row -> row.address().host())
+                .collect(Collectors.toSet());
         boolean blind = all.stream().noneMatch(Answer::member);
-        List<PodFacts> reticent = all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod)
-                .filter(p -> !p.reach().ignored() || ofKnownCluster(p, all)).toList();
+        List<PodFacts> reticent = all.stream()
+                .filter(a -> a.trouble().isPresent())
+                .map(Answer::pod)
+                .filter(p -> !p.reach().ignored() || ofKnownCluster(p, all))
+                .toList();
         boolean complete = accountedFor(all);
-        // a manual maintenance has judged all pods before it began, and an automatic one begins in each cluster that can
+        // a manual maintenance has judged all pods before it began, and an automatic one begins in each cluster that
+        // can
         boolean judged = Reported.closed(resource) && !Automatic.is(resource);
         for (Answer a : silent) {
             String pod = a.pod().name();
             boolean another = (a.closed() || Reported.closed(resource)) && another(a.pod(), all);
-            if (named.stream().anyMatch(a.pod()::at) || named.contains(pod) || !another && failed.stream().anyMatch(a.pod()::at)) {
+            if (named.stream().anyMatch(a.pod()::at)
+                    || named.contains(pod)
+                    || !another && failed.stream().anyMatch(a.pod()::at)) {
                 found.nodes().add(pod);
             } else if (!a.pod().ready() && ofKnownCluster(a.pod(), all) && !another) {
                 found.suspects().add(pod);
-            } else if (blind || !a.closed() && !judged
-                    && reticent.stream().anyMatch(r -> !complete || alike(r, a.pod()))) {
-                found.troubles().put(pod, new Trouble(Reason.NodeUnreachable,
-                        "it does not answer, and the operator cannot determine whether it is a cluster node: "
-                        + (blind ? "no cluster node of the namespace answers" : "servers of other pods do not answer all questions either")
-                        + refusalOfAlike(a.pod(), all).orElse(a.blame())));
+            } else if (blind
+                    || !a.closed() && !judged && reticent.stream().anyMatch(r -> !complete || alike(r, a.pod()))) {
+                found.troubles()
+                        .put(
+                                pod,
+                                new Trouble(
+                                        Reason.NodeUnreachable,
+                                        "it does not answer, and the operator cannot determine whether it is a cluster node: "
+                                                + (blind
+                                                        ? "no cluster node of the namespace answers"
+                                                        : "servers of other pods do not answer all questions either")
+                                                + refusalOfAlike(a.pod(), all).orElse(a.blame())));
             } else if (!judged && ofSilentCluster(a, all, Automatic.is(resource))) {
-                found.troubles().put(pod, UnlistedPod.alone(new Trouble(Reason.NodeUnreachable,
-                        "it does not answer, nor do other pods like it, so they may form a cluster" + a.blame())));
+                found.troubles()
+                        .put(
+                                pod,
+                                UnlistedPod.alone(new Trouble(
+                                        Reason.NodeUnreachable,
+                                        "it does not answer, nor do other pods like it, so they may form a cluster"
+                                                + a.blame())));
             } else if (a.lost() && !judged) {
-                found.troubles().put(pod, new Trouble(Reason.NodeUnreachable,
-                        "it runs a Redis or Valkey server, but its port cannot be determined" + a.blame()));
+                found.troubles()
+                        .put(
+                                pod,
+                                new Trouble(
+                                        Reason.NodeUnreachable,
+                                        "it runs a Redis or Valkey server, but its port cannot be determined"
+                                                + a.blame()));
             } else {
                 found.ignored().add(pod);
             }
@@ -255,60 +307,97 @@ public final class Census {
     /** Returns whether the pod and others like it may be a cluster of which no server answers, as behind a NetworkPolicy. */
     private static boolean ofSilentCluster(Answer answer, List<Answer> all, boolean optedIn) {
         PodFacts pod = answer.pod();
-        boolean server = optedIn || pod.reach().listening().server() && !pod.reach().ignored();
-        List<Answer> others = all.stream().filter(a -> !a.pod().name().equals(pod.name())).toList();
-        return server && answer.silent()
-                && others.stream().filter(a -> siblings(pod, a.pod())).noneMatch(a -> a.none() || a.report().isPresent())
+        boolean server =
+                optedIn || pod.reach().listening().server() && !pod.reach().ignored();
+        List<Answer> others =
+                all.stream().filter(a -> !a.pod().name().equals(pod.name())).toList();
+        return server
+                && answer.silent()
+                && others.stream()
+                        .filter(a -> siblings(pod, a.pod()))
+                        .noneMatch(a -> a.none() || a.report().isPresent())
                 && others.stream().anyMatch(a -> a.silent() && alike(pod, a.pod()) && !ofKnownCluster(a.pod(), all));
     }
 
-    /** A server of the same kind that answers with an error tells more than the silence of a pod whose machine may be down. */
+    /** A server of the same kind that answers with an error tells more than the silence of a pod whose worker may be down. */
     private static Optional<String> refusalOfAlike(PodFacts pod, List<Answer> all) {
-        return all.stream().filter(a -> !a.pod().reach().ignored() && alike(a.pod(), pod))
-                .flatMap(a -> a.trouble().map(t -> ". In " + PodText.about(a.pod().name(), t.message())).stream()).findFirst();
+        return all.stream()
+                .filter(a -> !a.pod().reach().ignored() && alike(a.pod(), pod))
+                .flatMap(a ->
+                        a.trouble().map(t -> ". In " + PodText.about(a.pod().name(), t.message())).stream())
+                .findFirst();
     }
 
     /**
-     * Returns more pods on other machines that may name a silent one. Servers that do not look like it are not among the pods that were
+     * Returns more pods on other workers that may name a silent one. Servers that do not look like it are not among the pods that were
      * asked: all pods are candidates if no server has answered, and otherwise those of a StatefulSet whose pod here is not ready.
      */
-    private List<PodFacts> unrecognised(NodeMaintenance resource, List<Answer> silent, List<Answer> answers) throws KubernetesException {
-        PodQuery query = answers.stream().noneMatch(a -> a.member() || a.trouble().isPresent()) ? PodQuery.ALL
-                : PodQuery.ownedBy(silent.stream().filter(a -> !a.pod().ready()).flatMap(a -> a.pod().reach().controller().stream())
-                        .filter(Reach.Controller::statefulSet).toList());
+    private List<PodFacts> unrecognised(NodeMaintenance resource, List<Answer> silent, List<Answer> answers)
+            throws KubernetesException {
+        PodQuery query =
+                answers.stream().noneMatch(a -> a.member() || a.trouble().isPresent())
+                        ? PodQuery.ALL
+                        : PodQuery.ownedBy(silent.stream()
+                                .filter(a -> !a.pod().ready())
+                                .flatMap(a -> a.pod().reach().controller().stream())
+                                .filter(Reach.Controller::statefulSet)
+                                .toList());
         if (!kubernetes.selectsPods() || query.equals(PodQuery.NONE)) {
             return List.of();
         }
         Set<String> asked = answers.stream().map(a -> a.pod().name()).collect(Collectors.toSet());
         List<PodFacts> more = kubernetes.pods(resource.getMetadata().getNamespace(), query);
-        return more.stream().filter(p -> p.running() && p.ip().isPresent() && !asked.contains(p.name()))
-                .filter(p -> p.kubernetesNode().filter(resource.getSpec().getNodeName()::equals).isEmpty()).toList();
+        return more.stream()
+                .filter(p -> p.running() && p.ip().isPresent() && !asked.contains(p.name()))
+                .filter(p -> p.kubernetesNode()
+                        .filter(resource.getSpec().getNodeName()::equals)
+                        .isEmpty())
+                .toList();
     }
 
-    /** Who belongs to a cluster of which some answer has answered too. */
+    /** Returns whether every node that a server names has answered too. */
     private static boolean accountedFor(List<Answer> answers) {
-        Set<NodeId> answered = answers.stream().flatMap(a -> a.report().stream()).map(NodeReport::id).collect(Collectors.toSet());
-        return answers.stream().filter(Answer::member).flatMap(a -> a.report().stream()).flatMap(r -> r.rows().stream())
+        Set<NodeId> answered = answers.stream()
+                .flatMap(a -> a.report().stream())
+                .map(NodeReport::id)
+                .collect(Collectors.toSet());
+        return answers.stream()
+                .filter(Answer::member)
+                .flatMap(a -> a.report().stream())
+                .flatMap(r -> r.rows().stream())
                 // a dead one without slots may never be forgotten
-                .filter(row -> !row.handshake() && !(row.failed() && row.slots().isEmpty() && row.role() == Role.PRIMARY))
-                .map(NodeRow::id).allMatch(answered::contains);
+                .filter(row ->
+                        !row.handshake() && !(row.failed() && row.slots().isEmpty() && row.role() == Role.PRIMARY))
+                .map(NodeRow::id)
+                .allMatch(answered::contains);
     }
 
-    /** May both be of one cluster, as far as their specs tell? */
+    /** Returns whether the specs of the two pods allow that they are of one cluster. */
     private static boolean alike(PodFacts one, PodFacts other) {
-        boolean servers = one.reach().listening().server() && other.reach().listening().server();
-        return servers || one.reach().controller().filter(c -> other.reach().controller().filter(c::like).isPresent()).isPresent();
+        boolean servers =
+                one.reach().listening().server() && other.reach().listening().server();
+        return servers
+                || one.reach()
+                        .controller()
+                        .filter(c -> other.reach().controller().filter(c::like).isPresent())
+                        .isPresent();
     }
 
-    /** Its command is no server's, and what keeps it keeps no cluster node that answers. */
+    /** Returns whether the pod runs another program: it has no server's command, and its controller has no member that answers. */
     private static boolean another(PodFacts pod, List<Answer> answers) {
         Optional<Reach.Controller> controller = pod.reach().controller();
-        return controller.isPresent() && !pod.reach().listening().server()
-                && answers.stream().filter(Answer::member).noneMatch(a -> a.pod().reach().controller().equals(controller));
+        return controller.isPresent()
+                && !pod.reach().listening().server()
+                && answers.stream()
+                        .filter(Answer::member)
+                        .noneMatch(a -> a.pod().reach().controller().equals(controller));
     }
 
     private static Stream<NodeRow> rows(List<Answer> answers) {
-        return answers.stream().flatMap(a -> a.report().stream()).flatMap(r -> r.rows().stream()).filter(row -> !row.addressUnknown());
+        return answers.stream()
+                .flatMap(a -> a.report().stream())
+                .flatMap(r -> r.rows().stream())
+                .filter(row -> !row.addressUnknown());
     }
 
     /** Addresses of those that have not failed, and names of pods that announced hostnames begin with. */
@@ -323,35 +412,44 @@ public final class Census {
         return names;
     }
 
-    private List<Answer> ask(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
-        Optional<ConnectionSpec> requested = Optional.ofNullable(resource.getSpec().getConnection());
+    private List<Answer> ask(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round)
+            throws KubernetesException {
+        Optional<ConnectionSpec> requested =
+                Optional.ofNullable(resource.getSpec().getConnection());
         List<Answer> answers = ask(resource, requested, pods, round);
         if (requested.map(ConnectionSpec::getPort).isEmpty()) {
             return answers;
         }
-        List<PodFacts> closed = answers.stream().filter(Answer::closed).map(Answer::pod).toList();
-        Map<PodFacts, Answer> others = ask(resource, Optional.empty(), closed, round).stream()
-                .collect(Collectors.toMap(Answer::pod, a -> a));
+        List<PodFacts> closed =
+                answers.stream().filter(Answer::closed).map(Answer::pod).toList();
+        Map<PodFacts, Answer> others =
+                ask(resource, Optional.empty(), closed, round).stream().collect(Collectors.toMap(Answer::pod, a -> a));
         return answers.stream().map(a -> others.getOrDefault(a.pod(), a)).toList();
     }
 
-    private List<Answer> ask(NodeMaintenance resource, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers round)
+    private List<Answer> ask(
+            NodeMaintenance resource, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers round)
             throws KubernetesException {
-        List<ClusterDiscovery.Reply> replies = discovery.askEach(resource.getMetadata().getNamespace(), requested, pods, round);
-        return IntStream.range(0, pods.size()).mapToObj(i -> answer(resource, pods.get(i), replies.get(i))).toList();
+        List<ClusterDiscovery.Reply> replies =
+                discovery.askEach(resource.getMetadata().getNamespace(), requested, pods, round);
+        return IntStream.range(0, pods.size())
+                .mapToObj(i -> answer(resource, pods.get(i), replies.get(i)))
+                .toList();
     }
 
     private Answer answer(NodeMaintenance resource, PodFacts pod, ClusterDiscovery.Reply reply) {
         if (reply instanceof ClusterDiscovery.Reply.Failure failure) {
             return unanswered(resource, pod, failure.chosen(), failure.cause());
         }
-        return reply instanceof ClusterDiscovery.Reply.Report answered ? Answer.of(pod, answered.report())
+        return reply instanceof ClusterDiscovery.Reply.Report answered
+                ? Answer.of(pod, answered.report())
                 : Answer.of(pod, ((ClusterDiscovery.Reply.NotAsked) reply).invalid());
     }
 
     /** Hints cost a call to the API server, so they are read only for a pod that may stop the maintenance. */
     private PodHints hints(NodeMaintenance resource, PodFacts pod, ServerException e) {
-        if (FoundPasswords.explains(e) || pod.reach().ignored()
+        if (FoundPasswords.explains(e)
+                || pod.reach().ignored()
                 || !pod.kubernetesNode().equals(Optional.of(resource.getSpec().getNodeName()))) {
             return PodHints.NONE;
         }
@@ -367,8 +465,10 @@ public final class Census {
         return switch (e.kind()) {
             case NotClusterMode, NotRedis, Sentinel -> Answer.of(pod, Silence.NO_SERVER, "");
             case Unreachable -> Answer.of(pod, silence(pod, chosen, e), chosen.blame(e.kind()));
-            case AuthenticationFailed, TlsMismatch -> Answer.of(pod, ConnectionDiagnosis.of(e, chosen, hints(resource, pod, e)), e);
-            case NotPermitted, SettingsInvalid, Loading, OutOfMemory, Refused, Unsupported -> Answer.of(pod, chosen.trouble(e));
+            case AuthenticationFailed, TlsMismatch ->
+                Answer.of(pod, ConnectionDiagnosis.of(e, chosen, hints(resource, pod, e)), e);
+            case NotPermitted, SettingsInvalid, Loading, OutOfMemory, Refused, Unsupported ->
+                Answer.of(pod, chosen.trouble(e));
         };
     }
 

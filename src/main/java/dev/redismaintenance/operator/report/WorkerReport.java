@@ -17,7 +17,7 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.operator.observe.MachineObservation;
+import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
@@ -26,10 +26,10 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.Step;
-import dev.redismaintenance.plan.machine.MachinePlanner;
-import dev.redismaintenance.plan.machine.MachineSituation;
-import dev.redismaintenance.plan.machine.MachineStep;
-import dev.redismaintenance.plan.machine.Part;
+import dev.redismaintenance.plan.machine.WorkerPlanner;
+import dev.redismaintenance.plan.machine.WorkerSituation;
+import dev.redismaintenance.plan.machine.WorkerStep;
+import dev.redismaintenance.plan.machine.WorkerPod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,10 +45,10 @@ import java.util.stream.Stream;
  * The status of a maintenance with {@code nodeName}: what is said of its pods, put together. A step is done when it is done for all of
  * them. A pure function; equal looks give equal statuses.
  */
-public final class MachineReport {
+public final class WorkerReport {
     private final NodeMaintenance resource;
-    private final MachineSituation s;
-    private final MachineObservation seen;
+    private final WorkerSituation s;
+    private final WorkerObservation seen;
     private final Decision decision;
     private final boolean stuck;
     private final NodeMaintenanceStatus previous;
@@ -58,7 +58,7 @@ public final class MachineReport {
     private final ConditionList conditions;
     private final Outcomes outcomes;
 
-    private MachineReport(NodeMaintenance resource, MachineObservation seen, Decision decision, boolean stuck, Duration overdueAfter,
+    private WorkerReport(NodeMaintenance resource, WorkerObservation seen, Decision decision, boolean stuck, Duration overdueAfter,
             String now) {
         this.resource = resource;
         this.seen = seen;
@@ -77,9 +77,9 @@ public final class MachineReport {
      * @param stuck        a person has to act, though it only waits
      * @param overdueAfter how long a Kubernetes Node may be closed before that is said
      */
-    public static NodeMaintenanceStatus of(NodeMaintenance resource, MachineObservation seen, Decision decision, boolean stuck,
+    public static NodeMaintenanceStatus of(NodeMaintenance resource, WorkerObservation seen, Decision decision, boolean stuck,
             Duration overdueAfter, String now) {
-        return new MachineReport(resource, seen, decision, stuck, overdueAfter, now).build();
+        return new WorkerReport(resource, seen, decision, stuck, overdueAfter, now).build();
     }
 
     /** Returns what has to be stored before the status is written. */
@@ -229,7 +229,7 @@ public final class MachineReport {
 
     private List<NodeStatus> nodes() {
         List<NodeStatus> nodes = new ArrayList<>();
-        for (Part part : s.parts()) {
+        for (WorkerPod part : s.parts()) {
             Optional<NodeMaintenance> child = seen.children().stream().filter(c -> c.getSpec().getPodName().equals(part.pod())).findFirst();
             NodeStatus node = child.map(NodeMaintenance::getStatus).flatMap(status -> status.getNodes().stream().findFirst())
                     .map(Serialization::clone).orElseGet(() -> toCome(part.pod()));
@@ -280,7 +280,8 @@ public final class MachineReport {
             return decision.gates().stream().map(PlanReport::gate).toList();
         }
         List<NodeMaintenance> all = children().toList();
-        Set<String> busy = Set.copyOf(s.parts().stream().filter(p -> p.begun() && p.stage() != Stage.RELEASED).map(Part::pod).toList());
+        Set<String> busy = Set.copyOf(s.parts().stream().filter(p -> p.begun() && p.stage() != Stage.RELEASED)
+                .map(WorkerPod::pod).toList());
         return all.stream().filter(c -> busy.contains(c.getSpec().getPodName())).findFirst()
                 .or(() -> all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1))).map(c -> c.getStatus().getGates()).orElse(List.of());
     }
@@ -305,7 +306,7 @@ public final class MachineReport {
         if (entering) {
             children().map(c -> c.getStatus().getPlan()).filter(Objects::nonNull).forEach(pods::addAll);
         }
-        for (MachineStep one : MachinePlanner.foreseen(s, entering)) {
+        for (WorkerStep one : WorkerPlanner.foreseen(s, entering)) {
             boolean whole = one.step() instanceof Step.CordonNode || one.step() instanceof Step.UncordonNode || one.step() instanceof Step.TellPod;
             (whole ? cordon : pods).add(new PlanStep(one.step().kind().name(), null, one.target(), 0L, one.message()));
             one.within().forEach(foreseen -> pods.add(PlanReport.step(foreseen)));

@@ -8,7 +8,7 @@ import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.plan.machine.MachineRehearsal.Candidate;
+import dev.redismaintenance.plan.machine.WorkerRehearsal.Candidate;
 import dev.redismaintenance.tier.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Is the order in which the cluster nodes of a Kubernetes Node go the safest there is? */
-class MachineRehearsalTest {
+class WorkerRehearsalTest {
     @Test
     void no_other_order_brings_more_of_them_into_maintenance_or_survives_more() {
         Seeds.from(1, 300).forAllReaching(0.5, seed -> {
@@ -25,9 +25,9 @@ class MachineRehearsalTest {
             if (candidates.size() < 2) {
                 return false;
             }
-            MachineRehearsal chosen = MachineRehearsal.of(candidates);
+            WorkerRehearsal chosen = WorkerRehearsal.of(candidates);
             for (List<Candidate> order : permutations(candidates)) {
-                MachineRehearsal other = MachineRehearsal.inOrder(order);
+                WorkerRehearsal other = WorkerRehearsal.inOrder(order);
                 String which = "seed " + seed + ": " + pods(chosen) + ", and " + pods(other);
                 assertTrue(chosen.arriving() >= other.arriving(), which);
                 assertTrue(chosen.arriving() > other.arriving() || chosen.leastSurvived() >= other.leastSurvived(), which);
@@ -36,7 +36,7 @@ class MachineRehearsalTest {
         });
     }
 
-    private static List<String> pods(MachineRehearsal r) {
+    private static List<String> pods(WorkerRehearsal r) {
         return r.parts().stream().map(o -> o.pod() + (o.arrives() ? "+" : "-")).toList();
     }
 

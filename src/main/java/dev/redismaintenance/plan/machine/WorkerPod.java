@@ -15,17 +15,25 @@ import java.util.Optional;
  * @param moves   it is to serve on another worker
  * @param seat    where the pod is now; empty if there is none
  */
-public record Part(
-        String pod, Stage stage, boolean ending, boolean told, Optional<Reason> reason, String message, boolean moves,
+public record WorkerPod(
+        String pod,
+        Stage stage,
+        boolean ending,
+        boolean told,
+        Optional<Reason> reason,
+        String message,
+        boolean moves,
         Optional<PodLocation> seat) {
 
-    public static Part ahead(String pod) {
-        return new Part(pod, Stage.PENDING, false, true, Optional.empty(), "", false, Optional.empty());
+    public static WorkerPod ahead(String pod) {
+        return new WorkerPod(pod, Stage.PENDING, false, true, Optional.empty(), "", false, Optional.empty());
     }
 
     /** Returns whether the pod has left the worker. Whatever is done to it then keeps nobody from servicing that worker. */
     public boolean hasLeft(String machine) {
-        return begun() && !moves && seat.flatMap(PodLocation::machine).filter(machine::equals).isEmpty();
+        return begun()
+                && !moves
+                && seat.flatMap(PodLocation::machine).filter(machine::equals).isEmpty();
     }
 
     public boolean begun() {

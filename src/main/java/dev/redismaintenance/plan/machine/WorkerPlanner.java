@@ -1,0 +1,551 @@
+package dev.redismaintenance.plan.machine;
+
+import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.cluster.text.Plural;
+import dev.redismaintenance.cluster.text.PodText;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.rehearsal.Rehearsal;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides the next steps for a whole worker. Each of its cluster nodes has a NodeMaintenance of its own, about which {@code EnterPlanner}
+ * and {@code LeavePlanner} decide. This class decides when those begin and end, and about the cordon.
+ *
+ * <p>Entering:
+ * <ol>
+ * <li>A changed request is handed on to the pods that have begun.</li>
+ * <li>The pods of each cluster are rehearsed before anything is changed. If one would be refused, a manual maintenance changes nothing,
+ * and an automatic one changes nothing in that cluster.</li>
+ * <li>The worker is cordoned, unless somebody else has done so. Somebody who uncordons it later is not overruled. An automatic maintenance
+ * never cordons, nor shares a cordon: nobody who may patch the worker has asked for it.</li>
+ * <li>The clusters go on independently. In each, the pods that need at most a failover begin together, and the others follow in the order
+ * of the rehearsal. Where a shard has no copy elsewhere, one of its pods moves to another worker first ({@link EvictionPlanner}).</li>
+ * </ol>
+ * Leaving:
+ * <ol>
+ * <li>A changed request is handed on in the same way.</li>
+ * <li>The worker is uncordoned first, so that drained pods can come back; only if it was cordoned for this maintenance and no other one
+ * needs that.</li>
+ * <li>The pods return side by side ({@link ReturnPlanner}).</li>
+ * </ol>
+ * A dry run of either changes nothing: it says what would be done.
+ *
+ * <p>The result is a list of decisions that do not depend on each other, with the most telling one first. Each step may be cut and
+ * repeated anywhere.
+ */
+public final class WorkerPlanner {
+    private static final int NAMED = 10;
+
+    private final WorkerSituation s;
+
+    private WorkerPlanner(WorkerSituation situation) {
+        this.s = situation;
+    }
+
+    public static List<Decision> enter(WorkerSituation situation, boolean dryRun) {
+        WorkerPlanner p = new WorkerPlanner(situation);
+        EvictionPlanner evictions = new EvictionPlanner(situation);
+        Supplier<List<Decision>> tell = () -> p.tell(Reason.EnteringNodes, WorkerPod::begun);
+        return dryRun
+                ? first(
+                        p::in,
+                        List.of(one(p::exists), tell, one(p::awaitedByDryRun), one(p::planned), one(p::awaitRelease)))
+                : first(
+                        p::in,
+                        List.of(
+                                one(p::exists),
+                                one(evictions::rollBack),
+                                one(p::closeAgain),
+                                tell,
+                                p::advance,
+                                one(p::awaitRelease),
+                                evictions::evictAll));
+    }
+
+    private static List<Decision> first(Supplier<Decision> otherwise, List<Supplier<List<Decision>>> steps) {
+        return steps.stream()
+                .map(Supplier::get)
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .orElseGet(() -> List.of(otherwise.get()));
+    }
+
+    private static Supplier<List<Decision>> one(Supplier<Optional<Decision>> step) {
+        return () -> step.get().stream().toList();
+    }
+
+    /**
+     * @param restore what becomes of the shards is asked for, not skipped
+     * @param dryRun  nothing is undone; only what is still on its way in is handed the request, so that it stops where it is
+     */
+    public static List<Decision> leave(WorkerSituation situation, boolean restore, boolean dryRun) {
+        WorkerPlanner p = new WorkerPlanner(situation);
+        Supplier<List<Decision>> comeBack = () -> ReturnPlanner.next(situation);
+        return first(
+                () -> p.out(restore),
+                dryRun
+                        ? List.of(
+                                () -> p.tell(Reason.LeavingNodes, WorkerPod::entering),
+                                one(p::counting),
+                                one(() -> p.leavingPlanned(restore)),
+                                comeBack)
+                        : List.of(() -> p.tell(Reason.LeavingNodes, WorkerPod::begun), one(p::uncordon), comeBack));
+    }
+
+    /** Returns the plan of a dry run. A pod that has begun reports its remaining steps in its own NodeMaintenance. */
+    public static List<WorkerStep> foreseen(WorkerSituation situation, boolean entering) {
+        WorkerPlanner p = new WorkerPlanner(situation);
+        return entering
+                ? Stream.concat(p.ofTheWhole(p.toCordon()), p.toBegin()).toList()
+                : Stream.of(
+                                p.toTell(),
+                                p.ofTheWhole(p.uncordon()),
+                                WorkerReturn.foreseen(situation.parts(), situation.rehearsed()))
+                        .flatMap(steps -> steps)
+                        .toList();
+    }
+
+    private Stream<WorkerStep> ofTheWhole(Optional<Decision> cordon) {
+        return cordon.stream()
+                .map(d -> new WorkerStep(((Decision.Act) d).step(), s.kubernetesNode(), d.message(), List.of()));
+    }
+
+    private Optional<Decision> toCordon() {
+        return s.cordon()
+                .flatMap(c -> closeAgain().or(this::cordon))
+                .filter(d -> d instanceof Decision.Act act && act.step() instanceof Step.CordonNode);
+    }
+
+    private Stream<WorkerStep> toBegin() {
+        List<WorkerRehearsal.One> parts = s.rehearsed();
+        Stream<WorkerStep> begun = parts.stream()
+                .flatMap(one -> Stream.concat(
+                        Stream.of(new WorkerStep(
+                                new Step.BeginPod(one.pod(), one.moves()),
+                                one.pod(),
+                                "a NodeMaintenance is created for pod " + one.pod(),
+                                one.rehearsal().steps())),
+                        one.moves() ? moved(one.pod()) : Stream.of()));
+        Stream<WorkerStep> emptied = parts.stream()
+                .filter(one -> s.evicting().empties(one.pod()) && !one.moves())
+                .map(one -> evicted(
+                        one.pod(),
+                        EvictionRecord.Purpose.EMPTY,
+                        "when all are in maintenance, pod " + one.pod() + " is evicted"));
+        return Stream.concat(begun, emptied);
+    }
+
+    private static Stream<WorkerStep> moved(String pod) {
+        return Stream.of(
+                evicted(
+                        pod,
+                        EvictionRecord.Purpose.MOVE,
+                        "pod " + pod + " is evicted, and recreated on another Kubernetes Node"),
+                new WorkerStep(
+                        new Step.EndPod(pod),
+                        pod,
+                        "the NodeMaintenance of pod " + pod + " is deleted, and the pod returns to service there",
+                        List.of()));
+    }
+
+    private static WorkerStep evicted(String pod, EvictionRecord.Purpose purpose, String message) {
+        return new WorkerStep(new Step.EvictPod(pod, "", purpose), pod, message, List.of());
+    }
+
+    private Stream<WorkerStep> toTell() {
+        return s.parts().stream()
+                .filter(p -> p.begun() && !p.told())
+                .map(p -> new WorkerStep(new Step.TellPod(p.pod()), p.pod(), handingOn(p), List.of()));
+    }
+
+    private Optional<Decision> exists() {
+        return s.cordon().isPresent()
+                ? Optional.empty()
+                : Optional.of(
+                        Decisions.refuse(
+                                Reason.KubernetesNodeNotFound,
+                                "there is no Kubernetes Node " + s.kubernetesNode()
+                                        + (s.begun()
+                                                ? " any more. If it will not return, delete this " + "NodeMaintenance"
+                                                : ". Delete this NodeMaintenance, and create one with a name that kubectl get nodes " + "lists")));
+    }
+
+    /** A maintenance that is switched on again during its end has removed its own cordon. */
+    private Optional<Decision> closeAgain() {
+        Cordon cordon = s.cordon().orElseThrow();
+        return s.wasLeaving() && s.begun() && !s.ours() && !cordon.foreign() ? cordonNode() : Optional.empty();
+    }
+
+    /** The only source of this step, so that an automatic maintenance has no way to it. */
+    private Optional<Decision> cordonNode() {
+        return s.automatic()
+                ? Optional.empty()
+                : Optional.of(Decisions.act(
+                        new Step.CordonNode(), Reason.Cordoning, "cordoning Kubernetes Node " + s.kubernetesNode()));
+    }
+
+    private List<Decision> tell(Reason phase, Predicate<WorkerPod> whom) {
+        return s.parts().stream()
+                .filter(p -> whom.test(p) && !p.told())
+                .map(p -> Decisions.act(new Step.TellPod(p.pod()), phase, handingOn(p)))
+                .toList();
+    }
+
+    private static String handingOn(WorkerPod p) {
+        return "applying the changed spec to the NodeMaintenance of pod " + p.pod();
+    }
+
+    /** Returns the next decision of each pod that is under way, and of each cluster that can go on. */
+    private List<Decision> advance() {
+        EvictionPlanner evictions = new EvictionPlanner(s);
+        Stream<Decision> underWay = s.parts().stream()
+                .flatMap(p -> Optional.of(p)
+                        .filter(pod -> pod.moves() && !pod.ending())
+                        .flatMap(evictions::move)
+                        .or(() -> underWay(p, false))
+                        .stream());
+        List<Decision> all = Stream.of(
+                        underWay, troubled().stream(), s.ahead().stream().flatMap(this::advance))
+                .flatMap(some -> some)
+                .sorted(Comparator.comparing(WorkerPlanner::rank))
+                .toList();
+        if (!s.automatic() && !s.begun()) {
+            // a count may still show that a pod is refused
+            List<Decision> refusals = all.stream()
+                    .filter(Decision.Refuse.class::isInstance)
+                    .limit(1)
+                    .toList();
+            List<Decision> counts =
+                    all.stream().filter(d -> d.reason() == Reason.CountingSlots).toList();
+            if (!refusals.isEmpty() || !counts.isEmpty()) {
+                return refusals.isEmpty() ? counts : refusals;
+            }
+        }
+        boolean begins =
+                all.stream().anyMatch(d -> d instanceof Decision.Act act && act.step() instanceof Step.BeginPod);
+        return cordon().filter(step -> begins || all.isEmpty()).map(List::of).orElse(all);
+    }
+
+    /** Steps come first, then what a person has to know, then what other workers have to know. */
+    private static int rank(Decision decision) {
+        if (decision instanceof Decision.Wait) {
+            return decision.reason() == Reason.WaitingForTurn ? 2 : 3;
+        }
+        return decision instanceof Decision.Act ? 0 : 1;
+    }
+
+    private Stream<Decision> advance(ClusterRehearsal cluster) {
+        List<WorkerPod> begun = s.parts().stream()
+                .filter(p -> p.begun() && cluster.pods().contains(p.pod()))
+                .toList();
+        if (begun.stream().anyMatch(p -> p.holdsUpCluster(s.kubernetesNode()))
+                || s.troubles().keySet().stream().anyMatch(cluster.pods()::contains)) {
+            return Stream.empty();
+        }
+        Optional<Decision> stop = stop(cluster.rehearsal());
+        // the rehearsal does not foresee the end of a copy, which may be all that the next pod lacks
+        boolean copying = begun.stream().anyMatch(p -> p.stage() == Stage.COPYING && !p.hasLeft(s.kubernetesNode()));
+        return stop.isPresent()
+                ? stop.filter(d -> !copying).stream()
+                : cluster.rehearsal().next().stream().map(this::begin);
+    }
+
+    private Optional<Decision> awaitedByDryRun() {
+        return s.parts().stream()
+                .flatMap(p -> underWay(p, true).stream())
+                .findFirst()
+                .or(this::troubled)
+                .or(() -> s.ahead().stream()
+                        .flatMap(cluster -> stop(cluster.rehearsal()).stream())
+                        .min(Comparator.comparing((Decision d) -> !(d instanceof Decision.Refuse))
+                                .thenComparing(WorkerPlanner::rank)));
+    }
+
+    private Optional<Decision> underWay(WorkerPod p, boolean dryRun) {
+        if (!p.begun() || p.stage().servesNothing() || (p.hasLeft(s.kubernetesNode()) && !p.ending())) {
+            return Optional.empty();
+        }
+        if (p.switchedOff()) {
+            return Optional.of(
+                    Decisions.refuse(
+                            Reason.SwitchedOff,
+                            "the NodeMaintenance of pod " + p.pod()
+                                    + " was switched off by hand. Set its mode to On, or delete it: the operator creates it again"));
+        }
+        if (p.stage() == Stage.PLANNED) {
+            return dryRun
+                    ? Optional.empty()
+                    : Optional.of(Decisions.refuse(
+                            Reason.SwitchedOff,
+                            "the NodeMaintenance of pod " + p.pod()
+                                    + " was changed to a dry run by hand. Set its dryRun to false"));
+        }
+        String told = turn(p, p.message());
+        return Optional.of(
+                p.stage().stalled()
+                        ? Decisions.refuse(p.reason().orElse(Reason.GateRefused), told)
+                        : Decisions.wait(
+                                p.stage() == Stage.QUEUED && s.automatic()
+                                        ? Reason.WaitingForTurn
+                                        : Reason.EnteringNodes,
+                                told));
+    }
+
+    private String turn(WorkerPod p, String message) {
+        return PodText.about(
+                p.pod(), " (" + (s.parts().indexOf(p) + 1) + " of " + s.parts().size() + ")", message);
+    }
+
+    private Optional<Decision> troubled() {
+        return s.troubles().entrySet().stream()
+                .min(Map.Entry.comparingByKey())
+                .map(e -> Decisions.refuse(
+                        e.getValue().reason(),
+                        PodText.about(e.getKey(), e.getValue().message())));
+    }
+
+    /** Returns what keeps the cluster from beginning. A wait behind other pods does not count: that pod checks again in its turn. */
+    private Optional<Decision> stop(WorkerRehearsal cluster) {
+        Optional<WorkerRehearsal.One> stop = cluster.stop();
+        if (stop.isEmpty()) {
+            return Optional.empty();
+        }
+        Rehearsal rehearsal = stop.get().rehearsal();
+        Decision end = rehearsal.end();
+        String told = PodText.about(stop.get().pod(), end.message());
+        if (end instanceof Decision.Refuse) {
+            return Optional.of(new Decision.Refuse(
+                    end.reason(), told + (s.begun() || s.ours() ? "" : "; nothing was " + "changed"), end.gates()));
+        }
+        boolean atOnce = rehearsal.steps().isEmpty() && cluster.parts().size() == 1;
+        return counting(stop.get())
+                .or(() -> atOnce ? Optional.of(new Decision.Wait(end.reason(), told, end.gates())) : Optional.empty());
+    }
+
+    /** A dry run really counts the keys, because the later steps depend on the result. */
+    private Optional<Decision> counting() {
+        return s.stops().stream().flatMap(one -> counting(one).stream()).findFirst();
+    }
+
+    private static Optional<Decision> counting(WorkerRehearsal.One one) {
+        Decision end = one.rehearsal().end();
+        String told = PodText.about(one.pod(), end.message());
+        if (end instanceof Decision.Act act && act.step() instanceof Step.CountSlots) {
+            return Optional.of(new Decision.Act(act.step(), act.reason(), told, act.gates()));
+        }
+        return end.reason() == Reason.CountingSlots
+                ? Optional.of(new Decision.Wait(end.reason(), told, end.gates()))
+                : Optional.empty();
+    }
+
+    /** Returns empty if no step is left. */
+    private Optional<Decision> planned() {
+        long steps = count(foreseen(s, true));
+        List<String> halfway = names(Stage.PLANNED);
+        if (steps == 0 && halfway.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> ahead = names(Stage.PENDING);
+        String so = "dry run: nothing was changed"
+                + (steps == 0 ? "" : inPlan(steps) + (s.ahead().isEmpty() ? "" : " for " + counted(ahead)));
+        if (!halfway.isEmpty()) {
+            so += ". " + pods(halfway) + " partly in maintenance; status.plan has the remaining steps"
+                    + (ahead.isEmpty() ? "" : ". The steps for " + counted(ahead) + " are planned after that");
+        }
+        String told = so;
+        return Optional.of(s.stops().stream()
+                .findFirst()
+                .map(one -> Decisions.planned(told + ". The next steps for pod " + one.pod() + " depend on the result: "
+                        + one.rehearsal().end().message()))
+                .orElseGet(() -> Decisions.planned(told + ". To carry out the plan, set dryRun: false")));
+    }
+
+    private Optional<Decision> leavingPlanned(boolean restore) {
+        long steps = count(foreseen(s, false));
+        if (steps == 0) {
+            return Optional.empty();
+        }
+        List<String> ending =
+                s.parts().stream().filter(WorkerPod::ending).map(WorkerPod::pod).toList();
+        String already = ending.isEmpty()
+                ? ""
+                : ". " + pods(ending) + " already returning to service: a deletion is never a dry run";
+        String so = "dry run: nothing was changed" + inPlan(steps);
+        Optional<WorkerRehearsal.One> helpless = s.ahead().stream()
+                .flatMap(a -> a.rehearsal().refused(WorkerReturn.toEnd(s.parts())::contains).stream())
+                .findFirst();
+        if (helpless.isPresent()) {
+            Decision end = helpless.get().rehearsal().end();
+            return Optional.of(new Decision.Refuse(
+                    end.reason(),
+                    so + ". After that the maintenance would stall: pod "
+                            + helpless.get().pod() + ": " + end.message() + already,
+                    end.gates()));
+        }
+        return Optional.of(Decisions.planned(so
+                + s.stops().stream()
+                        .findFirst()
+                        .map(one -> ". The next steps for pod " + one.pod() + " depend on the result: "
+                                + one.rehearsal().end().message() + already)
+                        .orElseGet(() -> ". Result: " + end(restore).message() + already
+                                + ". To carry out the plan, set dryRun: false")));
+    }
+
+    private static String inPlan(long steps) {
+        return "; status.plan has " + Plural.of(steps, "step");
+    }
+
+    private static long count(List<WorkerStep> steps) {
+        return steps.stream().mapToLong(one -> 1 + one.within().size()).sum();
+    }
+
+    private Optional<Decision> cordon() {
+        Cordon cordon = s.cordon().orElseThrow();
+        if (s.ours() && !cordon.unschedulable()) {
+            return Optional.of(Decisions.act(
+                    new Step.DisownCordon(),
+                    Reason.Cordoning,
+                    "someone has uncordoned Kubernetes Node "
+                            + s.kubernetesNode()
+                            + " or registered it again; it stays uncordoned"));
+        }
+        boolean shared = !cordon.holders().isEmpty() && cordon.unschedulable();
+        boolean open = !cordon.unschedulable() && !s.begun() && !s.uncordoned();
+        return !s.ours() && (shared || open) ? cordonNode() : Optional.empty();
+    }
+
+    private Decision begin(WorkerRehearsal.One one) {
+        WorkerPod part = s.parts().stream()
+                .filter(p -> p.pod().equals(one.pod()))
+                .findFirst()
+                .orElseThrow();
+        return new Decision.Act(
+                new Step.BeginPod(one.pod(), one.moves()),
+                Reason.EnteringNodes,
+                turn(part, "its maintenance starts"),
+                one.rehearsal().end().gates());
+    }
+
+    /** All pods serve nothing, but one of them does not release the worker yet. */
+    private Optional<Decision> awaitRelease() {
+        return s.parts().stream()
+                .filter(p -> p.stage() == Stage.VACATED && !p.hasLeft(s.kubernetesNode()))
+                .findFirst()
+                .map(p -> s.standsStill()
+                        ? Decisions.refuse(Reason.NoLongerSafe, turn(p, p.message()))
+                        : Decisions.wait(Reason.EnteringNodes, turn(p, p.message())));
+    }
+
+    private Decision in() {
+        Cordon cordon = s.cordon().orElseThrow();
+        String cordoned = s.ours()
+                ? "it is cordoned"
+                : "someone else cordoned it, so it stays cordoned when this maintenance ends";
+        String schedulable = s.automatic()
+                ? "an automatic maintenance does not cordon it"
+                : "someone has uncordoned it or registered it again, so new pods can start there. To prevent that, cordon it by hand";
+        String open = cordon.unschedulable() ? cordoned : schedulable;
+        String nodes = s.parts().isEmpty()
+                ? "no cluster node of this namespace runs on Kubernetes Node " + s.kubernetesNode()
+                : "Kubernetes Node " + s.kubernetesNode() + " may be serviced: "
+                        + pods(s.parts().stream().map(WorkerPod::pod).toList()) + " in maintenance";
+        return new Decision.Done(
+                Reason.InMaintenance,
+                nodes + "; " + open + unowned() + ignored()
+                        + (s.automatic() ? "; pods that do not ask for automatic maintenance were not checked" : "")
+                        + stalledElsewhere(),
+                List.of());
+    }
+
+    /** A pod that has left does not keep the worker from being serviced, but the cause of its stall should be seen here too. */
+    private String stalledElsewhere() {
+        return s.parts().stream()
+                .filter(p -> p.stage() == Stage.STALLED)
+                .findFirst()
+                .map(p -> ". The maintenance of a pod that has left it is stalled: "
+                        + PodText.about(p.pod(), p.message()))
+                .orElse("");
+    }
+
+    private String unowned() {
+        List<String> left = s.evicting().always()
+                ? s.parts().stream()
+                        .map(WorkerPod::pod)
+                        .filter(s.evicting().unowned()::contains)
+                        .toList()
+                : List.of();
+        return left.isEmpty()
+                ? ""
+                : "; not evicted, because no controller would recreate them: " + String.join(", ", left);
+    }
+
+    private String ignored() {
+        String more = s.ignored().size() > NAMED ? " and " + (s.ignored().size() - NAMED) + " more" : "";
+        return s.ignored().isEmpty()
+                ? ""
+                : "; ignored, because they are not cluster nodes: "
+                        + s.ignored().stream().sorted().limit(NAMED).collect(Collectors.joining(", ")) + more;
+    }
+
+    private Optional<Decision> uncordon() {
+        return s.ours()
+                ? Optional.of(Decisions.act(
+                        new Step.UncordonNode(),
+                        Reason.Uncordoning,
+                        "uncordoning Kubernetes Node " + s.kubernetesNode()))
+                : Optional.empty();
+    }
+
+    private Decision out(boolean restore) {
+        if (!s.marked().isEmpty()) {
+            return new Decision.Done(
+                    Reason.HeldByOthers,
+                    "another NodeMaintenance keeps " + counted(s.marked()) + " on Kubernetes Node "
+                            + s.kubernetesNode()
+                            + " in maintenance",
+                    List.of());
+        }
+        return end(restore);
+    }
+
+    private Decision end(boolean restore) {
+        String machine = "Kubernetes Node " + s.kubernetesNode();
+        if (!s.undone()) {
+            return new Decision.Done(Reason.NotInMaintenance, machine + " was not in maintenance", List.of());
+        }
+        return restore
+                ? new Decision.Done(
+                        Reason.Restored, machine + ": the NodeMaintenances of all its pods have ended", List.of())
+                : new Decision.Done(
+                        Reason.OpenedWithoutRestore,
+                        machine + " is in service again; the shards stay where they " + "are",
+                        List.of());
+    }
+
+    private List<String> names(Stage stage) {
+        return s.parts().stream()
+                .filter(p -> p.stage() == stage)
+                .map(WorkerPod::pod)
+                .toList();
+    }
+
+    private static String counted(List<String> names) {
+        return (names.size() == 1 ? "pod " : names.size() + " pods ") + String.join(", ", names);
+    }
+
+    private static String pods(List<String> names) {
+        return counted(names) + (names.size() == 1 ? " is" : " are");
+    }
+}
