@@ -173,13 +173,13 @@ public final class WorkerPlanner {
     private Optional<Decision> exists() {
         return s.cordon().isPresent()
                 ? Optional.empty()
-                : Optional.of(
-                        Decisions.refuse(
-                                Reason.KubernetesNodeNotFound,
-                                "there is no Kubernetes Node " + s.kubernetesNode()
-                                        + (s.begun()
-                                                ? " any more. If it will not return, delete this " + "NodeMaintenance"
-                                                : ". Delete this NodeMaintenance, and create one with a name that kubectl get nodes " + "lists")));
+                : Optional.of(Decisions.refuse(
+                        Reason.KubernetesNodeNotFound,
+                        "there is no Kubernetes Node " + s.kubernetesNode()
+                                + (s.begun()
+                                        ? " any more. If it will not return, delete this " + "NodeMaintenance"
+                                        : ". Delete this NodeMaintenance, and create one with a name that kubectl get nodes "
+                                                + "lists")));
     }
 
     /** A maintenance that is switched on again during its end has removed its own cordon. */

@@ -302,7 +302,7 @@ final class Trial implements AutoCloseable {
     }
 
     void recreatePods() {
-        for (String pod : away) {
+        for (String pod : List.copyOf(away)) {
             cluster.recreatePod(pod);
             away.remove(pod);
             note(pod + " is back at " + cluster.ip(pod));
