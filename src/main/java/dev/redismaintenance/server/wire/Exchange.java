@@ -76,7 +76,18 @@ public final class Exchange {
     /** Also sends, on the same connection, the commands that {@code then} makes of the first replies. Their replies follow. */
     public List<Reply> with(Endpoint server, List<Command> first, Function<List<Reply>, List<Command>> then) throws ServerException {
         try (Transport transport = Transport.open(server, connectTimeout, readTimeout)) {
-            return talk(server, transport, Optional.empty(), first, then).replies();
+            List<Reply> replies = talk(server, transport, Optional.empty(), first, then).replies();
+            if (replies.stream().limit(1).anyMatch(Reply.Failure.class::isInstance)) {
+                idle.closeAll();
+            }
+            return replies;
+        } catch (ServerException e) {
+            if (e.kind() == Kind.Unreachable) {
+                idle.take(server).ifPresent(kept -> kept.transport().abort());
+            } else {
+                idle.closeAll();
+            }
+            throw e;
         }
     }
 

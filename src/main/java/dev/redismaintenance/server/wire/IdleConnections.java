@@ -36,6 +36,11 @@ final class IdleConnections {
         return Optional.ofNullable(connections.remove(server)).map(Idle::session);
     }
 
+    /** A new connection was refused. The old ones would hide that, because a server does not end them when its password changes. */
+    void closeAll() {
+        connections.keySet().forEach(server -> take(server).ifPresent(session -> session.transport().abort()));
+    }
+
     /** Keeps the connection, or closes it. */
     void giveBack(Endpoint server, Session session) {
         Idle entry = new Idle(session, new Object());

@@ -60,6 +60,17 @@ class ExchangeTest {
     }
 
     @Test
+    void no_connection_is_used_again_after_a_server_has_refused_a_new_one() throws Exception {
+        try (FakeServer server = answering("+PONG\r\n");
+                FakeServer locked = FakeServer.answering(command -> "-NOAUTH Authentication required.\r\n")) {
+            read(exchange, server);
+            exchange.with(locked.endpoint(ConnectionSettings.PLAIN), PING);
+            read(exchange, server);
+            assertEquals(2, connections.size());
+        }
+    }
+
+    @Test
     void a_read_is_repeated_if_the_server_has_closed_the_kept_connection() throws Exception {
         try (FakeServer server = new FakeServer(connection -> {
             connection.getInputStream().readNBytes(PING_BYTES);
