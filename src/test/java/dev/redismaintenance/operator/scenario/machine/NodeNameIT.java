@@ -138,7 +138,7 @@ class NodeNameIT {
             int steps = operator.steps().size();
             maintenances.edit("patch", spec -> spec.setDryRun(false));
             maintenances.awaitReady("patch", Reason.Restored);
-            assertEquals(plan, certain(operator.steps().subList(steps, operator.steps().size())));
+            assertSameSteps(plan, certain(operator.steps().subList(steps, operator.steps().size())));
             assertEquals(before, cache.placement());
             assertEquals(queueBefore, queue.placement());
             assertTrue(unschedulable(ground, machine), "a person's cordon was undone");
@@ -274,10 +274,15 @@ class NodeNameIT {
             int steps = operator.steps().size();
             maintenances.edit("patch", spec -> spec.setDryRun(false));
             maintenances.awaitReady("patch", Reason.Restored);
-            assertEquals(plan, certain(operator.steps().subList(steps, operator.steps().size())));
+            assertSameSteps(plan, certain(operator.steps().subList(steps, operator.steps().size())));
             assertEquals(before, cluster.placement());
             assertFalse(unschedulable(ground, machine));
         }
+    }
+
+    /** The plan lists pod after pod, and the pods take their steps side by side. */
+    private static void assertSameSteps(List<String> plan, List<String> done) {
+        assertEquals(plan.stream().sorted().toList(), done.stream().sorted().toList());
     }
 
     private static NodeMaintenance planned(Maintenances maintenances) {

@@ -3,10 +3,8 @@ package dev.redismaintenance.operator.scenario.pod;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.operator.support.Scene;
@@ -27,9 +25,9 @@ class ForeignFailoverIT {
 
     private void leavesAfterItHasComeToRest() {
         scene.maintenances.delete("patch");
-        NodeMaintenance told = scene.maintenances.await("patch", "told", m -> Maintenances.has(m, ConditionType.Ready, ConditionStatus.False, Reason.WaitingForTurn));
-        Condition ready = ConditionList.find(told.getStatus().getConditions(), ConditionType.Ready).orElseThrow();
-        assertTrue(ready.getMessage().contains("has failed over from cache-0 to cache-3"), ready.getMessage());
+        // the operator may see the election a moment before its result
+        scene.maintenances.await("patch", "told", m -> Maintenances.has(m, ConditionType.Ready, ConditionStatus.False, Reason.WaitingForTurn)
+                && ConditionList.find(m, ConditionType.Ready).orElseThrow().getMessage().contains("has failed over from cache-0 to cache-3"));
         scene.maintenances.awaitGone("patch");
         assertTrue(scene.servesSlots("cache-1"), "the role came back");
     }
