@@ -33,12 +33,14 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.OverrideRequest;
 import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.SlotsSeen;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.Denied;
@@ -319,7 +321,15 @@ public final class Observer {
             }
             // the webhook holds an update for as long as a drain has its turn
             return Automatic.requestedBy(self).isPresent() ? List.of()
-                    : Rollout.of(view, pods.values(), serviced(), plans(Rollout.doubtful(view, pods.values(), serviced())));
+                    : Rollout.of(view, pods.values(), serviced(), plans(Rollout.doubtful(view, pods.values(), serviced()))).stream()
+                            .filter(rollout -> Intent.wants(self) || !isHeld(rollout)).toList();
+        }
+
+        /** The webhook holds the next pod of this update, maybe until this maintenance has ended. So the end must not wait for it. */
+        private boolean isHeld(Rollout rollout) {
+            return rollout.away().isEmpty() && all.stream()
+                    .filter(m -> Automatic.ofSinglePod(m) && rollout.toCome().contains(m.getSpec().getPodName()))
+                    .map(StageReader::of).anyMatch(stage -> stage == Stage.QUEUED || stage == Stage.STALLED);
         }
 
         /** Who may not read StatefulSets judges by the pods alone. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * call, and sometimes a server crashes. {@link SharedNamespace} checks the invariants of each cluster after every step.
  */
 class SharedNamespacePropertyTest {
-    private static final Seeds SEEDS = Seeds.from(20261229L, 120, 20261264L);
+    private static final Seeds SEEDS = Seeds.from(20261229L, 120, 20261264L, 20261288L);
     private static final int LONGEST_RUN = 1500;
     private static final int LONGEST_LIFE = 1000;
 
@@ -40,6 +40,7 @@ class SharedNamespacePropertyTest {
         private final Activities activities;
         private final List<String> story = new ArrayList<>();
         private int deathsLeft;
+        private boolean manual;
 
         Case(long seed) {
             // the first numbers of java.util.Random are alike for neighbouring seeds
@@ -91,9 +92,9 @@ class SharedNamespacePropertyTest {
             shuffled(workers).stream()
                     .limit(1 + random.nextInt(Math.min(3, workers.size() - 1)))
                     .forEach(this::service);
-            namespace.clusters().stream()
-                    .filter(cluster -> oneIn(4))
-                    .forEach(cluster -> start("update of " + cluster.name, activities.update(cluster)));
+            List<WatchedCluster> updated =
+                    namespace.clusters().stream().filter(cluster -> oneIn(4)).toList();
+            updated.forEach(cluster -> start("update of " + cluster.name, activities.update(cluster)));
             if (oneIn(4)) {
                 WatchedCluster cluster = any(namespace.clusters());
                 String pod = any(cluster.topology.pods());
@@ -104,8 +105,10 @@ class SharedNamespacePropertyTest {
             try {
                 namespace.finish(LONGEST_RUN);
                 for (WatchedCluster cluster : namespace.clusters()) {
+                    // an update does not wait for a person's maintenance, which may hold the only other copy of a shard
+                    boolean mayMove = manual && updated.contains(cluster);
                     assertFalse(
-                            cluster.alwaysHadReplicasElsewhere() && cluster.slotsMoved(),
+                            !mayMove && cluster.alwaysHadReplicasElsewhere() && cluster.slotsMoved(),
                             "slots of " + cluster.name + " have moved");
                 }
             } catch (AssertionError | RuntimeException e) {
@@ -119,6 +122,7 @@ class SharedNamespacePropertyTest {
             int seconds = random.nextInt(20);
             if (oneIn(3)) {
                 boolean drain = oneIn(2);
+                manual = true;
                 start(
                         "maintenance of " + worker + (drain ? " with a drain" : ""),
                         activities.maintain(worker, drain, seconds));
