@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -113,6 +114,7 @@ public record WorkerRehearsal(List<One> parts) {
                 .thenComparing(c -> !c.replica())
                 .thenComparing(byName);
         Comparator<Candidate> primariesFirst = Comparator.comparing(Candidate::urgency)
+                .thenComparing(c -> c.situation().target().filter(Member::voter).isEmpty())
                 .thenComparing(Candidate::replica)
                 .thenComparing(byName);
         List<Candidate> byPrimaries = candidates.stream().sorted(primariesFirst).toList();

@@ -38,7 +38,10 @@ final class IdleConnections {
 
     /** A new connection was refused. The old ones would hide that, because a server does not end them when its password changes. */
     void closeAll() {
-        connections.keySet().forEach(server -> take(server).ifPresent(session -> session.transport().abort()));
+        connections
+                .keySet()
+                .forEach(server ->
+                        take(server).ifPresent(session -> session.transport().abort()));
     }
 
     /** Keeps the connection, or closes it. */

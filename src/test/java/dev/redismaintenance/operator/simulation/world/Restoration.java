@@ -75,6 +75,10 @@ final class Restoration {
         Set<String> told = CLAUSE.matcher(said.getMessage()).results().map(r -> r.group(1)).collect(Collectors.toCollection(TreeSet::new));
         require(told.isEmpty() || !said.getReason().equals(Finding.AsRecorded.name()), who + "as recorded, and it says: " + said.getMessage());
         for (Position was : placement.positions().values()) {
+            // a primary that had failed before its maintenance rejoins its shard by itself, and its record is only hearsay
+            if (placement.wasDown() && was.id().equals(placement.node()) && was.role() == Role.PRIMARY) {
+                continue;
+            }
             pod(was.id()).filter(pod -> cluster.role(pod) == Role.PRIMARY || cluster.primaryOf(pod).isPresent()).ifPresent(pod -> {
                 boolean differs = differs(pod, was, placement) && differs(pod, placement.afterwards().getOrDefault(was.id(), was), placement);
                 boolean taken = lentByOthers(placement, was.id()) || awayForOthers(placement, was.id()) || was.primary().filter(p -> awayForOthers(placement, p)).isPresent();
