@@ -59,7 +59,7 @@ class UpgradeValuesTest {
         }
     }
 
-    /** The CPU and memory requests are the only defaults that have changed. */
+    /** The resources are the only defaults that have changed. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -74,7 +74,7 @@ class UpgradeValuesTest {
             })
     void the_values_of_a_release_give_the_objects_of_a_new_installation(
             String commit, String more, @TempDir Path directory) throws IOException {
-        String values = "resources: { requests: { cpu: 50m, memory: 192Mi } }\n" + more;
+        String values = "resources: { requests: { cpu: 50m, memory: 192Mi }, limits: { memory: 256Mi } }\n" + more;
         Path chart = directory.resolve("chart");
         try (Stream<Path> files = Files.walk(Chart.DIRECTORY)) {
             for (Path file : files.toList()) {
