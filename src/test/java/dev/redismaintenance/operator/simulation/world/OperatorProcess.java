@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 /** One life of the operator in a {@link SharedNamespace}: both loops and the webhook's policy, which share a memory and die together. */
 final class OperatorProcess implements ProtectedPods {
     /** The default of the chart. */
-    private static final Duration REQUEST_FOR = Duration.ofSeconds(360);
+    private static final Duration REQUEST_FOR = Duration.ofMinutes(6);
 
     private final SharedNamespace namespace;
     private final CallCounter counter;
