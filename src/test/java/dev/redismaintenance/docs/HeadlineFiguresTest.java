@@ -18,7 +18,9 @@ class HeadlineFiguresTest {
     void each_figure_of_the_readme_is_the_measured_one_of_its_case_and_protection() throws IOException {
         List<List<String>> measured = table("docs/benchmarks/drain.md");
         List<List<String>> shown = table("README.md");
-        List<List<String>> cases = shown.subList(2, shown.size()).stream().filter(row -> !row.get(0).equals(LARGE)).toList();
+        List<List<String>> cases = shown.subList(2, shown.size()).stream()
+                .filter(row -> !row.get(0).equals(LARGE))
+                .toList();
         assertFalse(cases.isEmpty());
         for (List<String> row : cases) {
             List<String> source = measured.stream()
@@ -36,7 +38,10 @@ class HeadlineFiguresTest {
     @Test
     void the_row_of_30_pods_has_the_pauses_of_the_benchmark_with_many_pods() throws IOException {
         List<List<String>> shown = table("README.md");
-        List<String> row = shown.stream().filter(one -> one.get(0).equals(LARGE)).findFirst().orElseThrow();
+        List<String> row = shown.stream()
+                .filter(one -> one.get(0).equals(LARGE))
+                .findFirst()
+                .orElseThrow();
         for (String protection : List.of("`preStop` hook", "operator")) {
             String measured = Files.readAllLines(Path.of("docs/benchmarks/scale.md")).stream()
                     .filter(line -> line.startsWith("| 30 pods, drain | " + protection + " |"))
