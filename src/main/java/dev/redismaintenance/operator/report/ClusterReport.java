@@ -77,7 +77,8 @@ public record ClusterReport(NodeMaintenance resource, String now) {
                 member.primary().map(NodeId::value).orElse(null),
                 member.slots().isEmpty() ? null : member.slots().toString().replace(' ', ','),
                 member.reachable() && !member.failing(),
-                pod.filter(PodFacts::closed).isPresent(),
+                // the mark stays until the roles are back, so its removal tells the plugin that this report is outdated
+                pod.flatMap(PodFacts::mark).isPresent(),
                 pod.map(PodFacts::name).filter(released::contains).isPresent());
     }
 }
