@@ -119,6 +119,11 @@ public interface Kubernetes extends Machines {
     /** What a StatefulSet's own annotation {@link PodReader#CONNECTION} says; not that of its pod template. */
     Optional<String> connectionOf(String namespace, String statefulSet) throws KubernetesException;
 
+    /** Returns the same as {@link #connectionOf}, or what that has returned in the last ten seconds. */
+    default Optional<String> recentConnectionOf(String namespace, String statefulSet) throws KubernetesException {
+        return connectionOf(namespace, statefulSet);
+    }
+
     /** How a StatefulSet updates its pods; empty where there is none of that name, or it does not tell. */
     Optional<UpdatePlan> updateOf(String namespace, String statefulSet) throws KubernetesException;
 

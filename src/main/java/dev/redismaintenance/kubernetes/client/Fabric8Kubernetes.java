@@ -86,6 +86,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     private final SharedNodes sharedNodes;
     private final RecentReads reads;
+    private final ExpiringValues<List<String>, Optional<String>> connections =
+            new ExpiringValues<>(Duration.ofSeconds(10), System::nanoTime);
     private final PodSource podSource;
     private final ParsedSnapshots parsed = new ParsedSnapshots();
 
@@ -373,6 +375,18 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public Optional<String> connectionOf(String namespace, String statefulSet) throws KubernetesException {
         return factsOf(namespace, statefulSet).flatMap(StatefulSetFacts::connection);
+    }
+
+    @Override
+    public Optional<String> recentConnectionOf(String namespace, String statefulSet) throws KubernetesException {
+        List<String> key = List.of(namespace, statefulSet);
+        Optional<Optional<String>> known = connections.get(key);
+        if (known.isPresent()) {
+            return known.get();
+        }
+        Optional<String> text = connectionOf(namespace, statefulSet);
+        connections.put(key, text);
+        return text;
     }
 
     @Override

@@ -6,19 +6,20 @@ import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import io.fabric8.kubernetes.api.model.ConfigMapList;
 import io.fabric8.kubernetes.client.dsl.Listable;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Lists snapshots, and parses each version of one only once. Every step reads all of them, and each describes a whole cluster. */
 final class ParsedSnapshots {
-    /** The last list of each namespace that has snapshots, by UID and resourceVersion. */
-    private final Map<String, Map<String, Snapshot>> last = new ConcurrentHashMap<>();
+    /** The last list of each namespace, by UID and resourceVersion. A maintenance at rest lists once a minute. */
+    private final ExpiringValues<String, Map<String, Snapshot>> last =
+            new ExpiringValues<>(Duration.ofMinutes(2), System::nanoTime);
 
     List<Snapshot> list(String namespace, Listable<ConfigMapList> source) throws KubernetesException {
-        Map<String, Snapshot> known = last.getOrDefault(namespace, Map.of());
+        Map<String, Snapshot> known = last.get(namespace).orElse(Map.of());
         Map<String, Snapshot> listed = new HashMap<>();
         List<Snapshot> snapshots = PagedList.list("configmaps", source, map -> {
             String version =
@@ -26,7 +27,7 @@ final class ParsedSnapshots {
             listed.put(version, Optional.ofNullable(known.get(version)).orElseGet(() -> SnapshotMap.read(map)));
             return Optional.of(listed.get(version));
         });
-        last.compute(namespace, (same, before) -> listed.isEmpty() ? null : listed);
+        last.put(namespace, listed);
         return snapshots;
     }
 }

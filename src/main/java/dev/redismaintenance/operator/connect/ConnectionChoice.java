@@ -28,8 +28,8 @@ import java.util.Optional;
  */
 public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, String where, boolean guessed, Optional<String> unread) {
     private static final int DEFAULT_PORT = 6379;
-    /** Each costs a request, and a cluster may have a StatefulSet for each pod. The pod's own comes first. */
-    private static final int MOST_OWNERS = 3;
+    /** Each read costs a request, and a cluster may have a StatefulSet for each pod. So an earlier read serves for the others. */
+    private static final int FRESH_OWNERS = 3;
 
     private record Said(Optional<ConnectionSpec> spec, Optional<String> source, Optional<String> unread) {
         static final Said NOTHING = new Said(Optional.empty(), Optional.empty(), Optional.empty());
@@ -55,10 +55,12 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
             }
         }
         List<String> owners = speakers.stream().flatMap(p -> p.reach().controller().stream()).filter(Reach.Controller::statefulSet)
-                .map(Reach.Controller::name).distinct().limit(MOST_OWNERS).toList();
-        for (String owner : owners) {
+                .map(Reach.Controller::name).distinct().toList();
+        for (int i = 0; i < owners.size(); i++) {
+            String owner = owners.get(i);
             try {
-                Optional<String> text = kubernetes.connectionOf(namespace, owner);
+                Optional<String> text =
+                        i < FRESH_OWNERS ? kubernetes.connectionOf(namespace, owner) : kubernetes.recentConnectionOf(namespace, owner);
                 if (text.isPresent()) {
                     return said("StatefulSet " + owner, text.get());
                 }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +68,12 @@ class ConnectionChoiceTest {
         List<PodFacts> silent = List.of(pod("cache-0", null, "cache", SAID), pod("cache-1", null, "cache", SAID), pod("cache-2", null, "other", SAID));
         assertEquals(9, ConnectionChoice.of(owners(Map.of("other", "{port: 9}")), "ns", Optional.empty(), silent).port());
         assertEquals(List.of("cache", "other"), read, "each once");
+    }
+
+    @Test
+    void the_annotation_is_found_on_the_last_of_many_StatefulSets() throws Exception {
+        List<PodFacts> pods = IntStream.range(0, 9).mapToObj(i -> pod("shard" + i + "-0", null, "shard" + i, SAID)).toList();
+        assertEquals(9, ConnectionChoice.of(owners(Map.of("shard8", "{port: 9}")), "ns", Optional.empty(), pods).port());
     }
 
     @Test
@@ -130,7 +137,7 @@ class ConnectionChoiceTest {
     /** Whoever asks anything else has failed. */
     private static Kubernetes only(Owners owners) {
         return (Kubernetes) Proxy.newProxyInstance(Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, args) -> {
-            assertEquals("connectionOf", method.getName());
+            assertTrue(List.of("connectionOf", "recentConnectionOf").contains(method.getName()), method.getName());
             return owners.of((String) args[1]);
         });
     }
