@@ -8,7 +8,9 @@ import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.Remembered;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -22,6 +24,12 @@ public final class ClusterMemory {
     /** A failover takes about 50 ms (measured). Others would see only that the servers disagree, so its maintenance goes on alone. */
     private static final Duration FAILOVER = Duration.ofSeconds(1);
 
+    /**
+     * A worker's maintenance observes before it asks for the lock, so the pods' maintenances would always be quicker. After this time, the
+     * lock is reserved for it, and the reservation lasts as long.
+     */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
     private final ClusterId id;
     private final ForeignFailovers foreignFailovers = new ForeignFailovers();
     private final PendingFailovers failovers;
@@ -30,7 +38,11 @@ public final class ClusterMemory {
     private final CrashedServers crashedServers = new CrashedServers();
     private final SharedAnswers answers = new SharedAnswers();
     private final Set<String> waiting = new LinkedHashSet<>();
+    private final Map<String, Instant> firstRefused = new HashMap<>();
+    private Optional<Reservation> reservation = Optional.empty();
     private boolean locked;
+
+    private record Reservation(String maintenance, Instant until) {}
 
     ClusterMemory(ClusterId id, BooleanSupplier holdsLease, Consumer<Boolean> failoverResults) {
         this.id = id;
@@ -40,12 +52,16 @@ public final class ClusterMemory {
 
     /** Takes the lock, or puts the maintenance into the queue for it. */
     public synchronized boolean tryLock(String maintenance, Instant now) {
-        if (locked
-                || failingOver(now).filter(other -> !other.equals(maintenance)).isPresent()) {
+        Optional<String> entitled = failingOver(now)
+                .or(() -> reservation.filter(r -> now.isBefore(r.until())).map(Reservation::maintenance));
+        if (locked || entitled.filter(other -> !other.equals(maintenance)).isPresent()) {
             waiting.add(maintenance);
+            firstRefused.putIfAbsent(maintenance, now);
             return false;
         }
         waiting.remove(maintenance);
+        firstRefused.remove(maintenance);
+        reservation = Optional.empty();
         locked = true;
         return true;
     }
@@ -56,6 +72,8 @@ public final class ClusterMemory {
         Optional<String> next =
                 waiting.stream().findFirst().filter(name -> failingOver(now).isEmpty());
         next.ifPresent(waiting::remove);
+        reservation = next.filter(name -> !now.isBefore(firstRefused.get(name).plus(PATIENCE)))
+                .map(name -> new Reservation(name, now.plus(PATIENCE)));
         return next;
     }
 
@@ -65,6 +83,7 @@ public final class ClusterMemory {
 
     synchronized void keepWaiting(Set<String> maintenances) {
         waiting.retainAll(maintenances);
+        firstRefused.keySet().retainAll(maintenances);
     }
 
     private Optional<String> failingOver(Instant now) {

@@ -81,4 +81,30 @@ class KnownClustersTest {
         assertTrue(cluster.tryLock("b", NOW));
         assertEquals(Optional.empty(), cluster.unlock(NOW));
     }
+
+    @Test
+    void a_maintenance_that_was_overtaken_for_a_second_gets_the_lock_next() {
+        ClusterMemory cluster = overtakeWorkerUntil(NOW.plusSeconds(1));
+        assertFalse(cluster.tryLock("pod", NOW.plusMillis(1010)));
+        assertTrue(cluster.tryLock("worker", NOW.plusMillis(1500)));
+        assertEquals(Optional.of("pod"), cluster.unlock(NOW.plusMillis(1600)));
+    }
+
+    @Test
+    void a_reservation_that_is_not_used_ends_after_a_second() {
+        ClusterMemory cluster = overtakeWorkerUntil(NOW.plusSeconds(1));
+        assertTrue(cluster.tryLock("pod", NOW.plusSeconds(2)));
+        assertEquals(Optional.empty(), cluster.unlock(NOW.plusSeconds(2)));
+        assertTrue(cluster.tryLock("pod", NOW.plusSeconds(2)));
+    }
+
+    private ClusterMemory overtakeWorkerUntil(Instant end) {
+        ClusterMemory cluster = identify(cache);
+        for (Instant now : List.of(NOW, end)) {
+            assertTrue(cluster.tryLock("pod", now));
+            assertFalse(cluster.tryLock("worker", now));
+            assertEquals(Optional.of("worker"), cluster.unlock(now));
+        }
+        return cluster;
+    }
 }
