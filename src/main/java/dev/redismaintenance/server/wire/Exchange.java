@@ -78,14 +78,14 @@ public final class Exchange {
         try (Transport transport = Transport.open(server, connectTimeout, readTimeout)) {
             List<Reply> replies = talk(server, transport, Optional.empty(), first, then).replies();
             if (replies.stream().limit(1).anyMatch(Reply.Failure.class::isInstance)) {
-                idle.closeAll();
+                idle.closeAllLike(server);
             }
             return replies;
         } catch (ServerException e) {
             if (e.kind() == Kind.Unreachable) {
                 idle.take(server).ifPresent(kept -> kept.transport().abort());
             } else {
-                idle.closeAll();
+                idle.closeAllLike(server);
             }
             throw e;
         }

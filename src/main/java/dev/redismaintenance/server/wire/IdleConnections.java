@@ -36,10 +36,14 @@ final class IdleConnections {
         return Optional.ofNullable(connections.remove(server)).map(Idle::session);
     }
 
-    /** A new connection was refused. The old ones would hide that, because a server does not end them when its password changes. */
-    void closeAll() {
-        connections
-                .keySet()
+    /**
+     * Closes the connections with the password that this server has refused. They would hide a change of that password, because a server
+     * does not end them.
+     */
+    void closeAllLike(Endpoint refused) {
+        connections.keySet().stream()
+                .filter(server ->
+                        server.settings().password().equals(refused.settings().password()))
                 .forEach(server ->
                         take(server).ifPresent(session -> session.transport().abort()));
     }

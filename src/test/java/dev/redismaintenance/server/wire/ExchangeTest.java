@@ -1,6 +1,7 @@
 package dev.redismaintenance.server.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.server.ConnectionSettings;
@@ -11,6 +12,7 @@ import dev.redismaintenance.server.reply.Reply;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -67,6 +69,18 @@ class ExchangeTest {
             exchange.with(locked.endpoint(ConnectionSettings.PLAIN), PING);
             read(exchange, server);
             assertEquals(2, connections.size());
+        }
+    }
+
+    @Test
+    void a_refused_password_closes_no_connection_of_a_cluster_with_another_login() throws Exception {
+        ConnectionSettings wrong = new ConnectionSettings(Optional.empty(), Optional.of("wrong"), Optional.empty());
+        try (FakeServer server = answering("+PONG\r\n");
+                FakeServer locked = FakeServer.answering(command -> "-WRONGPASS invalid username-password pair\r\n")) {
+            read(exchange, server);
+            assertThrows(ServerException.class, () -> exchange.with(locked.endpoint(wrong), PING));
+            read(exchange, server);
+            assertEquals(1, connections.size());
         }
     }
 
