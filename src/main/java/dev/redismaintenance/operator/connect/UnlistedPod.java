@@ -7,25 +7,30 @@ import dev.redismaintenance.plan.Trouble;
 
 /** Explains a pod on a worker whose server cannot be read and that no known cluster lists, such as a queue with its own password. */
 public final class UnlistedPod {
-    private static final String LEAVE_OUT =
-            "If it is not a cluster node, give the pod the annotation " + PodReader.IGNORE + ": \"true\"";
-
     private UnlistedPod() {}
 
+    /** The annotation {@code ignore} has no effect on a pod that has opted in to the automatic maintenance. */
+    private static String leaveOut(boolean optedIn) {
+        return optedIn
+                ? "If it is not a cluster node, remove the annotation " + AutomaticOptIn.ANNOTATION
+                        + " from the pod and its StatefulSet"
+                : "If it is not a cluster node, give the pod the annotation " + PodReader.IGNORE + ": \"true\"";
+    }
+
     /** No cluster of the namespace can be read, so the connection settings are the likely cause. */
-    public static Trouble alone(Trouble cause) {
-        return new Trouble(cause.reason(), cause.message() + ". No known cluster lists this pod. " + LEAVE_OUT);
+    public static Trouble alone(Trouble cause, boolean optedIn) {
+        return new Trouble(cause.reason(), cause.message() + ". No known cluster lists this pod. " + leaveOut(optedIn));
     }
 
     /** The usual advice for a password would replace the login of the cluster that can be read. */
-    public static Trouble besideCluster(Trouble cause) {
+    public static Trouble besideCluster(Trouble cause, boolean optedIn) {
         if (cause.reason() != Reason.AuthenticationFailed) {
-            return alone(cause);
+            return alone(cause, optedIn);
         }
         return new Trouble(
                 cause.reason(),
                 "no known cluster lists this pod, and its server requires a password that the operator does not have. "
-                        + LEAVE_OUT
+                        + leaveOut(optedIn)
                         + ". If it belongs to another cluster, name the Secret of each cluster in the annotation "
                         + PodReader.CONNECTION
                         + " of its pods or StatefulSet, because spec.connection applies to all pods");

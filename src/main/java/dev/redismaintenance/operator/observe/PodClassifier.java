@@ -144,16 +144,12 @@ public final class PodClassifier {
                 .toList();
     }
 
-    Found on(NodeMaintenance resource, List<PodFacts> pods) throws KubernetesException {
-        return on(resource, pods, new ServerAnswers());
-    }
-
     Found on(NodeMaintenance resource, List<PodFacts> pods, ServerAnswers round) throws KubernetesException {
-        String machine = resource.getSpec().getNodeName();
+        String worker = resource.getSpec().getNodeName();
         List<PodFacts> here = pods.stream()
                 .filter(p -> p.running()
                         && p.ip().isPresent()
-                        && p.kubernetesNode().filter(machine::equals).isPresent())
+                        && p.kubernetesNode().filter(worker::equals).isPresent())
                 .toList();
         List<Answer> answers = ask(resource, here, round);
         List<String> nodes = new ArrayList<>();
@@ -174,7 +170,7 @@ public final class PodClassifier {
         Found found = new Found(nodes, troubles, ignored);
         List<PodFacts> stopped = pods.stream()
                 .filter(p -> !here.contains(p)
-                        && p.kubernetesNode().filter(machine::equals).isPresent())
+                        && p.kubernetesNode().filter(worker::equals).isPresent())
                 .filter(p -> p.reach().listening().server()
                         || pods.stream().anyMatch(other -> other.running() && siblings(p, other)))
                 .toList();
@@ -226,9 +222,8 @@ public final class PodClassifier {
         PodFacts pod = answer.pod();
         boolean single =
                 isSingle(pod, all.stream().filter(a -> a.trouble().isPresent()).map(Answer::pod));
-        if (pod.reach().ignored()
-                && Automatic.is(resource)
-                && kubernetes.hasOptedIn(resource.getMetadata().getNamespace(), pod)) {
+        boolean optedIn = Automatic.is(resource) && kubernetes.hasOptedIn(resource.getMetadata().getNamespace(), pod);
+        if (pod.reach().ignored() && optedIn) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.optedIn(trouble));
         } else if (pod.reach().ignored() && single) {
             found.troubles().remove(pod.name());
@@ -236,11 +231,11 @@ public final class PodClassifier {
         } else if (pod.reach().ignored()) {
             found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.notIgnored(trouble));
         } else if (answer.ownPassword() && all.stream().anyMatch(Answer::member)) {
-            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.alone(trouble));
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.alone(trouble, optedIn));
         } else if (all.stream().anyMatch(Answer::member)) {
-            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.besideCluster(trouble));
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.besideCluster(trouble, optedIn));
         } else if (single) {
-            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.alone(trouble));
+            found.troubles().compute(pod.name(), (name, trouble) -> UnlistedPod.alone(trouble, optedIn));
         }
     }
 
@@ -258,8 +253,7 @@ public final class PodClassifier {
                 .filter(p -> !p.reach().ignored() || ofKnownCluster(p, all))
                 .toList();
         boolean complete = accountedFor(all);
-        // a manual maintenance has judged all pods before it began, and an automatic one begins in each cluster that
-        // can
+        // a manual maintenance has judged all pods before it began; an automatic one begins cluster by cluster
         boolean judged = Reported.closed(resource) && !Automatic.is(resource);
         for (Answer a : silent) {
             String pod = a.pod().name();
@@ -283,13 +277,8 @@ public final class PodClassifier {
                                                         : "servers of other pods do not answer all questions either")
                                                 + refusalOfAlike(a.pod(), all).orElse(a.blame())));
             } else if (!judged && ofSilentCluster(a, all, Automatic.is(resource))) {
-                found.troubles()
-                        .put(
-                                pod,
-                                UnlistedPod.alone(new Trouble(
-                                        Reason.NodeUnreachable,
-                                        "it does not answer, nor do other pods like it, so they may form a cluster"
-                                                + a.blame())));
+                Trouble cause = new Trouble(Reason.NodeUnreachable, "it does not answer, nor do other pods like it, so they may form a cluster" + a.blame());
+                found.troubles().put(pod, cause);
             } else if (a.lost() && !judged) {
                 found.troubles()
                         .put(

@@ -10,6 +10,7 @@ import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.support.PodsAndSecrets;
 import dev.redismaintenance.operator.support.RecordingListener;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -97,7 +98,7 @@ class PasswordRecipientsTest {
 
     private PodClassifier.Found census() throws Exception {
         return new PodClassifier(cluster.api(), new ClusterDiscovery(cluster.api(), new JedisServers(), Runnable::run))
-                .on(maintenance(null, "worker"), cluster.facts());
+                .on(maintenance(null, "worker"), cluster.facts(), new ServerAnswers());
     }
 
     private String troubleOfPod(String pod) throws Exception {

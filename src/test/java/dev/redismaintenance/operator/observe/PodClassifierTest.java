@@ -20,6 +20,8 @@ import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.memory.Values;
+import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
@@ -28,6 +30,7 @@ import java.lang.reflect.Proxy;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +50,8 @@ class PodClassifierTest {
     private final List<PodFacts> pods = new ArrayList<>();
     /** Where a connection is taken, and nothing is answered. */
     private final Set<String> silent = new TreeSet<>();
+
+    private final Map<String, String> labels = new HashMap<>();
     /** Where a login is asked for that nobody has given us. */
     private final Set<String> locked = new TreeSet<>();
     /** By where it listens. */
@@ -130,6 +135,29 @@ class PodClassifierTest {
         pods.set(1, pod("web", "10.0.0.9", NODE, "web", Listening.UNSAID));
         listen("10.0.0.1:6379", row(1, "10.0.0.1", "master"), row(2, "192.0.2.2", "master"));
         assertEquals(Set.of("web"), found(null).troubles().keySet());
+    }
+
+    @Test
+    void a_silent_cluster_beside_a_healthy_one_is_held_with_the_way_out_that_works_for_its_maintenance()
+            throws Exception {
+        pods.addAll(List.of(
+                pod("a-0", "10.0.0.1", "worker-1", "a", RUNS),
+                pod("b-0", "10.0.0.8", NODE, "b", RUNS),
+                pod("b-1", "10.0.0.9", "worker-1", "b", RUNS)));
+        listen("10.0.0.1:6379", row(1, "10.0.0.1", "master"), row(2, "10.0.0.2", "master"));
+        silent.addAll(List.of("10.0.0.8:6379", "10.0.0.9:6379"));
+
+        String manual = found(null).troubles().get("b-0").message();
+        assertTrue(manual.endsWith("give the pod the annotation redis-maintenance.dev/ignore: \"true\""), manual);
+
+        assertEquals(manual.indexOf("No known cluster"), manual.lastIndexOf("No known cluster"), manual);
+
+        labels.put(Automatic.LABEL, "true");
+        String automatic = found(null).troubles().get("b-0").message();
+        assertTrue(
+                automatic.endsWith(
+                        "remove the annotation redis-maintenance.dev/automatic from the pod and its StatefulSet"),
+                automatic);
     }
 
     @Test
@@ -261,6 +289,7 @@ class PodClassifierTest {
         NodeMaintenance resource = new NodeMaintenance();
         resource.setMetadata(new ObjectMeta());
         resource.getMetadata().setNamespace("ns");
+        resource.getMetadata().setLabels(labels);
         resource.setSpec(new NodeMaintenanceSpec());
         resource.getSpec().setNodeName(NODE);
         if (port != null) {
@@ -269,7 +298,7 @@ class PodClassifierTest {
             resource.getSpec().setConnection(connection);
         }
         return new PodClassifier(kubernetes(), new ClusterDiscovery(kubernetes(), servers(), Runnable::run))
-                .on(resource, pods);
+                .on(resource, pods, new ServerAnswers());
     }
 
     private static Kubernetes kubernetes() {
@@ -278,6 +307,7 @@ class PodClassifierTest {
                 new Class<?>[] {Kubernetes.class},
                 (proxy, method, args) -> switch (method.getName()) {
                     case "selectsPods" -> false;
+                    case "hasOptedIn" -> true;
                     case "hints" -> PodHints.NONE;
                     default -> Optional.empty();
                 });
