@@ -10,16 +10,30 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.memory.IdleState;
+import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.server.ConnectionSettings;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.Servers;
 import java.lang.reflect.Proxy;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An idle maintenance causes almost no requests, and its Ready stays true. */
 class ReadyMonitorTest {
@@ -77,6 +91,37 @@ class ReadyMonitorTest {
         assertEquals(List.of("patch"), outdated());
         operator.reconcile(InMemoryKubernetes.NAMESPACE, "patch");
         assertTrue(world.ready("patch").startsWith("False"), world.ready("patch"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void a_server_that_does_not_answer_delays_no_check_of_another_cluster(String slow) throws Exception {
+        NamespaceMemory namespace = operator.memory().of(InMemoryKubernetes.NAMESPACE);
+        for (String name : List.of("a", "b")) {
+            world.kubernetes.apply(name, name + "-0", spec -> {});
+            Endpoint server = new Endpoint(name, 6379, ConnectionSettings.PLAIN);
+            IdleState.Reading before =
+                    new IdleState.Reading(Optional.of(0), Set.of(), Map.of(server, "as before"), Optional.empty());
+            namespace
+                    .of(world.kubernetes.get(name).orElseThrow())
+                    .idle()
+                    .setBaseline(Optional.of(new IdleState.Baseline(before, Set.of(server), Set.of(), Instant.MAX)));
+        }
+        CompletableFuture<String> late = new CompletableFuture<>();
+        Servers servers = (Servers) Proxy.newProxyInstance(
+                Servers.class.getClassLoader(),
+                new Class<?>[] {Servers.class},
+                (proxy, method, args) -> ((Endpoint) args[0]).host().equals(slow) ? late.join() : "changed");
+        BlockingQueue<String> woken = new LinkedBlockingQueue<>();
+        try {
+            new ReadyMonitor(watched(), servers, task -> new Thread(task).start())
+                    .check(List.of(namespace), (in, name) -> woken.add(name));
+
+            assertEquals(slow.equals("a") ? "b" : "a", woken.poll(30, TimeUnit.SECONDS));
+            assertEquals(slow, woken.poll(30, TimeUnit.SECONDS));
+        } finally {
+            late.complete("as before");
+        }
     }
 
     @Test
