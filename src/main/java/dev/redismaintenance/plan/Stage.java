@@ -49,6 +49,11 @@ public enum Stage {
         return this == VACATED || this == RELEASED;
     }
 
+    /** Returns whether it cannot go on into maintenance by itself. */
+    public boolean held() {
+        return this == QUEUED || this == STALLED;
+    }
+
     public boolean stalled() {
         return this == STALLED || this == RETURN_STALLED || this == GIVEN_UP;
     }

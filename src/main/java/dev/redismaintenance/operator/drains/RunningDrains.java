@@ -16,7 +16,6 @@ import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Scope;
-import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,7 +106,8 @@ record RunningDrains(
         List<DrainPlanner.PodTurn> turns = new ArrayList<>();
         for (NodeMaintenance own : ofPods(m)) {
             DrainPlanner.Pods where = where(own);
-            boolean waits = where == DrainPlanner.Pods.HERE && cannotGoOn(own);
+            boolean waits =
+                    where == DrainPlanner.Pods.HERE && StageReader.of(own).held();
             boolean begun = Intent.wants(own) && Reported.notedBegun(own);
             namespace
                     .clusterOf(own)
@@ -118,13 +118,8 @@ record RunningDrains(
                 .filter(node -> Intent.hasNodeName(m) && node.getMaintenance() == null)
                 .flatMap(node -> namespace.clusters().ofPod(node.getPodName()).stream())
                 .forEach(c -> turns.add(new DrainPlanner.PodTurn(
-                        m.getMetadata().getName(), c.id(), cannotGoOn(m), false, DrainPlanner.Pods.HERE)));
+                        m.getMetadata().getName(), c.id(), StageReader.of(m).held(), false, DrainPlanner.Pods.HERE)));
         return turns;
-    }
-
-    private static boolean cannotGoOn(NodeMaintenance m) {
-        Stage stage = StageReader.of(m);
-        return stage == Stage.QUEUED || stage == Stage.STALLED;
     }
 
     private List<NodeMaintenance> ofPods(NodeMaintenance m) {
@@ -200,7 +195,7 @@ record RunningDrains(
     private Duration quiet(NodeMaintenance m) {
         boolean rests = ofPods(m).stream()
                 .allMatch(own -> where(own) != DrainPlanner.Pods.HERE
-                        || cannotGoOn(own)
+                        || StageReader.of(own).held()
                         || StageReader.of(own).settled());
         boolean moves = Intent.hasNodeName(m) && ofPods(m).stream().anyMatch(own -> Children.scope(own) == Scope.MOVE);
         return lasts(

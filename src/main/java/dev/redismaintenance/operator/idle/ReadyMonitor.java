@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks every second that {@code Ready} is still true, because people shut machines down on its word. A full observation asks every server
+ * Checks every second that {@code Ready} is still true, because people shut workers down on its word. A full observation asks every server
  * a dozen questions. It would find the same again as long as the few relevant servers see the same cluster and nothing has changed in
  * Kubernetes about this cluster, so this class compares only that.
  */
@@ -130,7 +130,7 @@ public final class ReadyMonitor {
     }
 
     /** Monitors a Kubernetes Node in the same way. The NodeMaintenances of its pods monitor the servers. */
-    public static Optional<Duration> monitorMachine(IdleState idle, Reading before, Instant now) {
+    public static Optional<Duration> monitorWorker(IdleState idle, Reading before, Instant now) {
         return monitor(idle, before, Set.of(), Set.of(), FREQUENT_FULL_CHECK, now);
     }
 

@@ -9,14 +9,14 @@ import dev.redismaintenance.operator.memory.IdleState;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
-import dev.redismaintenance.operator.observe.PodClassifier;
 import dev.redismaintenance.operator.observe.ClusterDiscovery;
 import dev.redismaintenance.operator.observe.ClusterOverview;
-import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.observe.Observer;
+import dev.redismaintenance.operator.observe.PodClassifier;
+import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.operator.underway.SlotWorkers;
 import dev.redismaintenance.server.Servers;
@@ -59,7 +59,7 @@ public final class MaintenanceLoop {
     private final Kubernetes kubernetes;
     private final OperatorMemory memory;
     private final PodLoop pods;
-    private final WorkerLoop machines;
+    private final WorkerLoop workers;
     private final ClusterReportLoop reports;
     private final LeaseGuard leases;
     private final ReadyMonitor readyMonitor;
@@ -93,7 +93,7 @@ public final class MaintenanceLoop {
         this.pods = new PodLoop(kubernetes, new PodPlanner(kubernetes, observer, clock, pace, settings), runner,
                 new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()), new SubscriberCloser(kubernetes, servers),
                 leases, wakeups, listener, pace, settings);
-        this.machines = new WorkerLoop(kubernetes,
+        this.workers = new WorkerLoop(kubernetes,
                 new WorkerObserver(kubernetes, observer, new PodClassifier(kubernetes, discovery), memory, questions, pace.waitsTooLong(),
                         settings.evictions()),
                 new WorkerStepRunner(kubernetes, () -> new PodEvictor(kubernetes, observer, settings.evictions(), wakeups, clock), runner),
@@ -181,7 +181,6 @@ public final class MaintenanceLoop {
 
     private ReconcileResult reconcile(NodeMaintenance resource, List<NodeMaintenance> all, NamespaceMemory namespace, ResourceMemory own,
             IdleState.Reading reading) throws KubernetesException {
-
         Optional<Duration> rest = ReadyMonitor.remainingRest(own.idle(), reading, clock.instant());
         if (rest.isPresent()) {
             return ReconcileResult.after(rest.get());
@@ -196,10 +195,10 @@ public final class MaintenanceLoop {
     private ReconcileResult dispatch(Reconciliation r) throws KubernetesException {
         try {
             ReconcileResult result;
-            if (Reported.givenUp(r.resource())) {
+            if (StageReader.givenUp(r.resource())) {
                 result = restGivenUp(r);
             } else {
-                result = Intent.hasNodeName(r.resource()) ? machines.reconcile(r) : pods.reconcile(r);
+                result = Intent.hasNodeName(r.resource()) ? workers.reconcile(r) : pods.reconcile(r);
             }
             r.memory().errors().succeeded();
             return result;

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <li>The servers confirm once more that the pod serves nothing, and that its shard has another copy in sync.
  * <li>An annotation records the eviction first, so that a new process continues with the same pod.
  * <li>A person's maintenance deletes the pod if a PodDisruptionBudget refuses it for {@link #PATIENCE}, unless the settings forbid that.
- * A budget only counts pods, and refuses for ever if pods that were evicted earlier fit on no other machine.
+ * A budget only counts pods, and refuses for ever if pods that were evicted earlier fit on no other worker.
  * <li>A budget may let the pods leave or return only one by one. Its refusal does not count while another pod of the worker is starting.
  * <li>An automatic maintenance never deletes a pod. Nobody has asked it to override the budget, which would stop the drain anyway.
  * </ol>

@@ -57,7 +57,7 @@ record WorkerLoop(
                             .toList());
             r.memory().ignoredPods().set(Set.copyOf(seen.situation().ignored()));
             List<Decision> decided = decide(r.resource(), seen.situation());
-            Decision checked = new WriteCheck(kubernetes).ofMachine(r, seen, decided.get(0));
+            Decision checked = new WriteCheck(kubernetes).ofWorker(r, seen, decided.get(0));
             return carryOut(r, seen, checked.equals(decided.get(0)) ? decided : List.of(checked));
         } catch (KubernetesException e) {
             e.unlessForbidden();
@@ -154,7 +154,7 @@ record WorkerLoop(
             r.memory().idle().rest(resource);
         }
         Optional<Duration> rest = decision.reason() == Reason.InMaintenance
-                ? ReadyMonitor.monitorMachine(r.memory().idle(), r.reading(), r.now())
+                ? ReadyMonitor.monitorWorker(r.memory().idle(), r.reading(), r.now())
                 : Optional.empty();
         // a pod that was just evicted is soon ready again
         Duration waited = Stream.concat(

@@ -136,11 +136,11 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
 
     /** Publishes an event, because the resource may be gone when a person asks why the Kubernetes Node is cordoned. */
     void warnOfRemainingCordon(NodeMaintenance resource, KubernetesException why) throws KubernetesException {
-        String machine = resource.getSpec().getNodeName();
+        String worker = resource.getSpec().getNodeName();
         // the fix comes first, because the API server's message is long and events are truncated
-        String message = "Kubernetes Node " + machine
-                + " is not uncordoned. If no one else needs the cordon, run kubectl uncordon " + machine
-                + " and kubectl annotate node " + machine + " " + Kubernetes.CORDONED_FOR + "-; " + why.getMessage();
+        String message = "Kubernetes Node " + worker
+                + " is not uncordoned. If no one else needs the cordon, run kubectl uncordon " + worker
+                + " and kubectl annotate node " + worker + " " + Kubernetes.CORDONED_FOR + "-; " + why.getMessage();
         LOG.warn("{}", message);
         try {
             EventReason reason = why.refused() ? EventReason.ApiServerRefuses : EventReason.MissingPermission;

@@ -33,7 +33,7 @@ record WriteCheck(Kubernetes kubernetes) {
     }
 
     /** Returns the decision, or a refusal. Once the first pod has begun, each pod checks for itself. */
-    Decision ofMachine(Reconciliation r, WorkerObservation seen, Decision decided) throws KubernetesException {
+    Decision ofWorker(Reconciliation r, WorkerObservation seen, Decision decided) throws KubernetesException {
         boolean begins = decided instanceof Decision.Act act
                 && (act.step() instanceof Step.CordonNode || act.step() instanceof Step.BeginPod)
                 && seen.children().isEmpty()

@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
  * <ol>
  * <li>It chooses the connection settings and passwords from the request and the first pods.
  * <li>A {@link MemberSearch} follows what the servers say of each other.
- * <li>The pods that the answers point to are read ({@link PodSearch}), and the survey is repeated if there are new ones.
+ * <li>The pods that the answers point to are read ({@link PodSearch}), and the servers are asked again if there are new ones.
  * </ol>
  */
 public final class ClusterDiscovery {
@@ -54,14 +54,15 @@ public final class ClusterDiscovery {
         List<PodFacts> begin(Map<String, PodFacts> pods);
 
         /** Asks the first servers, and follows their answers. */
-        void ask(MemberSearch survey);
+        void ask(MemberSearch members);
 
         /** Returns the pods that the result rests on or lacks. */
-        PodQuery leads(MemberSearch survey);
+        PodQuery leads(MemberSearch members);
     }
 
     /** @param invalid why no server was asked: the connection settings cannot be used */
-    record Found(Map<String, PodFacts> pods, MemberSearch survey, ConnectionChoice chosen, Optional<Trouble> invalid) {}
+    record Found(
+            Map<String, PodFacts> pods, MemberSearch members, ConnectionChoice chosen, Optional<Trouble> invalid) {}
 
     /** What one pod's server has said by itself. */
     sealed interface Reply {
@@ -93,7 +94,7 @@ public final class ClusterDiscovery {
                     search.pods().stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
             Route route = route(namespace, requested, start.begin(pods));
             Collection<PodFacts> asked = route.invalid().isPresent() ? List.of() : pods.values();
-            MemberSearch survey = new MemberSearch(
+            MemberSearch members = new MemberSearch(
                     servers,
                     executor,
                     asked,
@@ -102,11 +103,11 @@ public final class ClusterDiscovery {
                     answers,
                     passwords.with(route.chosen()));
             if (route.invalid().isEmpty()) {
-                start.ask(survey);
+                start.ask(members);
                 passwords.requireSecretsRead();
             }
-            found = new Found(pods, survey, route.chosen(), route.invalid());
-        } while (search.widen(start.leads(found.survey())));
+            found = new Found(pods, members, route.chosen(), route.invalid());
+        } while (search.widen(start.leads(found.members())));
         return found;
     }
 

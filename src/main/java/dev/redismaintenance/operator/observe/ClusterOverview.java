@@ -65,13 +65,13 @@ public final class ClusterOverview {
                 new Selected(nodes),
                 new ServerAnswers());
         List<PodFacts> pods = found.pods().values().stream().filter(nodes).toList();
-        ClusterView view = ViewBuilder.build(found.survey().probes(), Map.of());
+        ClusterView view = ViewBuilder.build(found.members().probes(), Map.of());
         return new Seen(
                 pods,
                 view,
                 found.invalid()
                         .or(() -> view.blind()
-                                ? Optional.of(whyBlind(pods, found.survey(), found.chosen()))
+                                ? Optional.of(whyBlind(pods, found.members(), found.chosen()))
                                 : Optional.empty()));
     }
 
@@ -91,30 +91,30 @@ public final class ClusterOverview {
         }
 
         @Override
-        public void ask(MemberSearch survey) {
-            survey.ask(selected);
-            survey.follow();
+        public void ask(MemberSearch members) {
+            members.ask(selected);
+            members.follow();
         }
 
         @Override
-        public PodQuery leads(MemberSearch survey) {
-            return survey.leads(Set.of());
+        public PodQuery leads(MemberSearch members) {
+            return members.leads(Set.of());
         }
     }
 
-    private static Trouble whyBlind(List<PodFacts> selected, MemberSearch survey, ConnectionChoice chosen) {
+    private static Trouble whyBlind(List<PodFacts> selected, MemberSearch members, ConnectionChoice chosen) {
         if (selected.isEmpty()) {
             return new Trouble(Reason.PodNotFound, "the namespace has no pod of this cluster");
         }
         for (PodFacts pod : selected) {
-            Optional<Trouble> error = survey.error(pod.name()).map(chosen::trouble);
+            Optional<Trouble> error = members.error(pod.name()).map(chosen::trouble);
             if (error.isPresent()) {
                 return new Trouble(
                         error.get().reason(),
                         PodText.about(pod.name(), error.get().message()));
             }
         }
-        return selected.stream().anyMatch(pod -> survey.report(pod.name()).isPresent())
+        return selected.stream().anyMatch(pod -> members.report(pod.name()).isPresent())
                 ? new Trouble(
                         Reason.NotAClusterMember,
                         "no server in these pods knows another node: create the cluster first")

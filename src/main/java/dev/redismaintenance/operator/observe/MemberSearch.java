@@ -391,7 +391,7 @@ final class MemberSearch {
     }
 
     /**
-     * Returns the pods that this survey rests on or lacks: those that were asked, the others of the members' controllers, and those at
+     * Returns the pods that this search rests on or lacks: those that were asked, the others of the members' controllers, and those at
      * which a node that has not answered may be. A failed node without slots is not looked for, since such entries can stay for ever.
      *
      * @param recorded the nodes whose pods are known by name; looking for a pod by its address costs a request

@@ -125,7 +125,7 @@ public final class Observer {
         private List<Snapshot> snapshots;
         private Optional<PodFacts> pod = Optional.empty();
         private ConnectionChoice chosen;
-        private MemberSearch survey;
+        private MemberSearch members;
 
         Look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now, ServerAnswers answers) {
             this.answers = answers;
@@ -145,18 +145,18 @@ public final class Observer {
             ClusterDiscovery.Found found = discovery.find(namespace, Optional.ofNullable(self.getSpec().getConnection()),
                     recordedPods(), this,
                     answers);
-            survey = found.survey();
+            members = found.members();
             chosen = found.chosen();
-            Optional<NodeId> answered = survey.report(called()).map(NodeReport::id);
+            Optional<NodeId> answered = members.report(called()).map(NodeReport::id);
             SnapshotChoice choice = choice(answered).inPod(podName, called());
             Optional<NodeId> known = answered.or(() -> choice.recorded().map(Recorded::placement).map(Placement::node));
             Map<String, NodeId> ids = remembered();
-            Optional<NodeId> node = known.or(() -> pod.filter(survey::isSilent)
-                    .flatMap(p -> SilentPod.nodeOf(p, ViewBuilder.build(survey.probes(), ids), survey.probes())));
+            Optional<NodeId> node = known.or(() -> pod.filter(members::isSilent)
+                    .flatMap(p -> SilentPod.nodeOf(p, ViewBuilder.build(members.probes(), ids), members.probes())));
             node.filter(id -> known.isEmpty()).ifPresent(id -> ids.put(called(), id));
-            ClusterView view = ViewBuilder.build(survey.probes(), ids);
+            ClusterView view = ViewBuilder.build(members.probes(), ids);
             boolean begun = choice.recorded().filter(Recorded::thisActivation).isPresent();
-            Map<NodeId, Endpoint> endpoints = survey.endpoints(view);
+            Map<NodeId, Endpoint> endpoints = members.endpoints(view);
             Map<NodeId, Denied> denied = preflight ? denied(view, endpoints) : Map.of();
             ClusterMemory cluster = memory.clusters().identify(view,
                     choice.recorded().filter(Recorded::thisActivation).map(r -> r.placement().positions().keySet()).orElse(Set.of()),
@@ -180,7 +180,7 @@ public final class Observer {
             Situation situation = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
             Situation withClients = new ClientSurvey(servers, memory.listedClients(), self, now).addTo(situation, endpoints);
             return new Observation(UsageSurvey.addTo(withClients, servers, endpoints, preflight), endpoints, ofOtherPods(), going(),
-                    guests(view), requested.look(self, all), survey.copies(),
+                    guests(view), requested.look(self, all), members.copies(),
                     found.invalid().or(choice::trouble).or(() -> MissedSnapshot.trouble(self, pod, choice)), cluster);
         }
 
@@ -209,30 +209,30 @@ public final class Observer {
 
         @Override
         public void ask(MemberSearch started) {
-            survey = started;
+            members = started;
             // a pod that is still down costs a timeout, and so do the others on its worker: they are waited for together
             boolean down = begun().flatMap(Snapshot::placement).filter(Placement::wasDown).isPresent()
                     && pod.filter(PodFacts::ready).isEmpty();
-            survey.ask(Stream.concat(pod.stream(), podsOfSnapshots().filter(p -> down)).toList());
-            survey.ask(down ? List.of() : rememberedPods());
-            survey.follow();
-            survey.askMembers(podsOfSnapshots().toList());
-            survey.follow();
-            Optional<Placement> recorded = survey.leadsOn() ? Optional.empty() : begun().flatMap(Snapshot::placement);
+            members.ask(Stream.concat(pod.stream(), podsOfSnapshots().filter(p -> down)).toList());
+            members.ask(down ? List.of() : rememberedPods());
+            members.follow();
+            members.askMembers(podsOfSnapshots().toList());
+            members.follow();
+            Optional<Placement> recorded = members.leadsOn() ? Optional.empty() : begun().flatMap(Snapshot::placement);
             if (recorded.isPresent()) {
-                survey.askFor(recorded.get().positions().keySet());
-                survey.follow();
+                members.askFor(recorded.get().positions().keySet());
+                members.follow();
             }
-            Optional<PodFacts> found = find(name -> survey.report(name).map(NodeReport::id));
+            Optional<PodFacts> found = find(name -> members.report(name).map(NodeReport::id));
             boolean another = !found.map(PodFacts::name).equals(pod.map(PodFacts::name));
             pod = found;
-            if (another && survey.report(called()).isEmpty()) {
-                survey.ask(pod.stream().toList());
+            if (another && members.report(called()).isEmpty()) {
+                members.ask(pod.stream().toList());
             }
-            if (!survey.leadsOn() && begun().isEmpty()) {
+            if (!members.leadsOn() && begun().isEmpty()) {
                 // the annotation ignore counts only for a pod that no cluster lists
-                pod.filter(p -> survey.isSilent(p) || (p.reach().ignored() && survey.report(p.name()).isEmpty()))
-                        .ifPresent(survey::askAround);
+                pod.filter(p -> members.isSilent(p) || (p.reach().ignored() && members.report(p.name()).isEmpty()))
+                        .ifPresent(members::askAround);
             }
         }
 
@@ -262,7 +262,7 @@ public final class Observer {
         private PodFacts asFound(PodFacts pod, SnapshotChoice choice) {
             boolean sentBack = !Intent.wants(self) && !Intent.dryRun(self) && !self.getSpec().isSkipShardsRestore()
                     && (choice.recorded().isPresent() || pod.mark().isPresent());
-            return sentBack ? survey.report(called()).flatMap(r -> names.astray(pod, r.rows(), now)).map(pod::astray).orElse(pod) : pod;
+            return sentBack ? members.report(called()).flatMap(r -> names.astray(pod, r.rows(), now)).map(pod::astray).orElse(pod) : pod;
         }
 
         /** Who says which gates are passed over: the one that this was made for, as long as it is of the Kubernetes Node that that one names. */
@@ -280,7 +280,7 @@ public final class Observer {
 
         /** Pods that snapshots of this pod name: the way into the cluster while the target is away. */
         private List<PodFacts> rememberedPods() {
-            boolean known = survey.report(called()).filter(r -> r.rows().stream().anyMatch(row -> !row.myself() && !row.handshake()))
+            boolean known = members.report(called()).filter(r -> r.rows().stream().anyMatch(row -> !row.myself() && !row.handshake()))
                     .isPresent();
             return known ? List.of() : podsOfSnapshots().toList();
         }
@@ -329,7 +329,7 @@ public final class Observer {
         private boolean isHeld(Rollout rollout) {
             return rollout.away().isEmpty() && all.stream()
                     .filter(m -> Automatic.ofSinglePod(m) && rollout.toCome().contains(m.getSpec().getPodName()))
-                    .map(StageReader::of).anyMatch(stage -> stage == Stage.QUEUED || stage == Stage.STALLED);
+                    .map(StageReader::of).anyMatch(Stage::held);
         }
 
         /** Who may not read StatefulSets judges by the pods alone. */
@@ -370,7 +370,7 @@ public final class Observer {
             Optional<String> inStatus = Reported.restoresFrom(self).map(SnapshotStatus::getName);
             String name = self.getSpec().getSnapshotName();
             Optional<Snapshot> named = name.isEmpty() ? Optional.empty() : kubernetes.snapshot(namespace, name);
-            boolean serves = survey.report(called()).filter(r -> !r.own().slots().isEmpty()).isPresent();
+            boolean serves = members.report(called()).filter(r -> !r.own().slots().isEmpty()).isPresent();
             return SnapshotChoice.of(new SnapshotChoice.Claim(self.getMetadata().getUid(), podName, Intent.wants(self), activations,
                     returning, inStatus, name, Reported.restored(self), serves), pod, node, snapshots, named);
         }
@@ -380,7 +380,7 @@ public final class Observer {
         }
 
         private Optional<Trouble> trouble(ClusterView view, Optional<NodeId> node, boolean begun) throws KubernetesException {
-            ReadFailure failure = new ReadFailure(namespace, called(), pod, survey, chosen, this::hints);
+            ReadFailure failure = new ReadFailure(namespace, called(), pod, members, chosen, this::hints);
             if (!begun && isIgnored()) {
                 return ofIgnoredPod(failure.ofPod(view, node));
             }
@@ -398,7 +398,7 @@ public final class Observer {
 
         /** Returns whether the annotation ignore lets a pod go that was asked to leave. */
         private boolean isIgnored() {
-            return Automatic.ofSinglePod(self) && !survey.leadsOn()
+            return Automatic.ofSinglePod(self) && !members.leadsOn()
                     && pod.filter(p -> p.reach().ignored() && PodClassifier.isSingle(p, pods.values().stream())).isPresent();
         }
 

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 public final class PendingPods {
     private final Kubernetes kubernetes;
     private final Observer observer;
-    private final PodClassifier census;
+    private final PodClassifier classifier;
     private final EvictionCandidates movers;
     private final Executor executor;
 
@@ -75,12 +75,12 @@ public final class PendingPods {
     PendingPods(
             Kubernetes kubernetes,
             Observer observer,
-            PodClassifier census,
+            PodClassifier classifier,
             EvictionSettings settings,
             Executor executor) {
         this.kubernetes = kubernetes;
         this.observer = observer;
-        this.census = census;
+        this.classifier = classifier;
         this.movers = new EvictionCandidates(kubernetes, settings);
         this.executor = executor;
     }
@@ -98,7 +98,7 @@ public final class PendingPods {
                 return with(early.get(), waiting);
             }
         }
-        PodClassifier.Found found = census.on(e.resource(), pods, answers);
+        PodClassifier.Found found = classifier.on(e.resource(), pods, answers);
         Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
         List<String> ignored = new ArrayList<>(found.ignored());
         for (String pod :
@@ -189,7 +189,7 @@ public final class PendingPods {
     private Map<String, Look> lookAtMembers(Entering e, List<PodFacts> workload, ServerAnswers answers)
             throws KubernetesException {
         Map<String, Look> looks = new LinkedHashMap<>();
-        for (String pod : census.members(e.resource(), workload, answers)) {
+        for (String pod : classifier.members(e.resource(), workload, answers)) {
             looks.put(pod, look(e, pod, answers));
         }
         return looks;

@@ -28,7 +28,7 @@ record ReadFailure(
         String namespace,
         String name,
         Optional<PodFacts> pod,
-        MemberSearch survey,
+        MemberSearch members,
         ConnectionChoice chosen,
         Function<String, PodHints> hints) {
 
@@ -43,14 +43,14 @@ record ReadFailure(
         if (!runs(pod.get())) {
             return Optional.of(ConnectionDiagnosis.notRunning(name, hints.apply(name)));
         }
-        if (survey.report(name).filter(ReadFailure::belongsNowhere).isPresent()) {
+        if (members.report(name).filter(ReadFailure::belongsNowhere).isPresent()) {
             return Optional.of(new Trouble(
                     Reason.NotAClusterMember,
                     "the server in pod " + name
                             + " knows no other node, so it is not a member of a cluster. The maintenance "
                             + "starts when it has joined one"));
         }
-        return survey.error(name).map(e -> {
+        return members.error(name).map(e -> {
             Trouble trouble = ConnectionDiagnosis.of(e, chosen, hints.apply(name));
             return node.flatMap(view::member)
                     .filter(m -> trouble.reason() == Reason.NodeUnreachable)
@@ -85,11 +85,11 @@ record ReadFailure(
      * most telling cause among all pods counts: the error of a server, then a running pod that is silent, then a pod that does not run.
      */
     Trouble ofCluster() {
-        return survey.probes().stream()
+        return members.probes().stream()
                 .filter(probe -> probe.report().isEmpty())
                 .map(Probe::pod)
                 .min(Comparator.comparing((PodFacts p) -> !runs(p))
-                        .thenComparing(survey::isSilent)
+                        .thenComparing(members::isSilent)
                         .thenComparing(p -> !p.name().equals(name))
                         .thenComparing(PodFacts::name))
                 .map(this::of)
@@ -98,14 +98,14 @@ record ReadFailure(
 
     private Trouble of(PodFacts silent) {
         PodHints known = hints.apply(silent.name());
-        Trouble trouble = survey.error(silent.name())
+        Trouble trouble = members.error(silent.name())
                 .map(e -> ConnectionDiagnosis.of(e, chosen, known))
                 .orElseGet(() -> ConnectionDiagnosis.notRunning(silent.name(), known));
         return new Trouble(trouble.reason(), PodText.about(silent.name(), trouble.message()));
     }
 
     private Trouble gone() {
-        if (survey.probes().stream().anyMatch(p -> !p.pod().name().equals(name))) {
+        if (members.probes().stream().anyMatch(p -> !p.pod().name().equals(name))) {
             return new Trouble(
                     Reason.NotAClusterMember,
                     "the servers in the pods of the cluster know no other node. Bring the pods back with their volumes. If the cluster was "

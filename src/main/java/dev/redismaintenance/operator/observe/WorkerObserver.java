@@ -56,14 +56,14 @@ public final class WorkerObserver {
     public WorkerObserver(
             Kubernetes kubernetes,
             Observer observer,
-            PodClassifier census,
+            PodClassifier classifier,
             OperatorMemory memory,
             Executor executor,
             Duration tooLong,
             EvictionSettings settings) {
         this.kubernetes = kubernetes;
         this.memory = memory;
-        this.pending = new PendingPods(kubernetes, observer, census, settings, executor);
+        this.pending = new PendingPods(kubernetes, observer, classifier, settings, executor);
         this.locations = new PodLocations(kubernetes);
         this.tooLong = tooLong;
         this.settings = settings;
@@ -84,7 +84,7 @@ public final class WorkerObserver {
     public WorkerObservation look(
             NodeMaintenance resource, List<NodeMaintenance> all, Optional<Cordon> cordon, Instant now)
             throws KubernetesException {
-        String machine = resource.getSpec().getNodeName();
+        String worker = resource.getSpec().getNodeName();
         List<NodeMaintenance> children = Children.of(resource, all);
         Map<String, PodLocation> located = locations.of(children);
         List<WorkerPod> parts =
@@ -107,7 +107,7 @@ public final class WorkerObserver {
                         .map(Condition::getReason)
                         .equals(Optional.of(Finding.Uncordoned.name()));
         WorkerSituation situation = new WorkerSituation(
-                machine,
+                worker,
                 resource.getMetadata().getNamespace() + "/"
                         + resource.getMetadata().getName(),
                 cordon,
@@ -129,7 +129,7 @@ public final class WorkerObserver {
 
     private PendingPods.Found entering(PendingPods.Entering e, List<WorkerPod> parts, boolean workerExists)
             throws KubernetesException {
-        String machine = e.resource().getSpec().getNodeName();
+        String worker = e.resource().getSpec().getNodeName();
         List<String> known =
                 Optional.ofNullable(e.resource().getStatus())
                         .map(NodeMaintenanceStatus::getNodes)
@@ -141,14 +141,14 @@ public final class WorkerObserver {
                         .toList();
         KnownClusters clusters = memory.of(e.namespace()).clusters();
         Set<ClusterMemory> busy = parts.stream()
-                .filter(p -> p.holdsUpCluster(machine))
+                .filter(p -> p.holdsUpCluster(worker))
                 .flatMap(p -> clusters.ofPod(p.pod()).stream())
                 .collect(Collectors.toSet());
         List<String> waiting = known.stream()
                 .filter(pod -> clusters.ofPod(pod).filter(busy::contains).isPresent())
                 .toList();
         List<WorkerPod> underWay = parts.stream()
-                .filter(p -> !p.stage().servesNothing() && !p.hasLeft(machine))
+                .filter(p -> !p.stage().servesNothing() && !p.hasLeft(worker))
                 .toList();
         boolean needless = Intent.dryRun(e.resource())
                 ? !underWay.isEmpty()
@@ -157,9 +157,9 @@ public final class WorkerObserver {
     }
 
     private List<String> labelledPods(NodeMaintenance resource) throws KubernetesException {
-        String machine = resource.getSpec().getNodeName();
-        return kubernetes.pods(resource.getMetadata().getNamespace(), PodQuery.on(machine)).stream()
-                .filter(pod -> pod.closed() && pod.kubernetesNode().equals(Optional.of(machine)))
+        String worker = resource.getSpec().getNodeName();
+        return kubernetes.pods(resource.getMetadata().getNamespace(), PodQuery.on(worker)).stream()
+                .filter(pod -> pod.closed() && pod.kubernetesNode().equals(Optional.of(worker)))
                 .map(PodFacts::name)
                 .toList();
     }

@@ -125,7 +125,7 @@ final class MaintenanceRisks {
                 + (alone.isEmpty() ? "" : "; no replica has a copy of those on " + names(alone)));
         if (!withoutAof.isEmpty()) {
             sentences.add("A primary without AOF (" + names(withoutAof)
-                    + ") loses the keys that have moved to it if it restarts before " + "it has saved them");
+                    + ") loses the keys that have moved to it if it restarts before it has saved them");
         }
         List<Member> limited = takers.stream().filter(this::sharesMaxmemory).toList();
         if (!limited.isEmpty()) {

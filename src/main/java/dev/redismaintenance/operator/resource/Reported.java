@@ -50,16 +50,7 @@ public final class Reported {
 
     /** Returns whether other maintenances must respect this one: it is not given up, and a dry run counts only if it had begun. */
     public static boolean holds(NodeMaintenance m) {
-        return Intent.wants(m) && (!m.getSpec().isDryRun() || notedBegun(m)) && !givenUp(m);
-    }
-
-    /** Returns whether the present spec was refused for good. Nothing is done until someone changes it. */
-    public static boolean givenUp(NodeMaintenance m) {
-        return answered(m)
-                && m.getMetadata().getDeletionTimestamp() == null
-                && ConditionList.find(m, ConditionType.Ready)
-                        .map(Condition::getReason)
-                        .equals(Optional.of(Reason.GivenUp.name()));
+        return Intent.wants(m) && (!m.getSpec().isDryRun() || notedBegun(m)) && !StageReader.givenUp(m);
     }
 
     /** Returns whether the status says since when the Kubernetes Node or the pod is closed. */

@@ -79,6 +79,13 @@ public final class StageReader {
                 && reason(m).equals(Optional.of(Reason.InMaintenance));
     }
 
+    /** Returns whether the present spec was refused for good. Nothing is done until someone changes it. */
+    public static boolean givenUp(NodeMaintenance m) {
+        return Reported.answered(m)
+                && m.getMetadata().getDeletionTimestamp() == null
+                && reason(m).equals(Optional.of(Reason.GivenUp));
+    }
+
     /** Returns whether it is ending, nothing hinders it, and it has not found its node restored yet. */
     public static boolean restores(NodeMaintenance m) {
         return m.getStatus() != null

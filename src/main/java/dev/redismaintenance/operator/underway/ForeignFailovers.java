@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <p>What is under way is told by Valkey (the primary holds back writes: {@code paused_reason:failover_in_progress}); of Redis it only shows
  * that the epoch of an election has come up (8.1, 9.1 and 8.0 measured while one was held up; 7.0 after one). Pacing only: a new process has
- * nothing to compare with and waits for nothing. 
+ * nothing to compare with and waits for nothing.
  */
 public final class ForeignFailovers {
     static final Duration LONGEST = Duration.ofSeconds(60);

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * Has another process of this operator been at work in a cluster since the last look, and is through with it by now? Its marks show: it
- * closes a pod before a shard leaves it, and opens the pod before the shard comes back. The Lease would only show it while it is held. 
+ * closes a pod before a shard leaves it, and opens the pod before the shard comes back. The Lease would only show it while it is held.
  */
 public final class OthersAtWork {
     private final BooleanSupplier acting;

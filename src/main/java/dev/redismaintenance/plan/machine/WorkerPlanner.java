@@ -177,7 +177,7 @@ public final class WorkerPlanner {
                         Reason.KubernetesNodeNotFound,
                         "there is no Kubernetes Node " + s.kubernetesNode()
                                 + (s.begun()
-                                        ? " any more. If it will not return, delete this " + "NodeMaintenance"
+                                        ? " any more. If it will not return, delete this NodeMaintenance"
                                         : ". Delete this NodeMaintenance, and create one with a name that kubectl get nodes "
                                                 + "lists")));
     }
@@ -293,14 +293,11 @@ public final class WorkerPlanner {
                                     + " was changed to a dry run by hand. Set its dryRun to false"));
         }
         String told = turn(p, p.message());
-        return Optional.of(
-                p.stage().stalled()
-                        ? Decisions.refuse(p.reason().orElse(Reason.GateRefused), told)
-                        : Decisions.wait(
-                                p.stage() == Stage.QUEUED && s.automatic()
-                                        ? Reason.WaitingForTurn
-                                        : Reason.EnteringNodes,
-                                told));
+        if (p.stage().stalled()) {
+            return Optional.of(Decisions.refuse(p.reason().orElse(Reason.GateRefused), told));
+        }
+        boolean queued = p.stage() == Stage.QUEUED && s.automatic();
+        return Optional.of(Decisions.wait(queued ? Reason.WaitingForTurn : Reason.EnteringNodes, told));
     }
 
     private String turn(WorkerPod p, String message) {
@@ -327,7 +324,7 @@ public final class WorkerPlanner {
         String told = PodText.about(stop.get().pod(), end.message());
         if (end instanceof Decision.Refuse) {
             return Optional.of(new Decision.Refuse(
-                    end.reason(), told + (s.begun() || s.ours() ? "" : "; nothing was " + "changed"), end.gates()));
+                    end.reason(), told + (s.begun() || s.ours() ? "" : "; nothing was changed"), end.gates()));
         }
         boolean atOnce = rehearsal.steps().isEmpty() && cluster.parts().size() == 1;
         return counting(stop.get())
@@ -358,8 +355,10 @@ public final class WorkerPlanner {
             return Optional.empty();
         }
         List<String> ahead = names(Stage.PENDING);
-        String so = "dry run: nothing was changed"
-                + (steps == 0 ? "" : inPlan(steps) + (s.ahead().isEmpty() ? "" : " for " + counted(ahead)));
+        String so = "dry run: nothing was changed";
+        if (steps > 0) {
+            so += inPlan(steps) + (s.ahead().isEmpty() ? "" : " for " + counted(ahead));
+        }
         if (!halfway.isEmpty()) {
             so += ". " + pods(halfway) + " partly in maintenance; status.plan has the remaining steps"
                     + (ahead.isEmpty() ? "" : ". The steps for " + counted(ahead) + " are planned after that");
@@ -521,16 +520,16 @@ public final class WorkerPlanner {
     }
 
     private Decision end(boolean restore) {
-        String machine = "Kubernetes Node " + s.kubernetesNode();
+        String worker = "Kubernetes Node " + s.kubernetesNode();
         if (!s.undone()) {
-            return new Decision.Done(Reason.NotInMaintenance, machine + " was not in maintenance", List.of());
+            return new Decision.Done(Reason.NotInMaintenance, worker + " was not in maintenance", List.of());
         }
         return restore
                 ? new Decision.Done(
-                        Reason.Restored, machine + ": the NodeMaintenances of all its pods have ended", List.of())
+                        Reason.Restored, worker + ": the NodeMaintenances of all its pods have ended", List.of())
                 : new Decision.Done(
                         Reason.OpenedWithoutRestore,
-                        machine + " is in service again; the shards stay where they " + "are",
+                        worker + " is in service again; the shards stay where they are",
                         List.of());
     }
 

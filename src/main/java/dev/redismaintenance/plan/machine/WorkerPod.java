@@ -30,10 +30,10 @@ public record WorkerPod(
     }
 
     /** Returns whether the pod has left the worker. Whatever is done to it then keeps nobody from servicing that worker. */
-    public boolean hasLeft(String machine) {
+    public boolean hasLeft(String worker) {
         return begun()
                 && !moves
-                && seat.flatMap(PodLocation::machine).filter(machine::equals).isEmpty();
+                && seat.flatMap(PodLocation::machine).filter(worker::equals).isEmpty();
     }
 
     public boolean begun() {
@@ -51,7 +51,7 @@ public record WorkerPod(
     }
 
     /** Returns whether further pods of its cluster wait for it. One that waits for a copy has chosen its spare, and lets them go. */
-    public boolean holdsUpCluster(String machine) {
-        return begun() && (moves || (!hasLeft(machine) && !stage.servesNothing() && stage != Stage.COPYING));
+    public boolean holdsUpCluster(String worker) {
+        return begun() && (moves || (!hasLeft(worker) && !stage.servesNothing() && stage != Stage.COPYING));
     }
 }

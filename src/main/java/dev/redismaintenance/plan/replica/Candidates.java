@@ -17,7 +17,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.member.Membership;
-import dev.redismaintenance.plan.member.StaleAddresses;
+import dev.redismaintenance.plan.member.OutdatedNodeAddresses;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +129,7 @@ public final class Candidates {
     /** Fails the shard over if the gates pass, or waits until the replica is ready for it. */
     public static Decision handOver(Situation s, Member from, Member to, UnavailableNodes away, NodeId touched, Reason reason,
             String message) {
-        return StaleAddresses.correct(s, to)
+        return OutdatedNodeAddresses.correct(s, to)
                 .or(() -> notReady(s.view(), from, to).map(why -> Decisions.wait(Reason.WaitingForReplica, why)))
                 .or(() -> Membership.correctAddress(s, to))
                 .orElseGet(() -> Decisions.gated(s, s.view().afterHandover(from.id(), to.id()), away, Set.of(touched),

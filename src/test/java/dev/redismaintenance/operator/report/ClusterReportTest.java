@@ -27,7 +27,10 @@ class ClusterReportTest {
         NodeMaintenance resource = world.kubernetes.get("patch").orElseThrow();
         world.kubernetes.delete("patch");
 
-        world.until(operator, "the pod is open", () -> world.pods.marks().get("cache-0").open());
+        world.until(
+                operator,
+                "the pod is open",
+                () -> world.pods.marks().get("cache-0").open());
         MemberStatus returning = first(resource);
         assertEquals(List.of(NodeRole.REPLICA, true), List.of(returning.role(), returning.closed()));
 
@@ -39,6 +42,10 @@ class ClusterReportTest {
     private MemberStatus first(NodeMaintenance resource) throws KubernetesException {
         ClusterOverview.Seen seen = new ClusterOverview(world.kubernetes, world.cluster, Runnable::run)
                 .look(InMemoryKubernetes.NAMESPACE, pod -> true);
-        return new ClusterReport(resource, "2026-01-01T00:00:00Z").of(seen, Set.of()).getCluster().members().get(0);
+        return new ClusterReport(resource, "2026-01-01T00:00:00Z")
+                .of(seen, Set.of())
+                .getCluster()
+                .members()
+                .get(0);
     }
 }

@@ -70,7 +70,7 @@ class MembershipTest {
         List<Step.Meet> meetings = ((Step.MeetAll) ((Decision.Act) next).step()).meetings();
         assertEquals(List.of(simulation.cluster().ip("cache-3"), simulation.cluster().ip("cache-5")),
                 meetings.stream().map(Step.Meet::host).sorted().toList());
-        assertEquals(Optional.empty(), StaleAddresses.correct(seen, seen.view().member(id).orElseThrow()));
+        assertEquals(Optional.empty(), OutdatedNodeAddresses.correct(seen, seen.view().member(id).orElseThrow()));
     }
 
     @Test

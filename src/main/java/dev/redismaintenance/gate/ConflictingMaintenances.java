@@ -23,14 +23,14 @@ import java.util.stream.Stream;
  * shard or the majority would not survive with all these workers gone. Failovers need no rule here: one that is pending holds back every
  * step in its cluster.
  */
-final class Conflicts {
+final class ConflictingMaintenances {
     private final Question question;
     private final ClusterView view;
 
     /** Another pod of the same worker's maintenance has begun in this cluster. */
     private final boolean started;
 
-    private Conflicts(Question question) {
+    private ConflictingMaintenances(Question question) {
         this.question = question;
         this.view = question.now();
         this.started = question.others().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && p.begun());
@@ -38,7 +38,7 @@ final class Conflicts {
 
     /** Returns the message of the wait, or empty if the step may be taken. */
     static Optional<String> of(Question question) {
-        return new Conflicts(question).find();
+        return new ConflictingMaintenances(question).find();
     }
 
     private Optional<String> find() {

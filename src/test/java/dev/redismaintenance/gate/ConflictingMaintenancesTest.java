@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class ConflictsTest {
+class ConflictingMaintenancesTest {
     private final Gate gate = new NoOtherOperation();
 
     /** Returns a maintenance of the pod and its worker that has begun, and has not handed over yet. */

@@ -16,8 +16,8 @@ import java.util.Optional;
  * the cluster at once, and each other only after 6 to 21 seconds. If one is promoted meanwhile, the others send clients to its old address
  * and report it as failed (measured on Valkey 9.1). One {@code CLUSTER MEET} corrects both sides.
  */
-public final class StaleAddresses {
-    private StaleAddresses() {}
+public final class OutdatedNodeAddresses {
+    private OutdatedNodeAddresses() {}
 
     /** Returns the step that has to precede the promotion of the replica. A handshake makes the views differ, and is waited for. */
     public static Optional<Decision> correct(Situation s, Member replica) {
@@ -35,7 +35,7 @@ public final class StaleAddresses {
                 new Step.MeetAll(meetings),
                 Reason.ReportingAddress,
                 replica.name() + " and " + Plural.of(meetings.size(), "other node")
-                        + " have restarted, and lack each other's new " + "addresses; running CLUSTER MEET on "
+                        + " have restarted, and lack each other's new addresses; running CLUSTER MEET on "
                         + replica.name()));
     }
 
