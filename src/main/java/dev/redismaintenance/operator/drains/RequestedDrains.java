@@ -146,7 +146,7 @@ final class RequestedDrains {
         boolean manual = all.stream()
                 .anyMatch(m -> Intent.hasNodeName(m)
                         && !Automatic.is(m)
-                        && Reported.holds(m)
+                        && StageReader.holds(m)
                         && RunningDrains.target(m).equals(target));
         return new DrainPlanner.Leaving(
                 target,
@@ -196,7 +196,7 @@ final class RequestedDrains {
         return all.stream()
                 .filter(m -> (Intent.hasNodeName(m) || Automatic.ofSinglePod(m))
                         && RunningDrains.target(m).equals(one.target()))
-                .filter(Reported::holds)
+                .filter(StageReader::holds)
                 .findFirst();
     }
 

@@ -249,7 +249,7 @@ public final class Observer {
 
         /** What this maintenance, or another one of the same pod, recorded when it began. */
         private Optional<Snapshot> begun() {
-            Set<String> uids = uids(m -> Reported.holds(m) || Reported.notedBegun(m) && !Reported.restored(m));
+            Set<String> uids = uids(m -> StageReader.holds(m) || Reported.notedBegun(m) && !Reported.restored(m));
             uids.add(self.getMetadata().getUid());
             Optional<String> noted = Reported.restoresFrom(self).map(SnapshotStatus::getName);
             return snapshots.stream().filter(s -> s.placement().filter(p -> p.podName().equals(podName)).isPresent())
@@ -364,7 +364,7 @@ public final class Observer {
         }
 
         private SnapshotChoice choice(Optional<NodeId> node) throws KubernetesException {
-            Set<String> activations = uids(Reported::holds);
+            Set<String> activations = uids(StageReader::holds);
             activations.add(self.getMetadata().getUid());
             Set<String> returning = uids(m -> Reported.notedBegun(m) && !Reported.restored(m));
             Optional<String> inStatus = Reported.restoresFrom(self).map(SnapshotStatus::getName);

@@ -68,7 +68,7 @@ final class PeerReader {
         Set<String> started =
                 others.stream().filter(this::hasBegun).map(m -> uid(request(m))).collect(Collectors.toSet());
         Stream<Peer> pending = all.stream()
-                .filter(m -> Intent.hasNodeName(m) && Reported.holds(m) && !Children.ownedBy(self, m))
+                .filter(m -> Intent.hasNodeName(m) && StageReader.holds(m) && !Children.ownedBy(self, m))
                 .flatMap(worker -> pending(worker, started.contains(uid(worker))));
         return Stream.concat(others.stream().map(m -> peer(m, started.contains(uid(request(m))))), pending)
                 .toList();
@@ -115,7 +115,7 @@ final class PeerReader {
         boolean settled = isSettled(m, stage, sibling);
         boolean skips = m.getSpec().isSkipShardsRestore();
         Set<Peer.Is> is = Peer.Is.of(Map.ofEntries(
-                Map.entry(Peer.Is.WANTING, Reported.holds(m)),
+                Map.entry(Peer.Is.WANTING, StageReader.holds(m)),
                 Map.entry(Peer.Is.EARLIER, earlier(m)),
                 Map.entry(Peer.Is.BEGUN, hasBegun(m)),
                 Map.entry(Peer.Is.SETTLED, settled),

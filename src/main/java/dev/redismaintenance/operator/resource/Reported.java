@@ -48,11 +48,6 @@ public final class Reported {
         return notedBegun(m) && !is(m, ConditionType.SameVersion);
     }
 
-    /** Returns whether other maintenances must respect this one: it is not given up, and a dry run counts only if it had begun. */
-    public static boolean holds(NodeMaintenance m) {
-        return Intent.wants(m) && (!m.getSpec().isDryRun() || notedBegun(m)) && !StageReader.givenUp(m);
-    }
-
     /** Returns whether the status says since when the Kubernetes Node or the pod is closed. */
     public static boolean closed(NodeMaintenance m) {
         return Optional.ofNullable(m.getStatus())

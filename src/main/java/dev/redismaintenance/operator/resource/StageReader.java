@@ -79,6 +79,11 @@ public final class StageReader {
                 && reason(m).equals(Optional.of(Reason.InMaintenance));
     }
 
+    /** Returns whether other maintenances must respect this one: it is not given up, and a dry run counts only if it had begun. */
+    public static boolean holds(NodeMaintenance m) {
+        return Intent.wants(m) && (!m.getSpec().isDryRun() || Reported.notedBegun(m)) && !givenUp(m);
+    }
+
     /** Returns whether the present spec was refused for good. Nothing is done until someone changes it. */
     public static boolean givenUp(NodeMaintenance m) {
         return Reported.answered(m)
