@@ -101,7 +101,7 @@ final class PodEvictor implements AutoCloseable {
         Locked wanted = new Locked(r.namespace().name(), cluster);
         if (!locked.equals(Optional.of(wanted))) {
             close();
-            locked = Optional.of(wanted).filter(free -> cluster.tryLock(r.name(), clock.instant()));
+            locked = Optional.of(wanted).filter(free -> cluster.tryLockForWorker(r.name(), clock.instant()));
         }
         return locked.isPresent();
     }

@@ -56,7 +56,7 @@ public final class ClusterMemory {
                 .or(() -> reservation.filter(r -> now.isBefore(r.until())).map(Reservation::maintenance));
         if (locked || entitled.filter(other -> !other.equals(maintenance)).isPresent()) {
             waiting.add(maintenance);
-            firstRefused.putIfAbsent(maintenance, now);
+
             return false;
         }
         waiting.remove(maintenance);
@@ -66,13 +66,19 @@ public final class ClusterMemory {
         return true;
     }
 
+    /** Does the same for the maintenance of a worker, which gets a reservation if it has to wait long. */
+    public synchronized boolean tryLockForWorker(String maintenance, Instant now) {
+        firstRefused.putIfAbsent(maintenance, now);
+        return tryLock(maintenance, now);
+    }
+
     /** Releases the lock, and returns the maintenance that has waited longest for it. */
     public synchronized Optional<String> unlock(Instant now) {
         locked = false;
         Optional<String> next =
                 waiting.stream().findFirst().filter(name -> failingOver(now).isEmpty());
         next.ifPresent(waiting::remove);
-        reservation = next.filter(name -> !now.isBefore(firstRefused.get(name).plus(PATIENCE)))
+        reservation = next.filter(name -> !now.isBefore(firstRefused.getOrDefault(name, now).plus(PATIENCE)))
                 .map(name -> new Reservation(name, now.plus(PATIENCE)));
         return next;
     }

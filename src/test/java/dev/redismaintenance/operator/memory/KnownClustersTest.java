@@ -83,10 +83,10 @@ class KnownClustersTest {
     }
 
     @Test
-    void a_maintenance_that_was_overtaken_for_a_second_gets_the_lock_next() {
+    void a_worker_that_was_overtaken_for_a_second_gets_the_lock_next() {
         ClusterMemory cluster = overtakeWorkerUntil(NOW.plusSeconds(1));
         assertFalse(cluster.tryLock("pod", NOW.plusMillis(1010)));
-        assertTrue(cluster.tryLock("worker", NOW.plusMillis(1500)));
+        assertTrue(cluster.tryLockForWorker("worker", NOW.plusMillis(1500)));
         assertEquals(Optional.of("pod"), cluster.unlock(NOW.plusMillis(1600)));
     }
 
@@ -102,7 +102,7 @@ class KnownClustersTest {
         ClusterMemory cluster = identify(cache);
         for (Instant now : List.of(NOW, end)) {
             assertTrue(cluster.tryLock("pod", now));
-            assertFalse(cluster.tryLock("worker", now));
+            assertFalse(cluster.tryLockForWorker("worker", now));
             assertEquals(Optional.of("worker"), cluster.unlock(now));
         }
         return cluster;
