@@ -78,7 +78,8 @@ public final class ClusterMemory {
         Optional<String> next =
                 waiting.stream().findFirst().filter(name -> failingOver(now).isEmpty());
         next.ifPresent(waiting::remove);
-        reservation = next.filter(name -> !now.isBefore(firstRefused.getOrDefault(name, now).plus(PATIENCE)))
+        reservation = next.filter(name ->
+                        !now.isBefore(firstRefused.getOrDefault(name, now).plus(PATIENCE)))
                 .map(name -> new Reservation(name, now.plus(PATIENCE)));
         return next;
     }

@@ -4,12 +4,14 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.rehearsal.Rehearsal;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +88,9 @@ public final class WorkerReturn {
     /** @param order whose turn comes first; who is tried again has a turn more */
     public static WorkerRehearsal of(List<Candidate> order) {
         WorkerReturn all = new WorkerReturn();
-        for (Candidate c : order) {
+        // slots return last, as among the real maintenances (PeerReader)
+        Comparator<Candidate> slotsLast = Comparator.comparing(c -> c.situation().recorded().filter(Recorded::slotsMoved).isPresent());
+        for (Candidate c : order.stream().sorted(slotsLast).toList()) {
             if (!all.goesOn(c, all.rehearsed(c, c.situation(), 0))) {
                 break;
             }

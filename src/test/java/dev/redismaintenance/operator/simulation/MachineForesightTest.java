@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Is what a dry run foresees for a whole Kubernetes Node what is done then, step by step? */
 class MachineForesightTest {
-    private static final Seeds SEEDS = Seeds.from(20261126L, 60);
+    private static final Seeds SEEDS = Seeds.from(20261126L, 60, 20261144L);
     private static final String NODE = "worker-0";
     private static final Set<String> NOT_FORESEEN = Set.of(Step.Kind.CountSlots.name(), Step.Kind.Meet.name());
 
@@ -92,13 +92,13 @@ class MachineForesightTest {
             List<String> pods = plan.stream().filter(step -> step.getStep().equals("EndPod")).map(PlanStep::getTo).toList();
             done.sort(Comparator.comparing(step -> step.pod() == null ? -1 : pods.indexOf(step.pod())));
             assertEquals(plan.stream().map(PlanStep::getStep).toList(), done.stream().map(Done::step).toList());
-            long migrations = done.stream().filter(step -> step.step().equals("MoveSlots")).count();
+
             for (int i = 0; i < done.size(); i++) {
                 boolean whole = Set.of("BeginPod", "EndPod", "TellPod").contains(done.get(i).step());
                 String said = whole ? plan.get(i).getTo() : done.get(i).message();
                 String told = whole ? done.get(i).message() : plan.get(i).getMessage();
-                // the servers of a migration depend on which other slots are back by then
-                boolean varies = done.get(i).step().equals("SetSettings") || (migrations > 1 && done.get(i).step().equals("MoveSlots"));
+                // which servers still need a setting depends on which other pods are back by then
+                boolean varies = done.get(i).step().equals("SetSettings");
                 assertTrue(varies || told.contains(said.replaceAll("snapshot of this maintenance", "")), told + ", and " + said);
             }
         }
