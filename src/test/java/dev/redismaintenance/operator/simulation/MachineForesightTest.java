@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Is what a dry run foresees for a whole Kubernetes Node what is done then, step by step? */
 class MachineForesightTest {
-    private static final Seeds SEEDS = Seeds.from(20261126L, 60, 20261144L);
+    private static final Seeds SEEDS = Seeds.from(20261126L, 60, 20261144L, 20261168L);
     private static final String NODE = "worker-0";
     private static final Set<String> NOT_FORESEEN = Set.of(Step.Kind.CountSlots.name(), Step.Kind.Meet.name());
 
@@ -99,8 +100,15 @@ class MachineForesightTest {
                 String told = whole ? done.get(i).message() : plan.get(i).getMessage();
                 // which servers still need a setting depends on which other pods are back by then
                 boolean varies = done.get(i).step().equals("SetSettings");
-                assertTrue(varies || told.contains(said.replaceAll("snapshot of this maintenance", "")), told + ", and " + said);
+                assertTrue(varies || byShard(told).contains(byShard(said).replaceAll("snapshot of this maintenance", "")),
+                        told + ", and " + said);
             }
+        }
+
+        /** Another pod may take its role back just before or after a spare returns to its shard. */
+        private String byShard(String message) {
+            return Pattern.compile("replica of (\\S+) again").matcher(message)
+                    .replaceAll(found -> "replica in the shard of " + world.cluster.primaryOf(found.group(1)).orElse(found.group(1)));
         }
     }
 
