@@ -313,7 +313,7 @@ public final class PendingPods {
                 List.of(),
                 Map.of(),
                 looks,
-                List.of(new ClusterRehearsal(looks.keySet(), WorkerReturn.of(order))));
+                List.of(new ClusterRehearsal(looks.keySet(), WorkerReturn.of(WorkerReturn.slotsLast(order)))));
     }
 
     /** Returns the resource as it will be when it is ended. It is a dry run, so that nothing is asked only because of it. */

@@ -85,12 +85,15 @@ public final class WorkerReturn {
                 within);
     }
 
+    /** Slots return last, because they take long. The real maintenances do the same. */
+    public static List<Candidate> slotsLast(List<Candidate> order) {
+        return order.stream().sorted(Comparator.comparing(c -> c.situation().recorded().filter(Recorded::slotsMoved).isPresent())).toList();
+    }
+
     /** @param order whose turn comes first; who is tried again has a turn more */
     public static WorkerRehearsal of(List<Candidate> order) {
         WorkerReturn all = new WorkerReturn();
-        // slots return last, as among the real maintenances (PeerReader)
-        Comparator<Candidate> slotsLast = Comparator.comparing(c -> c.situation().recorded().filter(Recorded::slotsMoved).isPresent());
-        for (Candidate c : order.stream().sorted(slotsLast).toList()) {
+        for (Candidate c : order) {
             if (!all.goesOn(c, all.rehearsed(c, c.situation(), 0))) {
                 break;
             }
