@@ -78,12 +78,12 @@ import org.slf4j.LoggerFactory;
 public final class Observer {
     private static final Logger LOG = LoggerFactory.getLogger(Observer.class);
     private static final String STATEFUL_SET = "StatefulSet ";
+    private static final int MOST_LOOKS = 5;
 
     private final Kubernetes kubernetes;
     private final Servers servers;
     private final ClusterDiscovery discovery;
     private final OperatorMemory operatorMemory;
-
     private final RequestedSnapshots requested;
     private final AnnouncedNames names;
 
@@ -95,7 +95,6 @@ public final class Observer {
         this.servers = servers;
         this.discovery = discovery;
         this.operatorMemory = memory;
-
         this.requested = new RequestedSnapshots(kubernetes, snapshotsKept);
         this.names = new AnnouncedNames();
     }
@@ -109,7 +108,17 @@ public final class Observer {
     public Observation look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now, ServerAnswers answers)
             throws KubernetesException {
         Observation seen = new Look(self, all, preflight, now, answers).take();
-        return seen.situation().lost().isEmpty() ? seen : new Look(self, all, preflight, now, new ServerAnswers()).take();
+        // a person's reshard shows another slot without an owner at each look; a slot that is lost stays the same
+        SlotRanges before = SlotRanges.NONE;
+        for (int looks = 1; looks < MOST_LOOKS; looks++) {
+            SlotRanges lost = seen.situation().lost();
+            if (lost.isEmpty() || lost.intersects(before)) {
+                break;
+            }
+            before = lost;
+            seen = new Look(self, all, preflight, now, new ServerAnswers()).take();
+        }
+        return seen;
     }
 
     private final class Look implements ClusterDiscovery.Start {
