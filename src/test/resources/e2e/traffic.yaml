@@ -21,7 +21,7 @@ spec:
         # names are looked up again after a second, since pods come back at new addresses
         - { name: JDK_JAVA_OPTIONS, value: "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx192m -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=0" }
         ${CLIENT_ENV}
-      # The client uses up to 300m (measured). With less, busy neighbours stop it, and that counts as a pause of the servers.
+      # The client uses about 80m, and 360m at its start (measured). If busy neighbours stop it, that counts as a pause of the servers.
       resources: { requests: { cpu: 400m, memory: 256Mi }, limits: { memory: 512Mi } }
       volumeMounts: [{ name: tmp, mountPath: /tmp }, { name: traffic, mountPath: /traffic }${CLIENT_MOUNT}]
   volumes: [{ name: tmp, emptyDir: {} }, { name: traffic, configMap: { name: traffic } }${CLIENT_VOLUME}]

@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Is no other maintenance in the way ({@link ConflictingMaintenances}), nobody else moving slots or failing over, and no owner updating its pods?
+ * Is no other maintenance in the way ({@link ConflictingMaintenances}), nobody else moving slots or failing over, and no owner
+ * updating its pods?
  * Two failovers at a time were measured to fail, and a failover of a shard whose slots are in a job may lose their keys (valkey#2724).
  *
  * <p>An update of the pods by their owner refuses before anything was done, and is waited for afterwards; one that stands

@@ -56,7 +56,6 @@ public final class ClusterMemory {
                 .or(() -> reservation.filter(r -> now.isBefore(r.until())).map(Reservation::maintenance));
         if (locked || entitled.filter(other -> !other.equals(maintenance)).isPresent()) {
             waiting.add(maintenance);
-
             return false;
         }
         waiting.remove(maintenance);

@@ -277,8 +277,8 @@ public final class PodClassifier {
                                                         : "servers of other pods do not answer all questions either")
                                                 + refusalOfAlike(a.pod(), all).orElse(a.blame())));
             } else if (!judged && ofSilentCluster(a, all, Automatic.is(resource))) {
-                Trouble cause = new Trouble(Reason.NodeUnreachable, "it does not answer, nor do other pods like it, so they may form a cluster" + a.blame());
-                found.troubles().put(pod, cause);
+                String why = "it does not answer, nor do other pods like it, so they may form a cluster";
+                found.troubles().put(pod, new Trouble(Reason.NodeUnreachable, why + a.blame()));
             } else if (a.lost() && !judged) {
                 found.troubles()
                         .put(
