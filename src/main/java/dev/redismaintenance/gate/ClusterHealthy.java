@@ -54,7 +54,7 @@ final class ClusterHealthy implements Gate {
                     + "cluster-announce-hostname on each server to a name that begins with the name of its pod. All nodes of the cluster "
                     + "must be pods in the namespace of the NodeMaintenance");
         }
-        List<Member> down = view.voters().filter(m -> !m.goodVoter()).toList();
+        List<Member> down = view.voters().filter(m -> !m.goodVoter() && !question.excused().contains(m.id())).toList();
         if (!down.isEmpty() && down.stream().noneMatch(m -> m.reachable() || view.suspected(m))) {
             return Verdict.refused(ClusterHealthy, "the operator cannot read primaries that no other node reports as failed: "
                     + down.stream().map(m -> m.name() + " (" + why(m) + ")").collect(Collectors.joining(", "))
@@ -68,6 +68,10 @@ final class ClusterHealthy implements Gate {
                 .filter(m -> question.after().member(m.id()).filter(Member::voter).isPresent()).toList();
         if (!full.isEmpty()) {
             return Verdict.refused(ClusterHealthy, full.stream().map(m -> cannotWrite(m)).collect(Collectors.joining(". ")));
+        }
+        if (!question.excused().isEmpty()) {
+            return Verdict.passed(ClusterHealthy, "the other shards can fail over, although these primaries stay down: "
+                    + some(question.excused().stream().map(view::nameOf).sorted().toList()));
         }
         long shards = view.voters().count();
         return Verdict.passed(ClusterHealthy, shards + (shards == 1 ? " primary owns" : " primaries own") + " all " + SlotRanges.ALL

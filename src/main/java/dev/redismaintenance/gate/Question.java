@@ -16,12 +16,18 @@ import java.util.Set;
  * @param denied  by node, the commands that its account may not run
  * @param others  what others do in the cluster
  * @param begun   whether this maintenance has already changed something
- * @param moving  slots on their way
+  * @param moving  slots on their way
+ * @param excused failed primaries that do not prevent this change
  */
 public record Question(ClusterView now, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Map<NodeId, List<String>> denied, OtherOperations others,
-                       boolean begun, Moving moving) {
+                       boolean begun, Moving moving, Set<NodeId> excused) {
     public Question {
         touched = Set.copyOf(touched);
         denied = Map.copyOf(denied);
+    }
+
+    public Question(ClusterView now, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Map<NodeId, List<String>> denied,
+            OtherOperations others, boolean begun, Moving moving) {
+        this(now, after, away, touched, denied, others, begun, moving, Set.of());
     }
 }

@@ -6,6 +6,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.client.ClientPod;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.cluster.slots.Transfer;
@@ -86,6 +87,9 @@ public interface Kubernetes extends Machines {
     /** Says on a marked pod whether it may be evicted. Whenever the mark is written anew or taken off, it may not. */
     void sayDrainable(String namespace, String podName, boolean drainable) throws KubernetesException;
 
+    /** Releases a pod without a mark, or takes that back. Nothing is written to another pod that has taken its name. */
+    void sayUnneeded(String namespace, PodFacts pod, boolean unneeded) throws KubernetesException;
+
     /** Records or removes the request that the pod should leave. Nothing is written to another pod that has taken its name. */
     void recordLeaveRequest(String namespace, PodFacts pod, Optional<LeaveRequest> request) throws KubernetesException;
 
@@ -122,6 +126,11 @@ public interface Kubernetes extends Machines {
     /** Returns the same as {@link #connectionOf}, or what that has returned in the last ten seconds. */
     default Optional<String> recentConnectionOf(String namespace, String statefulSet) throws KubernetesException {
         return connectionOf(namespace, statefulSet);
+    }
+
+    /** Returns the keys of Secrets from which the server in the present template of a StatefulSet may take its password. */
+    default List<PasswordSource> passwordsOf(String namespace, String statefulSet) throws KubernetesException {
+        return List.of();
     }
 
     /** How a StatefulSet updates its pods; empty where there is none of that name, or it does not tell. */

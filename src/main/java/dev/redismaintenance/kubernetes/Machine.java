@@ -12,12 +12,22 @@ import java.util.stream.Collectors;
  * @param holders  the maintenances, as {@code namespace/name}, for which this operator has cordoned it; empty for another's cordon
  * @param removal  a description of what announces its removal, such as a taint of an autoscaler
  * @param declined namespaces in which a person has ended the automatic maintenance for the present cordon
+ * @param deadline whoever removes it waits only for minutes
  */
 public record Machine(
-        String name, boolean cordoned, Set<String> holders, Optional<String> removal, Set<String> declined) {
+        String name,
+        boolean cordoned,
+        Set<String> holders,
+        Optional<String> removal,
+        Set<String> declined,
+        boolean deadline) {
     public Machine {
         holders = Set.copyOf(holders);
         declined = Set.copyOf(declined);
+    }
+
+    public Machine(String name, boolean cordoned, Set<String> holders, Optional<String> removal, Set<String> declined) {
+        this(name, cordoned, holders, removal, declined, false);
     }
 
     /** Returns whether an eviction from this Node counts as a drain. */

@@ -31,7 +31,13 @@ public final class Decisions {
 
     private static List<Verdict> ask(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Map<NodeId, Long> sending) {
         return s.rights().overrides().apply(Gates.ask(new Question(s.view(), after, away, touched, s.denied(), s.others(), s.begun(),
-                new Moving(Map.of(), 0, s.ours(), s.slots().left(), s.rights().keyLoss(), sending, s.node()))));
+                new Moving(Map.of(), 0, s.ours(), s.slots().left(), s.rights().keyLoss(), sending, s.node()), excused(s, after))));
+    }
+
+    /** A failover needs only the majority's votes, and may be on the way to the update that repairs a failed shard. Slots need all. */
+    private static Set<NodeId> excused(Situation s, ClusterView after) {
+        return s.automatic().map(AutomaticRequest::failedShards)
+                .filter(failed -> !failed.isEmpty() && after.voters().count() == s.view().voters().count()).orElse(Set.of());
     }
 
     /** As {@link #ask}, for a change that moves slots: the account needs more, and both ends need room. */

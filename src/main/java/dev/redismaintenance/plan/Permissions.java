@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.gate.Overrides;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What the Redis user and the request allow.
@@ -13,13 +14,26 @@ import java.util.Map;
  * @param slotsDenied the same for commands that only slot migrations need
  * @param overrides the gates that must not block
  * @param keyLoss the keys that may be lost for lack of memory
+ * @param automatic empty for the maintenance of a person
  */
 public record Permissions(
-        Map<NodeId, List<String>> denied, Map<NodeId, List<String>> slotsDenied, Overrides overrides, KeyLoss keyLoss) {
+        Map<NodeId, List<String>> denied,
+        Map<NodeId, List<String>> slotsDenied,
+        Overrides overrides,
+        KeyLoss keyLoss,
+        Optional<AutomaticRequest> automatic) {
     public static final Permissions ALL = new Permissions(Map.of(), Map.of(), Overrides.NONE, KeyLoss.NONE);
 
     public Permissions {
         denied = Map.copyOf(denied);
         slotsDenied = Map.copyOf(slotsDenied);
+    }
+
+    public Permissions(
+            Map<NodeId, List<String>> denied,
+            Map<NodeId, List<String>> slotsDenied,
+            Overrides overrides,
+            KeyLoss keyLoss) {
+        this(denied, slotsDenied, overrides, keyLoss, Optional.empty());
     }
 }

@@ -73,6 +73,15 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
         return member.pod().filter(pod -> rollouts().stream().anyMatch(r -> r.paced() && r.toCome().contains(pod.name()))).isPresent();
     }
 
+    public Optional<AutomaticRequest> automatic() {
+        return rights.automatic();
+    }
+
+    /** Returns whether the rolling update of a StatefulSet has asked for the pod. */
+    public boolean forUpdate() {
+        return automatic().filter(AutomaticRequest::isUpdate).isPresent();
+    }
+
     public Map<NodeId, List<String>> denied() {
         return rights.denied();
     }

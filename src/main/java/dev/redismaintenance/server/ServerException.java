@@ -80,4 +80,9 @@ public final class ServerException extends Exception {
     public Kind kind() {
         return kind;
     }
+
+    /** Returns whether the answer shows that the program is no node of a cluster. */
+    public boolean noClusterNode() {
+        return kind() == Kind.NotClusterMode || kind() == Kind.NotRedis || kind() == Kind.Sentinel;
+    }
 }

@@ -40,8 +40,9 @@ class ReasonsDocTest {
                 GeneratedDocs.table("condition", "True means", EnumSentences.of(ConditionType.class)),
                 "## Reasons of `Ready`",
                 "`kubectl get rnm` prints them as the phase. `Stalled=True` has the same reason when manual action is required.",
+                "The last column says what the webhook [protects](../automatic-drains.md#what-is-held) by holding a pod for this reason.",
                 "",
-                table("reason", "meaning", Reason.values(), Reason::sentence, Reason::fix),
+                reasons(),
                 "## Reasons of the other conditions",
                 "",
                 table("reason", "meaning", Finding.values(), Finding::sentence, Finding::fix),
@@ -55,6 +56,13 @@ class ReasonsDocTest {
                 "What the operator does, one step at a time. Each is logged with its reason, and can be interrupted and repeated.",
                 "",
                 GeneratedDocs.table("step", "what it does", EnumSentences.of(Step.Kind.class, Enum::name, Step.Kind::sentence))));
+    }
+
+    private static String reasons() {
+        return Arrays.stream(Reason.values()).sorted(Comparator.comparing(Enum::name))
+                .map(r -> "| `" + r.name() + "` | " + GeneratedDocs.cell(r.sentence()) + " | " + GeneratedDocs.cell(r.fix().orElse(""))
+                        + " | " + r.hold().word() + " |\n")
+                .collect(Collectors.joining("", "| reason | meaning | what to do | hold |\n|---|---|---|---|\n", ""));
     }
 
     private static String events() {

@@ -15,6 +15,8 @@ import java.util.Optional;
 /** Who is there, what time it is, and how nodes hear of each other. */
 final class Bus {
     final Timing timing;
+    /** See {@link InMemoryCluster#modelCrashLoops}. */
+    boolean crashLoops;
     private final Map<String, MemoryNode> nodes = new LinkedHashMap<>();
     private final Map<NodeId, MemoryNode> byId = new HashMap<>();
     private final List<Meeting> meetings = new ArrayList<>();

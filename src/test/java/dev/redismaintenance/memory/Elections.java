@@ -107,6 +107,7 @@ final class Elections {
             if (!dead.up && bus.now() - dead.downSince >= bus.timing.failure() + 2) {
                 Optional<MemoryNode> heir = replicas.of(dead).stream()
                         .filter(r -> r.up && bus.majorityOf(r) && r.syncLeft == 0 && r.loading == 0 && !r.alone() && (r.offset > 0 || dead.offset == 0))
+                        .filter(r -> !r.neverLinked)
                         .filter(r -> !"yes".equals(r.settings.get(Setting.REPLICA_NO_FAILOVER)))
                         .max(Comparator.comparingLong((MemoryNode r) -> r.offset).thenComparing(r -> r.id));
                 if (heir.isPresent()) {

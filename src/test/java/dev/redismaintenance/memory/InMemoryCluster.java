@@ -16,6 +16,7 @@ import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import dev.redismaintenance.server.Servers;
+import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -374,8 +375,12 @@ public final class InMemoryCluster implements Servers {
         calls.add(call);
         changes += call.changes() ? 1 : 0;
         listeners.forEach(l -> l.accept(call));
-        MemoryNode node = bus.at(server.host())
-                .orElseThrow(() -> new ServerException(Kind.Unreachable, "no answer from " + server));
+        MemoryNode node = bus.at(server.host()).orElseThrow(() -> bus.crashLoops
+                ? new ServerException(Kind.Unreachable, "nothing listens at " + server, new ConnectException("Connection refused"))
+                : new ServerException(Kind.Unreachable, "no answer from " + server));
+        if (!node.passwords.isEmpty() && server.settings().password().filter(node.passwords::contains).isEmpty()) {
+            throw new ServerException(Kind.AuthenticationFailed, server + " refuses the login");
+        }
         if (troubles.containsKey(node.name)) {
             throw troubles.get(node.name);
         }
@@ -599,6 +604,7 @@ public final class InMemoryCluster implements Servers {
         node.ip = ip;
         node.up = true;
         node.restarts++;
+        node.neverLinked = bus.crashLoops;
         node.loading = 1;
         node.syncLeft = 0;
         node.linkCut = false;
@@ -810,5 +816,30 @@ public final class InMemoryCluster implements Servers {
 
     public synchronized void noTrouble(String pod) {
         troubles.remove(pod);
+    }
+
+    /**
+     * From now on the port of a server that is down is closed, and a restarted replica is not elected before it has reached its primary
+     * ({@code repl_down_since} starts at zero).
+     */
+    public synchronized void modelCrashLoops() {
+        bus.crashLoops = true;
+    }
+
+    /** {@code requirepass} and {@code masterauth}, as at a start. */
+    public synchronized void requirePassword(String pod, String password) {
+        bus.named(pod).passwords.clear();
+        acceptPassword(pod, password);
+    }
+
+    /** {@code ACL SETUSER default >PASSWORD}, and {@code masterauth}. */
+    public synchronized void acceptPassword(String pod, String password) {
+        bus.named(pod).passwords.add(password);
+        bus.named(pod).settings.put("masterauth", password);
+    }
+
+    /** Somebody sends {@code CLUSTER MEET}. */
+    public synchronized void personMeets(String pod, String host) {
+        bus.meet(bus.named(pod), host);
     }
 }

@@ -38,6 +38,10 @@ final class MemoryNode {
     final Set<String> modules = new TreeSet<>();
     /** The users and modules that clients use. */
     final Set<String> inUse = new TreeSet<>();
+    /** Those of the default user; without any, it needs none. */
+    final Set<String> passwords = new TreeSet<>();
+    /** Its link to a primary has not been up since it started. */
+    boolean neverLinked;
     long connections;
     final List<dev.redismaintenance.cluster.slots.BigKey> bigKeys = new ArrayList<>();
 

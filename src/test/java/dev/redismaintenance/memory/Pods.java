@@ -2,9 +2,9 @@ package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.InServiceGate;
-import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.LeaveState;
+import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** The pods behind one or more {@link InMemoryCluster}s: where they run, whether they are ready, and their marks. */
@@ -47,6 +49,10 @@ public final class Pods {
     private final Set<String> labelled = new TreeSet<>();
     private final Map<String, String> revisions = new TreeMap<>();
     private final Map<String, UpdatePlan> updates = new TreeMap<>();
+    /** The pods that have nothing to hand over, with whether they were unready then. */
+    private final Map<String, Boolean> unneeded = new TreeMap<>();
+    private UnaryOperator<PodFacts> description = pod -> pod;
+    private Function<String, Optional<UpdatePlan>> plans = set -> Optional.ofNullable(updates.get(isCluster(set) ? set : FIRST));
     private Listening listening = Listening.UNSAID;
     private final Scheduler scheduler = new Scheduler(this);
 
@@ -92,7 +98,17 @@ public final class Pods {
         return incarnations.keySet().stream().flatMap(pod -> find(pod).stream()).toList();
     }
 
+    /** From now on others say what the StatefulSets and the containers of the pods are like. */
+    public void describeBy(UnaryOperator<PodFacts> pods, Function<String, Optional<UpdatePlan>> statefulSets) {
+        description = pods;
+        plans = statefulSets;
+    }
+
     public Optional<PodFacts> find(String pod) {
+        return plain(pod).map(description);
+    }
+
+    private Optional<PodFacts> plain(String pod) {
         if (scheduler.pending(pod)) {
             return Optional.of(new PodFacts(pod, uid(pod), Optional.empty(), Optional.empty(), Optional.empty(), false, false, false,
                     false, List.of("data-" + pod), Optional.ofNullable(marks.get(pod)), 0, Optional.empty(), InServiceGate.NOT_DECLARED,
@@ -110,7 +126,8 @@ public final class Pods {
                 cluster(pod).containerLimit(pod), Optional.empty(),
                 gated.contains(pod) ? gates.getOrDefault(pod, InServiceGate.NOT_SET) : InServiceGate.NOT_DECLARED,
                 reach(pod), revision(pod), List.of(), new LeaveState(Optional.ofNullable(requests.get(pod)),
-                        labelled.contains(pod) || Optional.ofNullable(marks.get(pod)).filter(Mark::drainable).isPresent()));
+                        labelled.contains(pod) || Optional.ofNullable(marks.get(pod)).filter(Mark::drainable).isPresent(),
+                        unneeded.containsKey(pod), unneeded.getOrDefault(pod, false)));
         return Optional.of(astray.contains(pod) ? facts.astray(pod + ".cache.example") : facts);
     }
 
@@ -134,7 +151,7 @@ public final class Pods {
 
     /** A StatefulSet that is no cluster of its own has the plan of the first cluster. */
     public Optional<UpdatePlan> update(String statefulSet) {
-        return Optional.ofNullable(updates.get(isCluster(statefulSet) ? statefulSet : FIRST));
+        return plans.apply(statefulSet);
     }
 
     public void request(String pod, Optional<LeaveRequest> request) {
@@ -147,7 +164,14 @@ public final class Pods {
             labelled.add(pod);
         } else {
             labelled.remove(pod);
+            unneeded.remove(pod);
         }
+    }
+
+    /** Sets that label as the operator does for a pod that has nothing to hand over. */
+    public void labelUnneeded(String pod) {
+        labelled.add(pod);
+        unneeded.put(pod, !find(pod).orElseThrow().ready());
     }
 
     private Reach reach(String pod) {
@@ -307,7 +331,7 @@ public final class Pods {
         marks.remove(pod);
         gates.remove(pod);
         requests.remove(pod);
-        labelled.remove(pod);
+        label(pod, false);
         update(clusterName(pod)).ifPresent(plan -> revisions.put(pod, plan.revision()));
         unready.remove(pod);
         terminating.remove(pod);

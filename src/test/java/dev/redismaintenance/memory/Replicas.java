@@ -27,7 +27,9 @@ final class Replicas {
     Optional<MemoryNode> source(MemoryNode replica) {
         return replica.up && !replica.linkCut && replica.loading == 0 && replica.role() == Role.REPLICA
                 ? replica.primary().flatMap(bus::node)
-                        .filter(p -> p.up && (p.role() == Role.PRIMARY || replica.clings) && !bus.misses(replica, p)) : Optional.empty();
+                        .filter(p -> p.up && (p.role() == Role.PRIMARY || replica.clings) && !bus.misses(replica, p))
+                        .filter(p -> p.passwords.isEmpty() || p.passwords.contains(replica.settings.getOrDefault("masterauth", "")))
+                : Optional.empty();
     }
 
     boolean linkUp(MemoryNode replica) {
@@ -55,6 +57,7 @@ final class Replicas {
             return;
         }
         replica.syncLeft = 0;
+        replica.neverLinked = false;
         primary.hadReplicas = true;
         if (replica.lag == 0) {
             replica.data.clear();

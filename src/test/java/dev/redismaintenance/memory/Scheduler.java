@@ -24,6 +24,7 @@ public final class Scheduler {
     private final Map<String, String> bound = new HashMap<>();
     private final Map<String, String> fits = new HashMap<>();
     private final Map<String, List<String>> apart = new HashMap<>();
+    private final Map<String, Integer> startSeconds = new HashMap<>();
     private final List<String> evictions = new ArrayList<>();
     private final Set<String> emptyMachines = new TreeSet<>();
     private int maxPodsPerMachine = Integer.MAX_VALUE;
@@ -36,6 +37,11 @@ public final class Scheduler {
     /** Gives the pod a local volume on this worker. */
     public void bind(String pod, String machine) {
         bound.put(pod, machine);
+    }
+
+    /** The successors of this pod need so long to start. */
+    public void startsIn(String pod, int seconds) {
+        startSeconds.put(pod, seconds);
     }
 
     /** Gives the pods a preferred anti-affinity to each other. */
@@ -90,7 +96,7 @@ public final class Scheduler {
     public void evict(String pod) {
         evictions.add(pod);
         pods.delete(pod);
-        evicted.put(pod, START_SECONDS);
+        evicted.put(pod, startSeconds.getOrDefault(pod, START_SECONDS));
     }
 
     boolean pending(String pod) {

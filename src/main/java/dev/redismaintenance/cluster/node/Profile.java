@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * @param denied the optional permissions that the operator lacks on this server
  * @param usage what its clients use; read only if another node lacks one of its users or modules
  * @param clients the counters of its clients
+ * @param password servers whose default users have accepted different passwords from the operator have different numbers; 0 is unknown
  */
 public record Profile(
         Optional<Set<String>> users,
@@ -30,7 +31,8 @@ public record Profile(
         Optional<Map<String, String>> libraries,
         Set<OptionalPermission> denied,
         Usage usage,
-        ClientActivity clients) {
+        ClientActivity clients,
+        int password) {
     /** A server as it is installed. */
     public static final Profile PLAIN = new Profile(
             Optional.of(Set.of("default")),
@@ -52,18 +54,46 @@ public record Profile(
         denied = Set.copyOf(denied);
     }
 
+    public Profile(
+            Optional<Set<String>> users,
+            Set<String> modules,
+            long connections,
+            int databasesInUse,
+            boolean hasPrimaryAuth,
+            Optional<Map<String, String>> libraries,
+            Set<OptionalPermission> denied,
+            Usage usage,
+            ClientActivity clients) {
+        this(users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, usage, clients, 0);
+    }
+
+    public Profile withPassword(int number) {
+        return new Profile(
+                users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, usage, clients, number);
+    }
+
     public Profile with(Usage read) {
         return new Profile(
-                users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, read, clients);
+                users,
+                modules,
+                connections,
+                databasesInUse,
+                hasPrimaryAuth,
+                libraries,
+                denied,
+                read,
+                clients,
+                password);
     }
 
     public Profile with(ClientActivity other) {
         return new Profile(
-                users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, usage, other);
+                users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, usage, other, password);
     }
 
     public Profile withLibraries(Optional<Map<String, String>> others) {
-        return new Profile(users, modules, connections, databasesInUse, hasPrimaryAuth, others, denied, usage, clients);
+        return new Profile(
+                users, modules, connections, databasesInUse, hasPrimaryAuth, others, denied, usage, clients, password);
     }
 
     /** Returns the names of the libraries, as far as they are known. */

@@ -11,7 +11,7 @@ import java.util.Set;
  * @param ips        all its IPs; two where the Kubernetes cluster has both kinds
  * @param controller what keeps the pod: it is made again by it
  * @param ofMachine  its IPs are those of its machine (hostNetwork), at which others may be reached too
- * @param started    when the first of its containers began to run
+ * @param started    since when its server's container runs; empty while that does not run
  * @param astray     the name that its server announces, where clients that go by it would not find the pod yet
  * @param instance   what it was installed as, by its label {@code app.kubernetes.io/instance}
  * @param standstill why its server does not run, where the pod's status tells

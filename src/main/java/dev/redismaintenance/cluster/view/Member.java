@@ -44,12 +44,12 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
     }
 
     /**
-     * Something may be moved onto it: it answers, nobody suspects it, its pod is in order, and it is not closed. A cordon keeps new pods
-     * away, not data.
+     * Something may be moved onto it: it answers, nobody suspects it, its pod is in order, and it is neither closed nor released. A cordon
+     * keeps new pods away, not data.
      */
     public boolean available() {
         return reachable() && !failing && !isolated
-                && pod.filter(p -> p.ready() && !p.terminating() && !p.closed()).isPresent();
+                && pod.filter(p -> p.ready() && !p.terminating() && !p.closed() && !p.leave().unneeded()).isPresent();
     }
 
     /** Returns the line about another node in this server's {@code CLUSTER NODES}. */

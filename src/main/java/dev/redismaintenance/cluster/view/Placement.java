@@ -172,9 +172,13 @@ public record Placement(NodeId node, String podName, String activation, String t
     }
 
     private static void giveBack(Map<NodeId, Position> home, Position away) {
-        owner(home, away.slots()).filter(id -> !id.equals(away.id())).ifPresent(standIn -> {
+        // a rebalance may have changed the shard since
+        Optional<NodeId> followed = Optional.ofNullable(home.get(away.id())).flatMap(Position::primary)
+                .filter(id -> home.containsKey(id) && home.get(id).slots().intersects(away.slots()));
+        owner(home, away.slots()).or(() -> followed).filter(id -> !id.equals(away.id())).ifPresent(standIn -> {
+            SlotRanges shard = home.get(standIn).slots();
             home.replaceAll((id, p) -> id.equals(standIn) || p.primary().filter(standIn::equals).isPresent() ? p.with(SlotRanges.NONE).following(Optional.of(away.id())) : p);
-            home.computeIfPresent(away.id(), (id, p) -> p.with(away.slots()).following(Optional.empty()));
+            home.computeIfPresent(away.id(), (id, p) -> p.with(shard).following(Optional.empty()));
         });
     }
 

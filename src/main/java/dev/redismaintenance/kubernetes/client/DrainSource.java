@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the input of automatic maintenance from the informers alone: the opt-in annotations and the Kubernetes Nodes. */
 public record DrainSource(Informers informers, Set<String> removalTaints) implements ProtectedPods {
@@ -35,6 +37,25 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
     /** Returns the pods with a recorded request to leave, by namespace. */
     public Map<String, Set<String>> requestedPods() {
         return informers.pods().names(pod -> pod.leave().request().isPresent());
+    }
+
+    /** Returns the protected pods whose spec or connection settings may name a password, by namespace. */
+    public Map<String, List<PodFacts>> podsWithPassword() {
+        return Stream.concat(askingPods().keySet().stream(), askingSets().keySet().stream())
+                .distinct()
+                .collect(Collectors.toMap(
+                        namespace -> namespace,
+                        namespace -> informers.pods().in(namespace).stream()
+                                .filter(pod ->
+                                        find(namespace, pod.name()).isPresent() && mayHavePassword(namespace, pod))
+                                .toList()));
+    }
+
+    private boolean mayHavePassword(String namespace, PodFacts pod) {
+        return !pod.reach().passwords().isEmpty()
+                || pod.connection()
+                        .or(() -> statefulSet(namespace, pod).flatMap(StatefulSetFacts::connection))
+                        .isPresent();
     }
 
     /** Returns the update plans of the StatefulSets of these pods, by name. */
@@ -81,6 +102,14 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
                         .isPresent();
     }
 
+    /** Returns whether no StatefulSet exists that could create a pod of this name. */
+    public boolean lacksStatefulSet(String namespace, String pod) {
+        return UpdatePlan.ordinal(pod).isPresent()
+                && informers
+                        .statefulSet(namespace, pod.substring(0, Math.max(0, pod.lastIndexOf('-'))))
+                        .isEmpty();
+    }
+
     @Override
     public boolean isLeaving(String kubernetesNode) {
         return informers
@@ -114,6 +143,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
                 NodeReader.cordoned(node),
                 Fabric8Machines.words(notes.get(Machines.CORDONED_FOR)),
                 RemovalTaints.of(node, removalTaints),
-                Fabric8Machines.words(notes.get(Machines.DECLINED)));
+                Fabric8Machines.words(notes.get(Machines.DECLINED)),
+                RemovalTaints.hasDeadline(node, removalTaints));
     }
 }

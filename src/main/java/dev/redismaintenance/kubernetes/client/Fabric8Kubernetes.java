@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.client.ClientPod;
 import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.cluster.slots.Transfer;
@@ -242,6 +243,20 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
         writePod(namespace, podName, ApiCalls.named(namespace, podName).withLabels(label));
     }
 
+    @Override
+    public void sayUnneeded(String namespace, PodFacts pod, boolean unneeded) throws KubernetesException {
+        String until = pod.ready() ? "true" : MarkText.WHILE_UNREADY;
+        try {
+            writePod(namespace, pod.name(), ApiCalls.named(namespace, pod.name()).withUid(pod.uid())
+                    .withLabels(Collections.singletonMap(MarkText.DRAINABLE, unneeded ? "true" : null))
+                    .withAnnotations(Collections.singletonMap(MarkText.UNNEEDED, unneeded ? until : null)));
+        } catch (KubernetesException e) {
+            if (!(e.getCause() instanceof KubernetesClientException cause && ApiCalls.podIsGone(cause))) {
+                throw e;
+            }
+        }
+    }
+
     /** A write whose answer is lost may have happened too. */
     private void writePod(String namespace, String name, ObjectMetaBuilder metadata) throws KubernetesException {
         try {
@@ -298,8 +313,10 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
         Map<String, String> labels = new HashMap<>();
         labels.put(MarkText.LABEL, label);
         labels.put(MarkText.DRAINABLE, null);
-        writePod(namespace, podName, ApiCalls.named(namespace, podName).withLabels(labels)
-                .withAnnotations(Collections.singletonMap(MarkText.ANNOTATION, annotation)));
+        Map<String, String> annotations = new HashMap<>();
+        annotations.put(MarkText.ANNOTATION, annotation);
+        annotations.put(MarkText.UNNEEDED, null);
+        writePod(namespace, podName, ApiCalls.named(namespace, podName).withLabels(labels).withAnnotations(annotations));
     }
 
     @Override
@@ -392,6 +409,11 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public Optional<UpdatePlan> updateOf(String namespace, String statefulSet) throws KubernetesException {
         return factsOf(namespace, statefulSet).flatMap(StatefulSetFacts::update);
+    }
+
+    @Override
+    public List<PasswordSource> passwordsOf(String namespace, String statefulSet) throws KubernetesException {
+        return factsOf(namespace, statefulSet).map(StatefulSetFacts::passwords).orElse(List.of());
     }
 
     /** The informer's copy serves if there is one, because a cluster may have a StatefulSet for each pod. */

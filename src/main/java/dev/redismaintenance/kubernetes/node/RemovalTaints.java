@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Taint;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Recognises that an autoscaler or a cloud provider is about to remove a Kubernetes Node. Only taints that are set when the pods must leave
@@ -40,11 +41,16 @@ public final class RemovalTaints {
         if (node.getMetadata().getDeletionTimestamp() != null) {
             return Optional.of("is being deleted");
         }
+        return keys(node, further).findFirst().map(key -> "has the taint " + key);
+    }
+
+    /** Returns whether the pods have only minutes to leave. Karpenter waits for as long as it takes, unless its pool has a grace period. */
+    public static boolean hasDeadline(Node node, Set<String> further) {
+        return keys(node, further).anyMatch(key -> !key.startsWith("karpenter.sh/"));
+    }
+
+    private static Stream<String> keys(Node node, Set<String> further) {
         List<Taint> taints = node.getSpec() == null ? List.of() : node.getSpec().getTaints();
-        return taints.stream()
-                .map(Taint::getKey)
-                .filter(key -> TAINTS.contains(key) || further.contains(key))
-                .findFirst()
-                .map(key -> "has the taint " + key);
+        return taints.stream().map(Taint::getKey).filter(key -> TAINTS.contains(key) || further.contains(key));
     }
 }

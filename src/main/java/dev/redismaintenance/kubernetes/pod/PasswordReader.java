@@ -38,6 +38,11 @@ public final class PasswordReader {
             "VALKEYCLI_AUTH");
     private static final Pattern PASSWORD =
             Pattern.compile("(?i)(?:.*_)?(?:PASSWORD|PASSWD|PASS|REQUIREPASS|AUTH)(?:_FILE)?");
+    private static final Pattern PASSWORD_SUFFIX = Pattern.compile("[^_]*(?:_FILE)?$");
+    /** valkey-operator names the user of {@code VALKEYCLI_AUTH} in {@code VALKEY_USER} ({@code valkeynode_resources.go}). */
+    private static final List<String> WELL_KNOWN_USERS =
+            List.of("VALKEY_USER", "REDIS_USER", "VALKEY_USERNAME", "REDIS_USERNAME");
+
     private static final Pattern OTHER_PURPOSE =
             Pattern.compile("(?i)TLS|SSL|CERT|(?:^|_)KEY_|SENTINEL|MASTER|PRIMARY|REPLICA|EXPORTER|METRICS");
 
@@ -97,7 +102,20 @@ public final class PasswordReader {
     }
 
     private Stream<PasswordSource> named(String name) {
-        return name.endsWith(FILE) ? file(name) : value(name);
+        return (name.endsWith(FILE) ? file(name) : value(name)).map(source -> source.of(user(name)));
+    }
+
+    /** The variable with the same prefix comes first, such as {@code APP_USER} for {@code APP_PASSWORD}. */
+    private Optional<PasswordSource.User> user(String password) {
+        String prefix = PASSWORD_SUFFIX.matcher(password).replaceFirst("");
+        Stream<String> alike = Stream.of(prefix + "USER", prefix + "USERNAME").filter(name -> !prefix.isEmpty());
+        return Stream.concat(alike, WELL_KNOWN.contains(password) ? WELL_KNOWN_USERS.stream() : Stream.empty())
+                .filter(variables::containsKey)
+                .flatMap(name -> isSet(variables.get(name).getValue())
+                        ? Stream.<PasswordSource.User>of(new PasswordSource.User.Named(
+                                variables.get(name).getValue()))
+                        : value(name).<PasswordSource.User>map(PasswordSource.User.InSecret::new))
+                .findFirst();
     }
 
     private Stream<PasswordSource> file(String name) {

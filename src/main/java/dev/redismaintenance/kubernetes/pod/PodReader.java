@@ -13,8 +13,6 @@ import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodReadinessGate;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,7 +53,11 @@ public final class PodReader {
 
     private static LeaveState leave(Pod pod) {
         Optional<String> request = Optional.ofNullable(orEmpty(pod.getMetadata().getAnnotations()).get(LeaveRequestText.ANNOTATION));
-        return new LeaveState(request.flatMap(LeaveRequestText::read), label(pod, MarkText.DRAINABLE).filter("true"::equals).isPresent());
+        boolean drainable = label(pod, MarkText.DRAINABLE).filter("true"::equals).isPresent();
+        Optional<String> unneeded = Optional.ofNullable(orEmpty(pod.getMetadata().getAnnotations()).get(MarkText.UNNEEDED))
+                .filter(value -> drainable);
+        return new LeaveState(request.flatMap(LeaveRequestText::read), drainable, unneeded.isPresent(),
+                unneeded.filter(MarkText.WHILE_UNREADY::equals).isPresent());
     }
 
     /** The name of the Kubernetes Node that it is bound to. */
@@ -66,7 +68,7 @@ public final class PodReader {
     private static Reach reach(Pod pod, ServerStatus server) {
         return new Reach(Optional.ofNullable(pod.getStatus()).stream().flatMap(s -> s.getPodIPs().stream()).map(PodIP::getIp).toList(),
                 controller(pod), ListeningReader.read(pod.getSpec().getContainers()),
-                Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), started(pod), Optional.empty(), label(pod, INSTANCE),
+                Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), server.runningSince(), Optional.empty(), label(pod, INSTANCE),
                 server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()),
                 "true".equals(orEmpty(pod.getMetadata().getAnnotations()).get(IGNORE)), PasswordReader.read(pod.getSpec()));
     }
@@ -86,12 +88,6 @@ public final class PodReader {
 
     private static Optional<String> label(Pod pod, String name) {
         return Optional.ofNullable(orEmpty(pod.getMetadata().getLabels()).get(name)).filter(value -> !value.isEmpty());
-    }
-
-    private static Optional<Instant> started(Pod pod) {
-        return Optional.ofNullable(pod.getStatus()).stream().flatMap(s -> s.getContainerStatuses().stream()).map(c -> c.getState())
-                .filter(state -> state != null && state.getRunning() != null && state.getRunning().getStartedAt() != null)
-                .map(state -> Instant.parse(state.getRunning().getStartedAt())).min(Comparator.naturalOrder());
     }
 
     private static Optional<Revision> revision(Pod pod) {

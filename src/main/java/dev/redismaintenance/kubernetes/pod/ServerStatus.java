@@ -1,9 +1,13 @@
 package dev.redismaintenance.kubernetes.pod;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateRunning;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,9 +23,10 @@ import java.util.stream.Stream;
  * ListeningReader#servers}).
  *
  * @param started  whether the container has run, and is restarted when it ends
+ * @param runningSince empty while the container does not run
  * @param sideCars the other containers that are not ready while the server is; empty if the server's container is unknown
  */
-record ServerStatus(boolean started, List<String> sideCars) {
+record ServerStatus(boolean started, Optional<Instant> runningSince, List<String> sideCars) {
     private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
     /** The restart policy of an init container that keeps running as a sidecar. */
     private static final String ALWAYS = "Always";
@@ -30,7 +35,7 @@ record ServerStatus(boolean started, List<String> sideCars) {
         Optional<PodStatus> status = Optional.ofNullable(pod.getStatus());
         if (status.isEmpty()
                 || TERMINAL_PHASES.contains(Objects.toString(status.get().getPhase(), ""))) {
-            return new ServerStatus(false, List.of());
+            return new ServerStatus(false, Optional.empty(), List.of());
         }
         List<Container> all = pod.getSpec().getContainers();
         List<Container> servers = ListeningReader.servers(all);
@@ -43,7 +48,16 @@ record ServerStatus(boolean started, List<String> sideCars) {
                 ? "Running".equals(status.get().getPhase())
                 : statuses.stream().anyMatch(ServerStatus::hasRun);
         boolean ready = servers.size() == 1 && statuses.stream().anyMatch(ServerStatus::isReady);
-        return new ServerStatus(started, ready ? unreadySidecars(pod, names) : List.of());
+        Optional<Instant> since =
+                statuses.stream().flatMap(c -> runningSince(c).stream()).min(Comparator.naturalOrder());
+        return new ServerStatus(started, since, ready ? unreadySidecars(pod, names) : List.of());
+    }
+
+    private static Optional<Instant> runningSince(ContainerStatus c) {
+        return Optional.ofNullable(c.getState())
+                .map(ContainerState::getRunning)
+                .map(ContainerStateRunning::getStartedAt)
+                .map(Instant::parse);
     }
 
     /** A container has an id from its first start on, also while it waits for the next one. */

@@ -1,9 +1,10 @@
 package dev.redismaintenance.kubernetes.pod;
 
+import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetOrdinals;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,26 +12,33 @@ import java.util.Optional;
  *
  * @param automatic it has the {@link AutomaticOptIn}
  * @param first     the ordinal of its first pod
+ * @param passwords those of its present template
  */
 public record StatefulSetFacts(
-        boolean automatic, int first, int replicas, Optional<UpdatePlan> update, Optional<String> connection) {
+        boolean automatic,
+        int first,
+        int replicas,
+        Optional<UpdatePlan> update,
+        Optional<String> connection,
+        List<PasswordSource> passwords) {
     public static StatefulSetFacts of(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         return new StatefulSetFacts(
                 AutomaticOptIn.of(set.getMetadata().getAnnotations()),
-                spec.map(StatefulSetSpec::getOrdinals)
-                        .map(StatefulSetOrdinals::getStart)
-                        .orElse(0),
-                spec.map(StatefulSetSpec::getReplicas).orElse(1),
+                UpdatePlanReader.firstOrdinal(set),
+                UpdatePlanReader.replicas(set),
                 UpdatePlanReader.read(set),
-                Optional.ofNullable(set.getMetadata().getAnnotations()).map(all -> all.get(PodReader.CONNECTION)));
+                Optional.ofNullable(set.getMetadata().getAnnotations()).map(all -> all.get(PodReader.CONNECTION)),
+                spec.map(StatefulSetSpec::getTemplate)
+                        .map(template -> template.getSpec())
+                        .map(PasswordReader::read)
+                        .orElse(List.of()));
     }
 
     /** Returns whether the StatefulSet wants a pod of this name. A scale-down removes the others. */
     public boolean keeps(String pod) {
-        String ordinal = pod.substring(pod.lastIndexOf('-') + 1);
-        return ordinal.matches("\\d{1,9}")
-                && Integer.parseInt(ordinal) >= first
-                && Integer.parseInt(ordinal) - first < replicas;
+        return UpdatePlan.ordinal(pod)
+                .filter(ordinal -> ordinal >= first && ordinal - first < replicas)
+                .isPresent();
     }
 }

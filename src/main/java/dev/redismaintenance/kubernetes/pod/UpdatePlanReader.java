@@ -2,6 +2,7 @@ package dev.redismaintenance.kubernetes.pod;
 
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetOrdinals;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetUpdateStrategy;
 import java.util.Optional;
@@ -17,6 +18,14 @@ public final class UpdatePlanReader {
         boolean rolling = strategy.map(StatefulSetUpdateStrategy::getType).filter("OnDelete"::equals).isEmpty();
         int partition = strategy.map(StatefulSetUpdateStrategy::getRollingUpdate).map(r -> r.getPartition()).orElse(0);
         return Optional.ofNullable(set.getStatus()).map(s -> s.getUpdateRevision()).filter(r -> !r.isEmpty())
-                .map(revision -> new UpdatePlan(revision, rolling, partition));
+                .map(revision -> new UpdatePlan(revision, rolling, partition, firstOrdinal(set), replicas(set)));
+    }
+
+    static int firstOrdinal(StatefulSet set) {
+        return Optional.ofNullable(set.getSpec()).map(StatefulSetSpec::getOrdinals).map(StatefulSetOrdinals::getStart).orElse(0);
+    }
+
+    static int replicas(StatefulSet set) {
+        return Optional.ofNullable(set.getSpec()).map(StatefulSetSpec::getReplicas).orElse(1);
     }
 }

@@ -64,7 +64,7 @@ public final class PodCache {
     }
 
     /** Returns the recognised and the followed pods of the namespace. */
-    List<PodFacts> in(String namespace) {
+    public List<PodFacts> in(String namespace) {
         return cache.in(namespace).values().stream()
                 .filter(Entry::server)
                 .map(Entry::facts)

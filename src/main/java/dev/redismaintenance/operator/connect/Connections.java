@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /**
  * How to connect to the servers, from what {@link ConnectionChoice} chose and the Secrets that it names. Secrets are read at each look, so that a rotated
- * password is used at the next one; nothing keeps them.
+ * password is used at the next one.
  */
 public final class Connections {
     private static final String CA = "ca.crt";

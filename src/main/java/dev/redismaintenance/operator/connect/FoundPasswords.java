@@ -1,22 +1,18 @@
 package dev.redismaintenance.operator.connect;
 
 import dev.redismaintenance.cluster.node.NodeReport;
-import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.gate.Question;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
@@ -25,23 +21,22 @@ import java.util.function.LongSupplier;
  * observation.
  *
  * <ul>
- * <li>A pod receives only keys that its own spec refers to, so it learns nothing that the kubelet has not given it.</li>
+ * <li>A pod receives only keys that its own spec refers to, or the template of its StatefulSet. So it learns nothing that the kubelet would
+ * not give it or its successor.</li>
  * <li>A server is first asked without a password. So one that needs none costs no Secret, and a program that is no server gets none.</li>
- * <li>The key that a pod has accepted is tried first from then on, because servers count and log refused commands and logins.</li>
+ * <li>The login that a pod has accepted is tried first from then on, because servers count and log refused commands and logins. It is
+ * still used after its Secret has changed or is gone.</li>
  * </ul>
  */
 public final class FoundPasswords {
-    /** Each wrong password is an entry in the server's ACL log. */
-    private static final int MOST_PASSWORDS = 3;
-
     private final Kubernetes kubernetes;
     private final String namespace;
-    private final AcceptedSources accepted;
+    private final AcceptedLogins accepted;
     private final LongSupplier nanoTime;
     private final long began;
     private final SecretValues secrets;
 
-    FoundPasswords(Kubernetes kubernetes, String namespace, AcceptedSources accepted, LongSupplier nanoTime) {
+    FoundPasswords(Kubernetes kubernetes, String namespace, AcceptedLogins accepted, LongSupplier nanoTime) {
         this.kubernetes = kubernetes;
         this.namespace = namespace;
         this.accepted = accepted;
@@ -51,7 +46,7 @@ public final class FoundPasswords {
     }
 
     public Logins with(ConnectionChoice choice) {
-        return choice.spec().getAuth() == null ? new OwnLogins(choice) : Logins.CONFIGURED;
+        return new OwnLogins(choice);
     }
 
     /** Throws if the API server has failed to deliver a Secret. The servers' answers are then no basis for a decision. */
@@ -80,24 +75,11 @@ public final class FoundPasswords {
 
         @Override
         public NodeReport ask(PodFacts pod, Endpoint server, Question question) throws ServerException {
-            if (pod.reach().passwords().isEmpty() || !belongsTo(pod, server)) {
+            if (!belongsTo(pod, server)) {
                 return question.ask(server);
             }
             Attempts attempts = new Attempts(pod, server, question, used);
-            Optional<NodeReport> report =
-                    attempts.with(accepted.of(pod).stream().toList());
-            if (report.isPresent()) {
-                return report.get();
-            }
-            accepted.forget(pod);
-            try {
-                return question.ask(server);
-            } catch (ServerException e) {
-                if (e.kind() != Kind.AuthenticationFailed) {
-                    throw e;
-                }
-                return attempts.with(pod.reach().passwords()).orElseThrow(() -> attempts.failure(e));
-            }
+            return server.settings().password().isPresent() ? attempts.withConfigured() : attempts.withFound();
         }
 
         @Override
@@ -121,9 +103,7 @@ public final class FoundPasswords {
         private final Endpoint server;
         private final Logins.Question question;
         private final Map<Place, Endpoint> used;
-        private final Set<String> sent = new HashSet<>();
-        private final List<PasswordSource> refused = new ArrayList<>();
-        private final Map<String, String> unusable = new LinkedHashMap<>();
+        private final List<Login> refused = new ArrayList<>();
 
         Attempts(PodFacts pod, Endpoint server, Logins.Question question, Map<Place, Endpoint> used) {
             this.pod = pod;
@@ -132,81 +112,94 @@ public final class FoundPasswords {
             this.used = used;
         }
 
-        Optional<NodeReport> with(List<PasswordSource> sources) throws ServerException {
-            for (PasswordSource source : sources) {
-                Optional<String> password = sent.size() < MOST_PASSWORDS ? read(source) : Optional.empty();
-                Optional<NodeReport> report =
-                        password.filter(sent::add).isPresent() ? logIn(source, password.get()) : Optional.empty();
-                if (report.isPresent()) {
-                    return report;
-                }
+        /** Only an earlier value of the same key replaces a configured password. */
+        NodeReport withConfigured() throws ServerException {
+            ConnectionSettings settings = server.settings();
+            Login present = new Login(
+                    settings.user(),
+                    settings.password().orElseThrow(),
+                    settings.source().orElse(""),
+                    Optional.empty());
+            Optional<Login> earlier =
+                    accepted.of(pod).filter(last -> last.source().equals(present.source()) && !last.isSameAs(present));
+            Optional<NodeReport> report =
+                    earlier.isPresent() && !accepted.isRetryDue(pod) ? logIn(earlier.get(), true) : Optional.empty();
+            if (report.isPresent()) {
+                return report.get();
             }
-            return Optional.empty();
+            try {
+                NodeReport answer = question.ask(server);
+                accepted.remember(pod, present);
+                return answer;
+            } catch (ServerException e) {
+                if (e.kind() != Kind.AuthenticationFailed || earlier.isEmpty()) {
+                    throw e;
+                }
+                return logIn(earlier.get(), true).orElseThrow(() -> e);
+            }
         }
 
-        private Optional<String> read(PasswordSource source) {
+        NodeReport withFound() throws ServerException {
+            PodLogins logins = new PodLogins(secrets, pod);
+            Optional<Login> last = accepted.of(pod).filter(login -> login.key().isPresent());
+            Optional<NodeReport> report = last.isPresent() ? withAccepted(last.get(), logins) : Optional.empty();
+            if (report.isPresent()) {
+                return report.get();
+            }
             try {
-                return secrets.value(source);
-            } catch (InvalidConnection e) {
-                unusable.putIfAbsent(
-                        source.secret(),
-                        "Its pod " + (source.certain() ? "reads " : "may read ") + describe(source, source.certain())
-                                + ", but " + e.getMessage());
+                return question.ask(server);
+            } catch (ServerException e) {
+                if (e.kind() != Kind.AuthenticationFailed) {
+                    throw e;
+                }
+                report = logins.tryEach(pod.reach().passwords(), login -> logIn(login, false));
+                report = report.isPresent()
+                        ? report
+                        : logins.tryEach(secrets.ofTemplate(pod), login -> logIn(login, false));
+                return report.orElseThrow(() -> logins.diagnosis(server, refused)
+                        .map(text -> new ServerException(Kind.AuthenticationFailed, text, new OwnPasswordFailed()))
+                        .orElse(e));
+            }
+        }
+
+        private Optional<NodeReport> withAccepted(Login last, PodLogins logins) throws ServerException {
+            Optional<Login> present = logins.read(last.key().orElseThrow()).stream()
+                    .filter(login -> login.user().equals(last.user()))
+                    .findFirst();
+            boolean outdated = present.filter(last::isSameAs).isEmpty();
+            Optional<NodeReport> report = outdated && present.isPresent() && accepted.isRetryDue(pod)
+                    ? logIn(present.get(), false)
+                    : Optional.empty();
+            return report.isPresent() ? report : logIn(last, outdated);
+        }
+
+        private Optional<NodeReport> logIn(Login login, boolean outdated) throws ServerException {
+            if (refused.stream().anyMatch(login::isSameAs)) {
                 return Optional.empty();
             }
-        }
-
-        private Optional<NodeReport> logIn(PasswordSource source, String password) throws ServerException {
             ConnectionSettings settings = new ConnectionSettings(
-                    Optional.empty(),
-                    Optional.of(password),
+                    login.user(),
+                    Optional.of(login.password()),
                     server.settings().tls(),
-                    Optional.of(Connections.describe(source.secret(), source.key(), source.usedAs() + " of the pod")),
+                    Optional.of((outdated ? "an earlier value of " : "") + login.source()),
                     Optional.of(new RecipientPod(kubernetes, namespace, pod, nanoTime, began)));
-            Endpoint login = new Endpoint(server.host(), server.port(), settings);
+            Endpoint endpoint = new Endpoint(server.host(), server.port(), settings);
             Place place = new Place(pod.name(), server);
             // the login also stands if the server fails for another cause, for example while it loads its data
-            used.put(place, login);
+            used.put(place, endpoint);
             try {
-                NodeReport report = question.ask(login);
-                accepted.remember(pod, source);
+                NodeReport report = question.ask(endpoint);
+                accepted.remember(pod, login);
                 return Optional.of(report);
             } catch (ServerException e) {
                 if (e.kind() != Kind.AuthenticationFailed) {
                     throw e;
                 }
                 used.remove(place);
-                refused.add(source);
+                refused.add(login);
+                accepted.forget(pod, login);
                 return Optional.empty();
             }
-        }
-
-        /** @param demand the answer without a password, which stands if the pod's Secrets have none */
-        ServerException failure(ServerException demand) {
-            if (refused.isEmpty() && unusable.isEmpty()) {
-                return demand;
-            }
-            List<String> sentences = new ArrayList<>();
-            if (refused.isEmpty()) {
-                sentences.add(server + " requires a password");
-            } else {
-                List<String> tried =
-                        refused.stream().map(s -> describe(s, true)).toList();
-                sentences.add(server + " refuses the password of its pod, which reads " + String.join(", and ", tried));
-                sentences.add(
-                        "A server keeps the password with which it was started. If the Secret has changed since, set the new "
-                                + "password on the server, or put the old one back");
-            }
-            sentences.addAll(unusable.values());
-            sentences.add("To use another Secret or a user, set auth in the annotation " + PodReader.CONNECTION
-                    + " of the pods or their StatefulSet");
-            return new ServerException(
-                    Kind.AuthenticationFailed, String.join(". ", sentences), new OwnPasswordFailed());
-        }
-
-        private static String describe(PasswordSource source, boolean withKey) {
-            return source.usedAs() + " from the Secret " + source.secret()
-                    + (withKey ? ", key '" + source.key() + "'" : "");
         }
     }
 }

@@ -1,9 +1,12 @@
 package dev.redismaintenance.operator.connect;
 
 import dev.redismaintenance.cluster.pod.PasswordSource;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -12,6 +15,7 @@ final class SecretValues {
     private final Kubernetes kubernetes;
     private final String namespace;
     private final Map<String, Optional<Map<String, String>>> secrets = new HashMap<>();
+    private final Map<String, List<PasswordSource>> templates = new HashMap<>();
     private final Map<String, KubernetesException> failures = new HashMap<>();
 
     SecretValues(Kubernetes kubernetes, String namespace) {
@@ -29,6 +33,30 @@ final class SecretValues {
         Map<String, String> keys = secret.orElseThrow(
                 () -> new InvalidConnection("there is no such Secret in namespace " + namespace + ": create it again"));
         return Optional.of(Connections.value(keys, source.secret(), source.key(), "add the key again"));
+    }
+
+    /** Returns the sources that only the present template of the pod's StatefulSet has. A pod cannot claim a set whose name it lacks. */
+    synchronized List<PasswordSource> ofTemplate(PodFacts pod) {
+        return pod
+                .reach()
+                .statefulSet()
+                .filter(set -> UpdatePlan.ordinal(pod.name())
+                        .filter(ordinal -> pod.name().equals(set + "-" + ordinal))
+                        .isPresent())
+                .stream()
+                .flatMap(set -> templates.computeIfAbsent(set, this::template).stream())
+                .filter(source -> !pod.reach().passwords().contains(source))
+                .toList();
+    }
+
+    private List<PasswordSource> template(String statefulSet) {
+        try {
+            return kubernetes.passwordsOf(namespace, statefulSet);
+        } catch (KubernetesException e) {
+            // no Secret has a slash in its name
+            failures.put("statefulsets/" + statefulSet, e);
+            return List.of();
+        }
     }
 
     private Optional<Map<String, String>> secret(String name) throws InvalidConnection {

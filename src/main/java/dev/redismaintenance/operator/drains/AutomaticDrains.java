@@ -51,7 +51,8 @@ public record AutomaticDrains(
                     sets.getOrDefault(namespace, Set.of()),
                     !asked.isEmpty(),
                     source.updates(namespace, asked),
-                    pod -> source.isScaledAway(namespace, pod));
+                    pod -> source.isScaledAway(namespace, pod),
+                    pod -> source.lacksStatefulSet(namespace, pod));
             try {
                 loop.reconcile(namespace, asking, machines.get());
             } catch (KubernetesException e) {

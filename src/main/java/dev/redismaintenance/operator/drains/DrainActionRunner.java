@@ -11,11 +11,14 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.DrainTarget;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.DrainAction;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -58,7 +61,8 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
             m.getSpec().setNodeName(name);
             metadata.withName(freeName(name))
                     .withLabels(Automatic.labels(
-                            Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)));
+                            Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)))
+                    .addToAnnotations(begin.deadline() ? Map.of(Automatic.DEADLINE, "true") : Map.of());
         } else {
             Optional<PodFacts> pod =
                     pod(name).filter(found -> found.leave().request().isPresent());
@@ -111,7 +115,7 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
     private void withdraw(String name) throws KubernetesException {
         Optional<PodFacts> pod = pod(name);
         if (pod.filter(p -> p.leave().drainable() && p.mark().isEmpty()).isPresent()) {
-            kubernetes.sayDrainable(namespace, name, false);
+            kubernetes.sayUnneeded(namespace, pod.get(), false);
         }
         if (pod.isPresent()) {
             kubernetes.recordLeaveRequest(namespace, pod.get(), Optional.empty());
@@ -125,12 +129,15 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
     }
 
     /**
-     * Returns the name of the Node or pod, unless another maintenance has it. The name of an automatic one for this Node counts as free, so
-     * that the API server refuses a second one during an upgrade from a version that creates them without the Lease.
+     * Returns the name of the Node or pod, unless another maintenance has it. The name of an automatic one for this Node counts as free
+     * unless that cannot end, so that the API server refuses a second one during an upgrade from a version that creates them without the
+     * Lease.
      */
     private String freeName(String wanted) throws KubernetesException {
         Set<String> names = kubernetes.maintenances(namespace).stream()
-                .filter(m -> !(Automatic.is(m) && wanted.equals(m.getSpec().getNodeName())))
+                .filter(m -> !(Automatic.is(m)
+                        && StageReader.of(m) != Stage.RETURN_STALLED
+                        && wanted.equals(m.getSpec().getNodeName())))
                 .map(m -> m.getMetadata().getName())
                 .collect(Collectors.toSet());
         Stream<String> numbered = IntStream.iterate(2, i -> i + 1).mapToObj(i -> wanted + "-automatic-" + i);

@@ -5,7 +5,6 @@ import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
-import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
@@ -22,6 +21,7 @@ import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.machine.DrainAction;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.plan.machine.LeaveRequests;
+import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,15 +62,17 @@ public final class DrainLoop {
      * @param requested whether a pod of the namespace has a recorded request to leave
      * @param updates   the plans of the StatefulSets of such pods
      * @param scaledAway tells whether a scale-down has removed the pod of a name
+     * @param lacksStatefulSet tells whether no StatefulSet exists for the pod of a name
      */
     public record Asking(
             Set<String> pods,
             Set<String> statefulSets,
             boolean requested,
             Map<String, UpdatePlan> updates,
-            Predicate<String> scaledAway) {
+            Predicate<String> scaledAway,
+            Predicate<String> lacksStatefulSet) {
         public Asking(Set<String> pods, Set<String> statefulSets) {
-            this(pods, statefulSets, false, Map.of(), pod -> false);
+            this(pods, statefulSets, false, Map.of(), pod -> false, pod -> false);
         }
 
         PodQuery query() {
@@ -103,15 +105,16 @@ public final class DrainLoop {
             // a turn is kept until the worker no longer says that it was declined, so the namespace is still checked
             known.lastTurn()
                     .keySet()
-                    .removeIf(target -> target instanceof DrainTarget.Worker
-                            ? !leaving.contains(target.name())
-                                    && !declined(machines, namespace.name()).contains(target.name())
-                            : !isRecent(known.lastTurn().get(target)));
+                    .removeIf(target -> !isRecent(known.lastTurn().get(target))
+                            && !(target instanceof DrainTarget.Worker
+                                    && (leaving.contains(target.name())
+                                            || declined(machines, namespace.name())
+                                                    .contains(target.name()))));
             known.fruitlessTurns().keySet().retainAll(known.lastTurn().keySet());
         }
     }
 
-    /** The turn of a single pod matters while a request from before it can still count. */
+    /** A turn matters while a request from before it can still count, and while a tool that has given up may try again. */
     private boolean isRecent(Instant turn) {
         return settings.webhook()
                 .filter(on -> since(turn).compareTo(on.requestFor()) < 0)
@@ -198,15 +201,16 @@ public final class DrainLoop {
         }
         List<PodFacts> pods = kubernetes.pods(namespace, asking.query());
         Instant now = clock.instant();
+        Set<String> deadlines =
+                machines.stream().filter(Machine::deadline).map(Machine::name).collect(Collectors.toSet());
         LeaveRequests requests = new LeaveRequests(
                 pods.stream().filter(asking::asks).toList(),
                 Machine.leaving(machines),
                 asking.updates(),
                 webhook.requestFor(),
                 now);
-        RunningDrains running = new RunningDrains(
-                all, pods, automatic.isEmpty() ? Set.of() : downAtStart(namespace), asking.scaledAway(), known, now);
-        RequestedDrains drains = new RequestedDrains(requests, all, running, removals);
+        RunningDrains running = running(known, asking, all, pods);
+        RequestedDrains drains = new RequestedDrains(requests, all, running, removals, deadlines);
         known.drains().explain(drains.causes(declined));
         noteWaiting(known, drains.held());
         return drains.next(declined);
@@ -247,8 +251,7 @@ public final class DrainLoop {
                 .collect(Collectors.toSet());
         Map<DrainTarget, Instant> lastTurn = known.drains().lastTurn();
         automatic.forEach(m -> lastTurn.put(RunningDrains.target(m), clock.instant()));
-        Set<String> down = automatic.isEmpty() ? Set.of() : downAtStart(namespace);
-        RunningDrains observed = new RunningDrains(all, pods, down, asking.scaledAway(), known, clock.instant());
+        RunningDrains observed = running(known, asking, all, pods);
         observed.remember();
         List<DrainPlanner.Leaving> leaving = new ArrayList<>();
         reasons.forEach((m, reason) -> {
@@ -265,7 +268,8 @@ public final class DrainLoop {
                     signals.since(m),
                     on(m.name(), optedIn).findAny().isPresent() && !manual.contains(m.name()),
                     Optional.ofNullable(lastTurn.get(target)).map(this::since).orElse(DrainPlanner.NEVER),
-                    observed.clustersOf(target)));
+                    observed.clustersOf(target),
+                    m.deadline()));
         });
         List<DrainPlanner.Running> running = automatic.stream()
                 .map(m -> observed.of(
@@ -277,12 +281,12 @@ public final class DrainLoop {
         return DrainPlanner.next(leaving, running, declined, settings.cordonFor());
     }
 
-    /** Returns the snapshots of pods that were down when their maintenance began. Such a pod may never be ready on another worker. */
-    private Set<String> downAtStart(String namespace) throws KubernetesException {
-        return kubernetes.snapshots(namespace).stream()
-                .filter(s -> s.placement().filter(Placement::wasDown).isPresent())
-                .map(snapshot -> snapshot.name())
-                .collect(Collectors.toSet());
+    private RunningDrains running(NamespaceMemory known, Asking asking, List<NodeMaintenance> all, List<PodFacts> pods)
+            throws KubernetesException {
+        List<Snapshot> snapshots =
+                all.stream().anyMatch(RunningDrains::takesTurns) ? kubernetes.snapshots(known.name()) : List.of();
+        return new RunningDrains(
+                all, pods, snapshots, asking.scaledAway(), asking.lacksStatefulSet(), known, clock.instant());
     }
 
     private static Set<String> declined(List<Machine> machines, String namespace) {

@@ -59,7 +59,7 @@ public final class PodProtection implements DisruptionPolicy {
             return Optional.empty();
         }
         PodFacts pod = held.get();
-        boolean released = isReleased(disruption, pod);
+        boolean released = isReleased(disruption, pod) && !pod.outlivedRelease();
         // the cluster's own budget may still refuse a released pod, and its request must not expire meanwhile
         boolean evictedAgain = disruption.kind() == Disruption.Kind.EVICTION
                 && pod.leave().request().isPresent();
@@ -132,7 +132,6 @@ public final class PodProtection implements DisruptionPolicy {
             return "pod " + pod + " has to hand over its data first. A dry run starts no maintenance";
         }
         String cause = memory.of(disruption.namespace()).drains().causes().getOrDefault(pod, "its maintenance starts");
-        return "pod " + pod + " has to hand over its data first; " + cause
-                + ". To let it go without a handover: kubectl delete pod " + pod + " -n " + disruption.namespace();
+        return "pod " + pod + " has to hand over its data first; " + cause;
     }
 }

@@ -12,6 +12,7 @@ import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Stage;
@@ -40,10 +41,19 @@ final class RequestedDrains {
     private final RunningDrains running;
     private final DrainMemory known;
     private final Map<String, String> removals;
+    private final Set<String> deadlines;
+    private final List<NodeMaintenance> paused;
 
-    /** @param removals why each Kubernetes Node with a removal taint starts without a request */
+    /**
+     * @param removals why each Kubernetes Node with a removal taint starts without a request
+     * @param deadlines the Kubernetes Nodes whose pods have only minutes to leave
+     */
     RequestedDrains(
-            LeaveRequests requests, List<NodeMaintenance> all, RunningDrains running, Map<String, String> removals) {
+            LeaveRequests requests,
+            List<NodeMaintenance> all,
+            RunningDrains running,
+            Map<String, String> removals,
+            Set<String> deadlines) {
         this.requests = requests;
         this.asked = requests.counting();
         this.all = all;
@@ -51,6 +61,10 @@ final class RequestedDrains {
         this.running = running;
         this.known = running.known();
         this.removals = removals;
+        this.deadlines = deadlines;
+        this.paused = automatic.stream()
+                .filter(new PausedDrains(requests, running)::keeps)
+                .toList();
     }
 
     List<DrainAction> next(Set<String> declined) {
@@ -73,7 +87,9 @@ final class RequestedDrains {
                 .forEach(one -> actions.add(new DrainAction.Release(one.pod().name())));
         actions.addAll(
                 DrainPlanner.next(targets.stream().map(this::leaving).toList(), current, declined, Duration.ZERO));
-        requests.lapsed().forEach(pod -> actions.add(new DrainAction.Withdraw(pod.name())));
+        requests.lapsed().stream()
+                .filter(pod -> paused.stream().noneMatch(m -> PausedDrains.isHeldOn(pod, m)))
+                .forEach(pod -> actions.add(new DrainAction.Withdraw(pod.name())));
         return actions;
     }
 
@@ -98,27 +114,31 @@ final class RequestedDrains {
     private boolean continues(NodeMaintenance m) {
         boolean left = running.where(m) != DrainPlanner.Pods.HERE;
         if (!Intent.hasNodeName(m)) {
-            return left
-                    || requests.pods().stream()
-                            .anyMatch(p -> p.terminating()
-                                    && p.name().equals(m.getSpec().getPodName()));
+            boolean stops = requests.pods().stream()
+                    .anyMatch(
+                            p -> p.terminating() && p.name().equals(m.getSpec().getPodName()));
+            // the successor of a pod that has gone without a handover was not asked to leave
+            return (left || stops) && running.hasBegun(m);
         }
         Duration silence =
                 Duration.between(known.lastRequest().get(m.getMetadata().getUid()), requests.now());
-        return requests.leaving().contains(m.getSpec().getNodeName())
-                && (left || silence.compareTo(requests.requestFor()) < 0);
+        return paused.contains(m)
+                || (requests.leaving().contains(m.getSpec().getNodeName())
+                        && (left || silence.compareTo(requests.requestFor()) < 0));
     }
 
     /**
      * Returns false for an ending maintenance whose pod is asked to leave again, as in a rollback. That pod gets a new maintenance, which
-     * takes the snapshot over.
+     * takes the snapshot over. A worker gets one too if its last one cannot end, because the cause may be in another cluster.
      */
     private boolean isCurrent(NodeMaintenance m) {
         Stage stage = StageReader.of(m);
         boolean replaced = running.where(m) != DrainPlanner.Pods.HERE
                 && askedOf(RunningDrains.target(m)).findAny().isPresent();
-        boolean givesWay = Automatic.ofSinglePod(m) && stage.returns() && (replaced || stage.settled());
-        return running.where(m) == DrainPlanner.Pods.SCALED_AWAY || !givesWay;
+        boolean givesWay = Automatic.ofSinglePod(m)
+                ? stage.returns() && (replaced || stage.settled())
+                : stage == Stage.RETURN_STALLED && m.getMetadata().getDeletionTimestamp() != null;
+        return Set.of(DrainPlanner.Pods.SCALED_AWAY, DrainPlanner.Pods.DELETED).contains(running.where(m)) || !givesWay;
     }
 
     private String lapsed(NodeMaintenance m) {
@@ -156,7 +176,8 @@ final class RequestedDrains {
                 Duration.ZERO,
                 (waiting.isPresent() || occupied) && !manual,
                 lastTurn.map(then -> Duration.between(then, requests.now())).orElse(DrainPlanner.NEVER),
-                running.clustersOf(target));
+                running.clustersOf(target),
+                worker.filter(deadlines::contains).isPresent());
     }
 
     private static DrainPlanner.Signal signal(Asked one) {
@@ -173,23 +194,17 @@ final class RequestedDrains {
         };
     }
 
-    /** Returns whether the maintenance has found that the pod is no cluster node. */
+    /** Returns whether the maintenance of a worker has found that the pod is no cluster node. */
     private boolean servesNoCluster(Asked one) {
         PodFacts pod = one.pod();
-        Optional<NodeMaintenance> own = maintenanceOf(one).filter(Intent::wants).filter(Reported::answered);
-        if (pod.leave().drainable() || own.isEmpty()) {
-            return false;
-        }
-        NodeMaintenance m = own.get();
-        if (Intent.hasNodeName(m)) {
-            // a pod that the last observation does not mention may have opted in since
-            return pod.mark().isEmpty()
-                    && running.namespace()
-                            .find(m.getMetadata().getName())
-                            .filter(memory -> memory.ignoredPods().get().contains(pod.name()))
-                            .isPresent();
-        }
-        return pod.mark().isEmpty() && Reported.stalledBy(m, Reason.NotAClusterMember);
+        // a pod that the last observation does not mention may have opted in since
+        return !pod.leave().drainable()
+                && pod.mark().isEmpty()
+                && maintenanceOf(one)
+                        .filter(m -> Intent.hasNodeName(m) && Reported.answered(m))
+                        .flatMap(m -> running.namespace().find(m.getMetadata().getName()))
+                        .filter(memory -> memory.ignoredPods().get().contains(pod.name()))
+                        .isPresent();
     }
 
     private Optional<NodeMaintenance> maintenanceOf(Asked one) {
@@ -204,7 +219,8 @@ final class RequestedDrains {
     Map<String, String> causes(Set<String> declined) {
         Map<String, String> causes = new HashMap<>();
         for (Asked one : held()) {
-            Optional<String> cause = maintenanceOf(one).map(m -> text(mostTelling(m, one.pod())));
+            Optional<String> cause =
+                    maintenanceOf(one).map(m -> mostTelling(m, one.pod())).map(m -> text(m) + awaited(m, one.pod()));
             if (one.target() instanceof DrainTarget.Worker worker
                     && declined.contains(worker.name())
                     && cause.isEmpty()) {
@@ -214,6 +230,23 @@ final class RequestedDrains {
             cause.ifPresent(text -> causes.put(one.pod().name(), text));
         }
         return causes;
+    }
+
+    /** A pod that waits for its turn cannot tell what ends the wait. The maintenance that it waits for can. */
+    private String awaited(NodeMaintenance m, PodFacts pod) {
+        Set<ClusterId> own = running.clustersOf(new DrainTarget.Pod(pod.name()));
+        return all.stream()
+                .filter(other ->
+                        StageReader.of(m) == Stage.QUEUED && !Intent.hasNodeName(other) && Reported.notedBegun(other))
+                .filter(other -> running.namespace()
+                        .clusterOf(other)
+                        .filter(cluster -> own.contains(cluster.id()))
+                        .isPresent())
+                .filter(other -> StageReader.of(other).stalled()
+                        || StageReader.reason(other).equals(Optional.of(Reason.WaitingForReplica)))
+                .findFirst()
+                .map(other -> ". " + text(other))
+                .orElse("");
     }
 
     /** The status of a worker quotes one of its pods, which may be of another cluster. */

@@ -5,6 +5,7 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
@@ -17,6 +18,7 @@ import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.machine.DrainPlanner;
+import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,14 +32,13 @@ import java.util.stream.Stream;
 
 /**
  * Observes how far each automatic maintenance of a namespace is.
- *
- * @param down the snapshots of pods that were down when their maintenance began. Such a pod may never be ready on another worker
  */
 record RunningDrains(
         List<NodeMaintenance> all,
         List<PodFacts> pods,
-        Set<String> down,
+        List<Snapshot> snapshots,
         Predicate<String> scaledAway,
+        Predicate<String> lacksStatefulSet,
         NamespaceMemory namespace,
         Instant now) {
 
@@ -134,16 +135,50 @@ record RunningDrains(
 
     DrainPlanner.Pods where(NodeMaintenance m) {
         DrainPlanner.Pods where = Automatic.ofSinglePod(m) ? whereOne(m) : whereAll(m);
-        return where == DrainPlanner.Pods.UNPLACED && awaitsScaledAway(m) ? DrainPlanner.Pods.SCALED_AWAY : where;
+        if (where != DrainPlanner.Pods.UNPLACED) {
+            return where;
+        }
+        if (awaitsOnly(m, scaledAway)) {
+            return DrainPlanner.Pods.SCALED_AWAY;
+        }
+        return awaitsOnly(m, lacksStatefulSet.and(this::hadNoOtherOwner)) ? DrainPlanner.Pods.DELETED : where;
     }
 
-    private boolean awaitsScaledAway(NodeMaintenance m) {
+    /** A snapshot names the controller of its pod, unless that is a StatefulSet. */
+    private boolean hadNoOtherOwner(String pod) {
+        return placements()
+                .noneMatch(p -> p.podName().equals(pod) && p.controller().isPresent());
+    }
+
+    private Stream<Placement> placements() {
+        return snapshots.stream().flatMap(snapshot -> snapshot.placement().stream());
+    }
+
+    /** Returns whether one of the maintenance's pods has a snapshot. */
+    boolean hasBegun(NodeMaintenance m) {
+        return ofPods(m).stream()
+                .anyMatch(own -> Reported.notedBegun(own)
+                        || placements().anyMatch(p -> p.activation().equals(uid(own))));
+    }
+
+    /** Returns whether the maintenance moves slots or copies a shard to a spare, or has done so. */
+    boolean copiesData(NodeMaintenance m) {
+        Set<String> uids = ofPods(m).stream().map(RunningDrains::uid).collect(Collectors.toSet());
+        return snapshots.stream()
+                .filter(s -> s.placement()
+                        .map(Placement::activation)
+                        .filter(uids::contains)
+                        .isPresent())
+                .anyMatch(s -> !s.transfers().isEmpty() || !s.loans().isEmpty());
+    }
+
+    private boolean awaitsOnly(NodeMaintenance m, Predicate<String> gone) {
         List<String> names = Intent.hasNodeName(m)
                 ? nodes(m).stream().map(NodeStatus::getPodName).toList()
                 : List.of(m.getSpec().getPodName());
         boolean endsAnyway = m.getSpec().isSkipShardsRestore() && !Intent.wants(m);
         return !endsAnyway
-                && names.stream().allMatch(scaledAway)
+                && names.stream().allMatch(gone)
                 && pods.stream().noneMatch(pod -> names.contains(pod.name()));
     }
 
@@ -182,9 +217,12 @@ record RunningDrains(
                 : DrainPlanner.Pods.ARRIVING;
     }
 
+    /** A pod that was down when its maintenance began may never be ready on another worker. */
     private boolean arrived(PodFacts pod) {
         return pod.ready()
-                || pod.mark().map(Mark::snapshot).filter(down::contains).isPresent();
+                || snapshots.stream()
+                        .anyMatch(s -> s.placement().filter(Placement::wasDown).isPresent()
+                                && pod.mark().map(Mark::snapshot).equals(Optional.of(s.name())));
     }
 
     private Duration away(NodeMaintenance m) {

@@ -15,12 +15,14 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.pod.EnterPlanner;
+import dev.redismaintenance.plan.pod.ReleasePlanner;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
  * Labels a pod that may be evicted: its server serves nothing, and its shard has another copy. A PodDisruptionBudget that excludes this
- * label lets programs drain only such pods. A recreated pod does not have the label.
+ * label lets programs drain only such pods. A recreated pod does not have the label. A maintenance that cannot advance also
+ * labels a pod that has nothing to hand over ({@link ReleasePlanner}).
  */
 final class DrainableLabeler {
     /** The StatefulSet controller deletes a pod 0.1 seconds after its label (measured). Clients need it longer, to get their MOVED. */
@@ -35,17 +37,45 @@ final class DrainableLabeler {
         // another holder of the Lease may be giving the node its shard back, and sets the label itself
         if (change.isPresent() && r.lease().take(r.name()).isEmpty()) {
             // the pod may have been recreated under another name
-            kubernetes.sayDrainable(
-                    r.namespace().name(), seen.pod().orElseThrow().name(), change.get());
+            PodFacts pod = seen.pod().orElseThrow();
+            if (seen.mark().isPresent()) {
+                kubernetes.sayDrainable(r.namespace().name(), pod.name(), change.get());
+            } else {
+                kubernetes.sayUnneeded(r.namespace().name(), pod, change.get());
+            }
         }
     }
 
     /** Returns the new state of the label, or empty if it stays. */
     static Optional<Boolean> change(Reconciliation r, Situation seen, Decision decision) {
+        if (seen.mark().isEmpty() && isHolding(r, seen)) {
+            return changeWithoutMark(seen, obstacle(r, decision));
+        }
         return seen.mark()
                 .filter(mark -> !mark.open() && !Intent.dryRun(r.resource()))
                 .flatMap(mark -> mayGo(r, seen, decision).filter(may -> may != mark.drainable()))
                 .filter(may -> !may || !(redirectsClients(r, seen) || awaitsFailoverOfSibling(seen)));
+    }
+
+    /** A person's label on a pod without a mark is left alone. */
+    static Optional<Boolean> changeWithoutMark(Situation seen, ReleasePlanner.Obstacle obstacle) {
+        return seen.pod()
+                .flatMap(pod -> (pod.outlivedRelease() ? Optional.of(false) : ReleasePlanner.mayGo(seen, obstacle))
+                        .filter(may ->
+                                may ? !pod.leave().drainable() : pod.leave().unneeded()));
+    }
+
+    private static boolean isHolding(Reconciliation r, Situation seen) {
+        return Automatic.requestedBy(r.resource()).isPresent()
+                && Intent.wants(r.resource())
+                && !Intent.dryRun(r.resource())
+                && seen.alsoHeldBy().isEmpty();
+    }
+
+    private static ReleasePlanner.Obstacle obstacle(Reconciliation r, Decision decision) {
+        boolean stalled = decision instanceof Decision.Refuse || Reported.stalledBy(r.resource(), decision.reason());
+        return new ReleasePlanner.Obstacle(
+                decision.reason(), stalled, r.memory().phases().waited(r.now()));
     }
 
     /** The pods of a worker are released together. A pod that stops or starts makes the servers disagree, which delays a failover. */
@@ -93,6 +123,11 @@ final class DrainableLabeler {
             return Optional.of(true);
         }
         boolean serves = seen.target().filter(Member::voter).isPresent();
+        Optional<Boolean> unneeded =
+                isHolding(r, seen) ? ReleasePlanner.mayGo(seen, obstacle(r, decision)) : Optional.of(false);
+        if (unneeded.orElse(true)) {
+            return unneeded;
+        }
         return serves || decision instanceof Decision.Refuse ? Optional.of(false) : Optional.empty();
     }
 }

@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.idle.ReadyMonitor;
@@ -12,6 +13,7 @@ import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.observe.ClusterDiscovery;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.observe.Observer;
+import dev.redismaintenance.operator.observe.PasswordCheck;
 import dev.redismaintenance.operator.observe.PodClassifier;
 import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
@@ -63,6 +65,7 @@ public final class MaintenanceLoop {
     private final ClusterReportLoop reports;
     private final LeaseGuard leases;
     private final ReadyMonitor readyMonitor;
+    private final PasswordCheck passwords;
     private final ErrorReporter errors;
     private final LoopListener listener;
     private final Clock clock;
@@ -89,6 +92,7 @@ public final class MaintenanceLoop {
         StepRunner runner = new StepRunner(kubernetes, servers, memory);
         this.leases = new LeaseGuard(kubernetes, listener, pace);
         this.readyMonitor = new ReadyMonitor(kubernetes, servers, questions);
+        this.passwords = new PasswordCheck(discovery);
         this.errors = new ErrorReporter(kubernetes);
         this.pods = new PodLoop(kubernetes, new PodPlanner(kubernetes, observer, clock, pace, settings), runner,
                 new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()), new SubscriberCloser(kubernetes, servers),
@@ -97,7 +101,7 @@ public final class MaintenanceLoop {
                 new WorkerObserver(kubernetes, observer, new PodClassifier(kubernetes, discovery), memory, questions, pace.waitsTooLong(),
                         settings.evictions()),
                 new WorkerStepRunner(kubernetes, () -> new PodEvictor(kubernetes, observer, settings.evictions(), wakeups, clock), runner),
-                leases, listener, pace, settings);
+                new WorkerPodReleaser(kubernetes, observer, wakeups), leases, listener, pace, settings);
         this.reports = new ClusterReportLoop(kubernetes, new ClusterOverview(kubernetes, servers, questions), clock);
     }
 
@@ -226,6 +230,11 @@ public final class MaintenanceLoop {
         List<NamespaceMemory> namespaces = memory.all();
         readyMonitor.check(namespaces, wakeups::wake);
         namespaces.forEach(namespace -> namespace.clusters().all().forEach(cluster -> cluster.answers().expire(clock.instant())));
+    }
+
+    /** Learns the passwords of these pods' servers, by namespace. It may wait for silent servers. */
+    public void checkPasswords(Map<String, List<PodFacts>> protectedPods) {
+        passwords.check(protectedPods, clock.instant());
     }
 
     /** Forgets a resource that no longer exists. One whose finalizer was removed by force gets no last reconciliation. */

@@ -40,6 +40,7 @@ record WorkerLoop(
         Kubernetes kubernetes,
         WorkerObserver observer,
         WorkerStepRunner runner,
+        WorkerPodReleaser releaser,
         LeaseGuard leases,
         LoopListener listener,
         Pace pace,
@@ -58,6 +59,7 @@ record WorkerLoop(
             r.memory().ignoredPods().set(Set.copyOf(seen.situation().ignored()));
             List<Decision> decided = decide(r.resource(), seen.situation());
             Decision checked = new WriteCheck(kubernetes).ofWorker(r, seen, decided.get(0));
+            releaser.update(r, seen, checked);
             return carryOut(r, seen, checked.equals(decided.get(0)) ? decided : List.of(checked));
         } catch (KubernetesException e) {
             e.unlessForbidden();

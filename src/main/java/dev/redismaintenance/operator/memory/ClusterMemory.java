@@ -36,6 +36,7 @@ public final class ClusterMemory {
     private final OthersAtWork othersAtWork;
     private final LeftSlots leftSlots = new LeftSlots();
     private final CrashedServers crashedServers = new CrashedServers();
+    private final Absences absences = new Absences();
     private final SharedAnswers answers = new SharedAnswers();
     private final Set<String> waiting = new LinkedHashSet<>();
     private final Map<String, Instant> firstRefused = new HashMap<>();
@@ -125,5 +126,9 @@ public final class ClusterMemory {
 
     public SharedAnswers answers() {
         return answers;
+    }
+
+    public Absences absences() {
+        return absences;
     }
 }

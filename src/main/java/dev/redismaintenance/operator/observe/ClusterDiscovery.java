@@ -188,4 +188,8 @@ public final class ClusterDiscovery {
             return Denied.NOTHING;
         }
     }
+
+    void expirePasswords() {
+        passwordFinder.expire();
+    }
 }

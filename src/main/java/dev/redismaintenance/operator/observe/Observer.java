@@ -45,6 +45,7 @@ import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.snapshot.NodeLocator;
 import dev.redismaintenance.snapshot.Snapshot;
@@ -160,7 +161,7 @@ public final class Observer {
             SnapshotChoice choice = choice(answered).inPod(podName, called());
             Optional<NodeId> known = answered.or(() -> choice.recorded().map(Recorded::placement).map(Placement::node));
             Map<String, NodeId> ids = remembered();
-            Optional<NodeId> node = known.or(() -> pod.filter(members::isSilent)
+            Optional<NodeId> node = known.or(() -> pod.filter(p -> members.isSilent(p) || isHeldUnread(p))
                     .flatMap(p -> SilentPod.nodeOf(p, ViewBuilder.build(members.probes(), ids), members.probes())));
             node.filter(id -> known.isEmpty()).ifPresent(id -> ids.put(called(), id));
             ClusterView view = ViewBuilder.build(members.probes(), ids);
@@ -186,7 +187,9 @@ public final class Observer {
                     OverrideRequest.of(overrider(choice)),
                     Intent.keyLoss(self));
             SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> memory.workers().seen(podName, left, now));
-            Situation situation = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
+            Situation plain = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
+            Situation situation = new AutomaticSurvey(self, all, members, chosen)
+                    .addTo(PasswordSurvey.addTo(plain, endpoints), pods.values(), cluster.absences(), now);
             Situation withClients = new ClientSurvey(servers, memory.listedClients(), self, now).addTo(situation, endpoints);
             return new Observation(UsageSurvey.addTo(withClients, servers, endpoints, preflight), endpoints, ofOtherPods(), going(),
                     guests(view), requested.look(self, all), members.copies(),
@@ -240,9 +243,14 @@ public final class Observer {
             }
             if (!members.leadsOn() && begun().isEmpty()) {
                 // the annotation ignore counts only for a pod that no cluster lists
-                pod.filter(p -> members.isSilent(p) || (p.reach().ignored() && members.report(p.name()).isEmpty()))
+                pod.filter(p -> members.isSilent(p) || isHeldUnread(p) || (p.reach().ignored() && members.report(p.name()).isEmpty()))
                         .ifPresent(members::askAround);
             }
+        }
+
+        /** The other nodes may know that a server which refuses the operator is only a replica. Its pod then need not be held. */
+        private boolean isHeldUnread(PodFacts p) {
+            return Automatic.requestedBy(self).isPresent() && members.error(p.name()).filter(e -> !e.noClusterNode()).isPresent();
         }
 
         /** The pod that the request names; of a maintenance that has begun, the one in which its node is now. */
@@ -392,6 +400,9 @@ public final class Observer {
             ReadFailure failure = new ReadFailure(namespace, called(), pod, members, chosen, this::hints);
             if (!begun && isIgnored()) {
                 return ofIgnoredPod(failure.ofPod(view, node));
+            }
+            if (!begun && Automatic.ofSinglePod(self) && members.error(called()).filter(ServerException::noClusterNode).isPresent()) {
+                return failure.ofPod(view, node).map(cause -> new Trouble(Reason.NotAClusterMember, cause.message()));
             }
             return begun && view.blind() ? Optional.of(failure.ofCluster()) : failure.ofPod(view, node);
         }

@@ -145,15 +145,28 @@ final class PeerReader {
         return isOfOwnPod(m) || queuedUpdate || (stage.settled() && !aboutToReturn);
     }
 
-    /** A single pod that cannot be restored holds up only updates. */
+    /** A pod that cannot be restored holds up only updates, and only if its own update may be the cause. */
     private boolean hasTurn(NodeMaintenance m, Stage stage) {
-        boolean stuck = Automatic.ofSinglePod(m) && stage == Stage.RETURN_STALLED && !isUpdate(self);
+        boolean stuck = stage == Stage.RETURN_STALLED && !(isUpdate(self) && isUpdate(m) && failsToReplicate(m));
         return Automatic.is(self)
                 && Automatic.is(m)
                 && hasBegun(m)
                 && stage != Stage.AWAITING_UPDATE
                 && !stuck
                 && !withoutTurn.contains(uid(m));
+    }
+
+    /** No node can replicate from a primary that is down. */
+    private boolean failsToReplicate(NodeMaintenance m) {
+        return node(m).flatMap(view::member)
+                .filter(node -> node.reachable()
+                        && (node.voter()
+                                || node.receivesStream()
+                                || node.primary()
+                                        .flatMap(view::member)
+                                        .filter(view::down)
+                                        .isPresent()))
+                .isEmpty();
     }
 
     /** A maintenance of the same pod is part of the same activation, and is not waited for. */

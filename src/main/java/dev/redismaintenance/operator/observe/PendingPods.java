@@ -195,12 +195,8 @@ public final class PendingPods {
         return looks;
     }
 
-    /** The resource that would be created is as old as the worker's, so that it takes its turn like that one. */
     private Look look(Entering e, String pod, ServerAnswers answers) throws KubernetesException {
-        NodeMaintenance child = Children.make(e.resource(), pod, false, e.all());
-        child.getMetadata().setUid(e.resource().getMetadata().getUid() + "/" + pod);
-        child.getMetadata().setCreationTimestamp(e.resource().getMetadata().getCreationTimestamp());
-        child.getMetadata().setGeneration(1L);
+        NodeMaintenance child = Children.unsaved(e.resource(), pod, e.all());
         return new Look(child, observer.look(child, e.all(), true, e.now(), answers));
     }
 

@@ -20,7 +20,14 @@ public final class Automatic {
     /** The annotation has the UID of the pod that was asked to leave, which tells that pod from its successor. */
     public static final String POD_UID = "redis-maintenance.dev/pod-uid";
 
+    /** The annotation says that the program which removes the worker waits only for minutes. */
+    public static final String DEADLINE = "redis-maintenance.dev/deadline";
+
     private Automatic() {}
+
+    public static boolean hasDeadline(NodeMaintenance m) {
+        return Intent.annotation(m, DEADLINE).isPresent();
+    }
 
     /** Returns the kind of the request that has started this maintenance, or its owner. */
     public static Optional<LeaveRequest.Kind> requestedBy(NodeMaintenance m) {

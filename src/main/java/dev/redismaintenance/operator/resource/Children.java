@@ -117,6 +117,15 @@ public final class Children {
         return child;
     }
 
+    /** Returns the resource that would be created. It is as old as its owner, so that it takes its turn like that one. */
+    public static NodeMaintenance unsaved(NodeMaintenance owner, String pod, List<NodeMaintenance> all) {
+        NodeMaintenance child = make(owner, pod, false, all);
+        child.getMetadata().setUid(owner.getMetadata().getUid() + "/" + pod);
+        child.getMetadata().setCreationTimestamp(owner.getMetadata().getCreationTimestamp());
+        child.getMetadata().setGeneration(1L);
+        return child;
+    }
+
     /** On the way out it says nothing whether that is a dry run: which of these stand still for it is asked of each. */
     public static boolean knows(NodeMaintenance child, NodeMaintenance owner) {
         boolean dryRun = owner.getSpec().isDryRun();

@@ -5,8 +5,16 @@ import dev.redismaintenance.plan.DrainTarget;
 /** One change to the automatic maintenances of a namespace. */
 public sealed interface DrainAction {
 
-    /** Creates a NodeMaintenance for the worker or the pod. */
-    record Begin(DrainTarget target, String why) implements DrainAction {}
+    /**
+     * Creates a NodeMaintenance for the worker or the pod.
+     *
+     * @param deadline the program that removes the worker waits only for minutes
+     */
+    record Begin(DrainTarget target, String why, boolean deadline) implements DrainAction {
+        public Begin(DrainTarget target, String why) {
+            this(target, why, false);
+        }
+    }
 
     /**
      * Deletes an automatic NodeMaintenance, which restores the cluster.

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * <li>A maintenance ends when its worker is schedulable again or gone, and the drained pods return. It also ends when all its pods run
  * elsewhere, and then they stay there. That happens after {@link #AWAY}, or at once if the worker will be removed.</li>
  * <li>A pod that runs elsewhere serves again at once if another pod of its cluster is waiting.</li>
- * <li>A maintenance whose pods were scaled away ends without a restore: nothing is left to give roles or slots back to.</li>
+ * <li>A maintenance whose pods were scaled away or deleted ends without a restore: nothing is left to give roles or slots back to.</li>
  * <li>Drain tools choose their own order of workers and do not publish it. So if no pod is evicted for {@link #TURN} while a real request
  * waits in the same cluster, the maintenance ends. Each fruitless turn of a worker doubles the length of its next one.</li>
  * </ol>
@@ -38,6 +38,9 @@ public final class DrainPlanner {
 
     /** How long to wait for an evicted pod to be scheduled. That takes seconds if a worker has room. */
     static final Duration SCHEDULING_TIME = Duration.ofSeconds(10);
+
+    /** People delete a StatefulSet and create it again to change an immutable field. Its pods then return with their volumes. */
+    static final Duration RECREATION_TIME = Duration.ofSeconds(30);
 
     /** How long a single eviction keeps its turn against others of its kind, unless it is repeated. VPA repeats it every minute. */
     static final Duration EVICTION_PAUSE = Duration.ofSeconds(90);
@@ -71,6 +74,7 @@ public final class DrainPlanner {
      * @param needed it has pods that opt in and still have to leave, and no person's NodeMaintenance names it
      * @param waited the time since its last turn
      * @param clusters those of its pods, as far as they are known
+     * @param deadline the program that removes it waits only for minutes
      */
     public record Leaving(
             DrainTarget target,
@@ -80,7 +84,8 @@ public final class DrainPlanner {
             Duration since,
             boolean needed,
             Duration waited,
-            Set<ClusterId> clusters) {}
+            Set<ClusterId> clusters,
+            boolean deadline) {}
 
     /** The location of the pods of an automatic maintenance. */
     public enum Pods {
@@ -90,6 +95,8 @@ public final class DrainPlanner {
         UNPLACED,
         /** A scale-down has removed all pods that are still in maintenance, and the maintenance would wait for them. */
         SCALED_AWAY,
+        /** The pods that are still in maintenance do not exist, and neither does their StatefulSet. */
+        DELETED,
         /** All are on other workers, and not all are ready. */
         ARRIVING,
         /** All are on other workers, and ready unless they were down before. */
@@ -99,7 +106,7 @@ public final class DrainPlanner {
         public boolean areAwaited(Duration away) {
             return switch (this) {
                 case HERE, ELSEWHERE -> true;
-                case UNPLACED, SCALED_AWAY -> away.compareTo(SCHEDULING_TIME) < 0;
+                case UNPLACED, SCALED_AWAY, DELETED -> away.compareTo(SCHEDULING_TIME) < 0;
                 case ARRIVING -> away.compareTo(AWAY) < 0;
             };
         }
@@ -170,6 +177,10 @@ public final class DrainPlanner {
     private Stream<DrainAction> end(Running r) {
         if (r.pods() == Pods.SCALED_AWAY) {
             return Stream.of(new DrainAction.EndWithoutRestore(r.maintenance(), "a scale-down has removed its pods"));
+        }
+        if (r.pods() == Pods.DELETED && r.away().compareTo(RECREATION_TIME) >= 0) {
+            return Stream.of(
+                    new DrainAction.EndWithoutRestore(r.maintenance(), "its pods and their StatefulSet were deleted"));
         }
         if (r.ending()) {
             return Stream.empty();
@@ -243,7 +254,7 @@ public final class DrainPlanner {
                         .thenComparing(l -> !l.certain())
                         .thenComparing(Comparator.comparing(Leaving::since).reversed())
                         .thenComparing(l -> l.target().name()))
-                .map(l -> new DrainAction.Begin(l.target(), l.why()));
+                .map(l -> new DrainAction.Begin(l.target(), l.why(), l.deadline()));
     }
 
     private boolean isRequestWaiting(Leaving announced) {

@@ -16,7 +16,8 @@ import java.util.Set;
  * Decides which recorded requests to leave still count. Nobody announces a cancelled drain, so each kind has its own end.
  *
  * <ul>
- * <li>An eviction counts until it has not been repeated for a while. That of a drain also ends with the cordon or the taint.</li>
+ * <li>An eviction counts until it has not been repeated for a while. That of a drain also ends with the cordon or the taint,
+ * although its maintenance may be kept for the next attempt.</li>
  * <li>An update counts while the pod is outdated, because the controller's pauses between attempts grow to 1,000 seconds. The controller
  * replaces one pod at a time, so only its latest request counts.</li>
  * </ul>
@@ -88,7 +89,8 @@ public record LeaveRequests(
                         .statefulSet()
                         .equals(asked.pod().reach().statefulSet()))
                 .max(Comparator.comparing(Asked::at)
-                        .thenComparing(other -> other.pod().name()))
+                        .thenComparing(
+                                other -> UpdatePlan.ordinal(other.pod().name()).orElse(0)))
                 .equals(Optional.of(asked));
     }
 

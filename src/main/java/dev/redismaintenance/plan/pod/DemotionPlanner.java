@@ -31,7 +31,8 @@ import java.util.TreeSet;
  *
  * <ol>
  * <li>The best replica takes over. A briefly unavailable replica is waited for, because any other way copies the whole shard.</li>
- * <li>A spare becomes a replica first ({@link StandIn}), if the shard has no replica or would have too few after the failover.</li>
+ * <li>A spare becomes a replica first ({@link StandIn}), if the shard has no replica or would have too few after the failover. An
+ * update borrows none: its empty nodes may be those of a scale-up, which a job is about to join.</li>
  * <li>The slots migrate ({@link SlotsOut}), which leaves fewer voters. Once a migration is recorded, all slots go this way.</li>
  * </ol>
  *
@@ -163,7 +164,7 @@ final class DemotionPlanner {
             return Way.AWAIT_REPLICA;
         }
         if (standIn.loading().isPresent()
-                || standIn.candidate()
+                || (s.forUpdate() ? standIn.lent() : standIn.candidate())
                         .filter(spare -> tooFewCopies(inSync(withSpare(spare)), replacement.orElse(spare))
                                 .isEmpty())
                         .isPresent()) {
@@ -241,7 +242,7 @@ final class DemotionPlanner {
     }
 
     private Decision await() {
-        return Candidates.await(candidates.returning().orElseThrow(), target, target.id());
+        return candidates.awaitReturning();
     }
 
     private Decision handOver(Member to) {

@@ -73,11 +73,12 @@ public final class EnterPlanner {
 
     public static Decision decide(Situation situation, Request request) {
         EnterPlanner planner = new EnterPlanner(situation, request);
-        return Stream.<Supplier<Optional<Decision>>>of(
+        Decision next = Stream.<Supplier<Optional<Decision>>>of(
                         planner::find, planner::admit, planner::snapshot, planner::close, planner::unreadable, planner::cancelImport,
                         planner::reunite, planner::mend, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots,
                         planner::gatherReplicas, planner::moveReplicaDuty)
                 .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
+        return HoldAdvice.addTo(next, situation);
     }
 
     private Optional<Decision> find() {

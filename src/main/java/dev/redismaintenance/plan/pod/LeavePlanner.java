@@ -25,11 +25,11 @@ import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.member.Membership;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.member.Succession;
+import dev.redismaintenance.plan.replica.BrokenLink;
 import dev.redismaintenance.plan.replica.Candidates;
 import dev.redismaintenance.plan.replica.ChainedReplicas;
 import dev.redismaintenance.plan.replica.MigratedReplicas;
 import dev.redismaintenance.plan.replica.Mismatches;
-import dev.redismaintenance.plan.replica.PrimaryLogin;
 import dev.redismaintenance.plan.replica.TakeoverChecks;
 import dev.redismaintenance.plan.settings.Pin;
 import dev.redismaintenance.plan.settings.SettingsBack;
@@ -277,6 +277,12 @@ public final class LeavePlanner {
     private SlotRanges shard() {
         Position own = placement().own();
         SlotRanges recorded = placement().shardSlots(own.id());
+        // nobody could accept the difference for an automatic maintenance, so it follows a shard that a rebalance has changed
+        Optional<SlotRanges> rebalanced = s.automatic().filter(request -> s.transfers().isEmpty() && s.guests().isEmpty())
+                .flatMap(request -> s.view().primaryOf(own.id())).map(Member::slots).filter(now -> now.intersects(recorded));
+        if (rebalanced.isPresent()) {
+            return rebalanced.get();
+        }
         return own.primary().filter(primary -> own.role() == Role.REPLICA).flatMap(s.view()::member).map(Member::slots)
                 .filter(now -> now.intersects(recorded)).orElse(recorded);
     }
@@ -316,13 +322,20 @@ public final class LeavePlanner {
             // a restart has lost the pin; it is taken off with the other settings, when nothing is under way any more
             return Pin.pin(node, s.recorded()).or(() -> Optional.of(replicate(node, owner)));
         }
-        if (was.role() == Role.PRIMARY && RolePlanner.of(s).filter(roles -> roles.postponesFailback(owner, node)).isEmpty()) {
+        if (was.role() == Role.PRIMARY && !isCanary(owner, node)
+                && RolePlanner.of(s).filter(roles -> roles.postponesFailback(owner, node)).isEmpty()) {
             return Optional.of(failBack(owner, node));
         }
         // while a spare stands in for it, it has to be as good as the spare; else it may lag as it may have done before
         return node.inSync() || s.loans().isEmpty() && node.receivesStream() ? Optional.empty()
                 : Optional.of(Decisions.wait(Reason.WaitingForReplica, node.name() + " is not in sync with " + owner.name() + " yet"
-                        + PrimaryLogin.adviceIfDown(node, owner)));
+                        + BrokenLink.advice(node, owner)));
+    }
+
+    /** A newer server stays a replica if its shard has older ones that no update is going to replace, as below a partition. */
+    private boolean isCanary(Member owner, Member node) {
+        return s.automatic().isPresent()
+                && s.view().shardOf(owner.id()).anyMatch(other -> !s.awaitsUpdate(other) && !TakeoverChecks.alwaysReplicates(other, node));
     }
 
     /** An old server may be unable to copy from an updated one, and would have to take the shard over again for a rollback. */
@@ -354,7 +367,8 @@ public final class LeavePlanner {
             return Optional.empty();
         }
         Member node = s.target().orElseThrow();
-        return ownersOf(shard()).stream().filter(owner -> node.replicaOf(owner.id()) && !roles.keeps(owner, node)).findFirst()
+        return ownersOf(shard()).stream().filter(owner -> node.replicaOf(owner.id()) && !roles.keeps(owner, node))
+                .filter(owner -> !isCanary(owner, node)).findFirst()
                 .map(owner -> failBack(owner, node));
     }
 
@@ -419,7 +433,7 @@ public final class LeavePlanner {
         if (owners.size() != 1 || spare.replicaOf(owners.get(0).id())) {
             return owners.size() == 1 && !spare.receivesStream()
                     ? Optional.of(Decisions.wait(Reason.WaitingForReplica, spare.name() + " does not replicate from " + owners.get(0).name()
-                            + " yet" + PrimaryLogin.adviceIfDown(spare, owners.get(0))))
+                            + " yet" + BrokenLink.advice(spare, owners.get(0))))
                     : Optional.empty();
         }
         if (givenAway(spare)) {
@@ -508,7 +522,7 @@ public final class LeavePlanner {
                 .findFirst()
                 .map(m -> Decisions.wait(Reason.WaitingForReplica, m.name() + " does not replicate from " + primary.get().name()
                         + " yet; everything else is restored. If this does not change, repair its replication link, or set "
-                        + "skipShardsRestore: true" + PrimaryLogin.adviceIfDown(m, primary.get())));
+                        + "skipShardsRestore: true" + BrokenLink.advice(m, primary.get())));
     }
 
     /** Another one of the pod that comes back as well can tell that all is restored only while it can look at what was recorded. */

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.replica.BrokenLink;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -43,8 +44,18 @@ public final class RepeatedCopies {
     }
 
     private static String message(Situation s, Member primary) {
-        return primary.name() + " has begun several full copies, but " + String.join(" and ", copying(s, primary))
-                + " did not get in sync. Most likely the writes during a copy exceed client-output-buffer-limit for replicas: raise it on "
+        String failure = primary.name() + " has begun several full copies, but "
+                + String.join(" and ", copying(s, primary)) + " did not get in sync. ";
+        return failure
+                + s.view().replicasOf(primary.id()).stream()
+                        .filter(replica -> !replica.inSync())
+                        .flatMap(replica -> BrokenLink.olderVersion(replica, primary).stream())
+                        .findFirst()
+                        .orElseGet(() -> usualCauses(primary));
+    }
+
+    private static String usualCauses(Member primary) {
+        return "Most likely the writes during a copy exceed client-output-buffer-limit for replicas: raise it on "
                 + primary.name()
                 + ", or reduce the writes. Other causes are repl-timeout and a replica that runs out of memory. The "
                 + "logs of both servers say which";

@@ -11,6 +11,7 @@ import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.replica.Candidates;
 import dev.redismaintenance.plan.replica.Mismatches;
 import dev.redismaintenance.plan.replica.PrimarySpread;
+import dev.redismaintenance.plan.replica.TakeoverChecks;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -92,6 +93,10 @@ final class RolePlanner {
     }
 
     private boolean mayTakeOver(Member replica, Member primary) {
+        // the two would change roles
+        if (!TakeoverChecks.alwaysReplicates(/* replica= */ primary, /* primary= */ replica)) {
+            return false;
+        }
         // the users and modules in use are read only for the node's own shard, so elsewhere any difference may break
         // the application
         if (Mismatches.exist(primary, replica)

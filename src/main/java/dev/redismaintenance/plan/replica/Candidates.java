@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.UnavailableNodes;
+import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Which replica should take over from this primary?
@@ -41,6 +43,8 @@ public final class Candidates {
     private final Set<NodeId> lent;
     private final Set<NodeId> avoided;
     private final boolean forGood;
+    private final Set<NodeId> awaited;
+    private final Set<NodeId> overdue;
 
     /** @param forGood also one whose copy the others of the shard, the primary among them, could not load as they are now */
     public Candidates(Situation s, Member primary, Set<NodeId> gone, boolean forGood) {
@@ -50,6 +54,8 @@ public final class Candidates {
         this.gone = gone;
         this.lent = s.lent();
         this.avoided = s.avoided();
+        this.awaited = s.automatic().map(AutomaticRequest::awaited).orElse(Set.of());
+        this.overdue = s.automatic().map(AutomaticRequest::overdue).orElse(Set.of());
     }
 
     /** The best one, where those that are wished for go before the others. */
@@ -67,10 +73,23 @@ public final class Candidates {
                         .thenComparing(Member::id));
     }
 
-    /** One that cannot take over only at the moment. */
+    /** One that cannot take over only at the moment. The others remember a primary that has failed over as one without slots. */
     public Optional<Member> returning() {
-        return view.replicasOf(primary.id()).stream().filter(m -> !m.available() && !gone.contains(m.id()) && mayServeSoon(m))
+        List<Member> replicas = view.replicasOf(primary.id());
+        Stream<Member> failedOver = awaited.stream().sorted().flatMap(id -> view.member(id).stream())
+                .filter(m -> replicas.isEmpty() && m.role() == Role.PRIMARY);
+        return Stream.concat(replicas.stream(), failedOver).filter(m -> !m.available() && !gone.contains(m.id()))
+                .filter(m -> awaited.contains(m.id()) || (mayServeSoon(m) && !overdue.contains(m.id())))
                 .filter(m -> unable(m).isEmpty()).findFirst();
+    }
+
+    /** Returns the wait for the one that is {@link #returning}. */
+    public Decision awaitReturning() {
+        Member m = returning().orElseThrow();
+        return awaited.contains(m.id())
+                ? Decisions.wait(Reason.WaitingForReplica, "waiting for " + m.name() + ", which cannot take over from " + primary.name()
+                        + " yet: it " + unfit(m).orElse("is not ready") + ". If it does not return in time, the shard leaves another way")
+                : await(m, primary, primary.id());
     }
 
     /**
@@ -106,6 +125,9 @@ public final class Candidates {
         if (gone.contains(m.id())) {
             return Optional.of(m.onMachineOf(primary) ? "shares a worker with " + primary.name()
                     : "must leave its Kubernetes Node too");
+        }
+        if (overdue.contains(m.id())) {
+            return Optional.of("has not become ready and in sync in time");
         }
         return m.available() ? unable(m)
                 : Optional.of("is not available: its pod is not ready or is terminating, or other nodes report it as failing");
@@ -180,7 +202,7 @@ public final class Candidates {
             return "; it runs " + TakeoverChecks.version(to) + " and cannot load a copy of " + TakeoverChecks.version(from) + ": update it";
         }
         return TakeoverChecks.cannotWrite(from).map(why -> "; " + from.name() + " " + why + ": " + from.writeRepair())
-                .orElseGet(() -> PrimaryLogin.adviceIfDown(to, from));
+                .orElseGet(() -> BrokenLink.advice(to, from));
     }
 
     /** The primary's list may name other addresses than anybody else does: then all that are alive have to be online for one to be. */

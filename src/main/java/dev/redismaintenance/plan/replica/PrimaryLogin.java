@@ -4,12 +4,13 @@ import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Judges whether a node can log in at a primary in order to replicate it. A primary never uses its {@code masterauth}, so a missing or
- * outdated one shows only after a failover. A wrong password cannot be foreseen, because the operator knows only whether one is set.
+ * outdated one shows only after a failover. A wrong one cannot be foreseen, because the operator knows only whether it is set.
  */
-public final class PrimaryLogin {
+final class PrimaryLogin {
     private PrimaryLogin() {}
 
     /** Returns why the login will probably fail, with the next step, as a clause that follows the name of the node. */
@@ -33,22 +34,13 @@ public final class PrimaryLogin {
                         + "user: create that user, or correct the setting");
     }
 
-    /** Returns what to check if the link of a replica is down, as the end of a message. Returns nothing if the link is not down. */
-    public static String adviceIfDown(Member replica, Member primary) {
-        boolean down = replica.replicaOf(primary.id())
-                && replica.report()
-                        .filter(r -> !r.loading()
-                                && !r.replication().linkUp()
-                                && !r.replication().syncing())
-                        .isPresent();
-        if (!down) {
-            return "";
-        }
-        String log = "If the link stays down, the log of pod " + replica.name() + " gives the reason";
-        String login = ", such as a wrong " + prefix(replica) + "auth or " + prefix(replica) + "user";
-        return doubt(replica, primary)
-                .map(why -> ". " + replica.name() + " " + why + ". " + log)
-                .orElse(". " + log + login);
+    /** Returns whether the replica logs in as the default user, which has another password on its primary than on itself. */
+    static boolean passwordsDiffer(Member replica, Member primary) {
+        int own = replica.profile().map(Profile::password).orElse(0);
+        int other = primary.profile().map(Profile::password).orElse(0);
+        boolean byDefault = Set.of("", "default")
+                .contains(replica.setting(Setting.PRIMARY_USER).orElse(""));
+        return byDefault && own != 0 && other != 0 && own != other;
     }
 
     private static boolean hasAuth(Member m) {
@@ -56,7 +48,7 @@ public final class PrimaryLogin {
     }
 
     /** Valkey 8 has renamed the settings, and still accepts the old names. */
-    private static String prefix(Member m) {
+    static String prefix(Member m) {
         boolean renamed = m.report()
                 .filter(r -> r.flavour().equals("valkey") && !r.version().startsWith("7."))
                 .isPresent();

@@ -107,7 +107,7 @@ public final class StandIn {
         }
         return spare.inSync() ? Optional.empty()
                 : Optional.of(Decisions.wait(Reason.WaitingForReplica, spare.name() + " is not in sync with " + source.name() + " yet"
-                        + PrimaryLogin.adviceIfDown(spare, source)));
+                        + BrokenLink.advice(spare, source)));
     }
 
     private Set<NodeId> touched(NodeId spare) {

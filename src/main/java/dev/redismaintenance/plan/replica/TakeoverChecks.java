@@ -39,6 +39,13 @@ public final class TakeoverChecks {
                 || format(replica).canReplicate(format(primary));
     }
 
+    /** Returns whether it can do so whatever the data and the settings are. */
+    public static boolean alwaysReplicates(Member replica, Member primary) {
+        return replica.report().isEmpty()
+                || primary.report().isEmpty()
+                || (canReplicate(replica, primary) && format(replica).readsKeysOf(format(primary)));
+    }
+
     /** Returns whether the taker can read the giver's slots. Valkey's atomic migration sends commands, so no RDB version matters. */
     public static boolean readsSlotsOf(Member taker, Member giver) {
         return taker.report().isEmpty()

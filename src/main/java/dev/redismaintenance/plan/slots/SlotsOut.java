@@ -228,6 +228,8 @@ public final class SlotsOut {
         noTakers.addAll(unable(forGood).keySet());
         Set<NodeId> lastChoice = s.avoided();
         lastChoice.addAll(unable(false).keySet());
+        // an empty node may be one of a scale-up, which a job is about to give slots or a primary
+        s.view().all().stream().filter(m -> s.forUpdate() && !m.voter()).forEach(m -> lastChoice.add(m.id()));
         Set<NodeId> laterChoice = new TreeSet<>(lastChoice);
         s.view().all().stream().filter(m -> Mismatches.exist(target, m)).forEach(m -> laterChoice.add(m.id()));
         Inventory inventory = s.slots().counted().get(target.id());

@@ -118,12 +118,17 @@ class PodReaderTest {
     }
 
     @Test
-    void a_pod_is_as_old_as_the_first_of_its_containers_that_runs() {
-        Pod pod = new PodBuilder().withNewMetadata().withName("cache-0").endMetadata().withNewSpec().endSpec().withNewStatus()
-                .addNewContainerStatus().withNewState().withNewRunning("2026-11-26T12:05:00Z").endState().endContainerStatus()
-                .addNewContainerStatus().withNewState().withNewRunning("2026-11-26T12:00:00Z").endState().endContainerStatus()
-                .addNewContainerStatus().withNewState().withNewWaiting("", "CrashLoopBackOff").endState().endContainerStatus().endStatus().build();
-        assertEquals(Optional.of(Instant.parse("2026-11-26T12:00:00Z")), read(pod, Map.of()).reach().started());
+    void only_the_container_of_the_server_says_since_when_it_runs() {
+        Pod pod = new PodBuilder().withNewMetadata().withName("cache-0").endMetadata().withNewSpec()
+                .addNewContainer().withName("server").withArgs("valkey-server").endContainer()
+                .addNewContainer().withName("exporter").endContainer().endSpec().withNewStatus()
+                .addNewContainerStatus().withName("server").withNewState().withNewRunning("2026-11-26T12:05:00Z").endState()
+                .endContainerStatus()
+                .addNewContainerStatus().withName("exporter").withNewState().withNewRunning("2026-11-26T12:00:00Z").endState()
+                .endContainerStatus().endStatus().build();
+        assertEquals(Optional.of(Instant.parse("2026-11-26T12:05:00Z")), read(pod, Map.of()).reach().started());
+        pod.getStatus().getContainerStatuses().get(0).getState().setRunning(null);
+        assertEquals(Optional.empty(), read(pod, Map.of()).reach().started());
     }
 
     @Test

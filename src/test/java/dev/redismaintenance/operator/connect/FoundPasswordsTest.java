@@ -14,8 +14,10 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Replication;
+import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.memory.Values;
 import dev.redismaintenance.operator.support.PodsAndSecrets;
 import dev.redismaintenance.operator.support.RecordingListener;
@@ -24,8 +26,10 @@ import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.wire.Exchange;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +37,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which passwords a server receives, in which order, and what the operator says if none fits. */
 class FoundPasswordsTest {
@@ -76,7 +83,8 @@ class FoundPasswordsTest {
     }
 
     private NodeReport server(Endpoint login) throws ServerException {
-        String password = login.settings().password().orElse(NONE);
+        String password = login.settings().user().map(user -> user + ":").orElse("")
+                + login.settings().password().orElse(NONE);
         received.add(password);
         if (!password.equals(required)) {
             throw new ServerException(ServerException.Kind.AuthenticationFailed, "refused");
@@ -181,7 +189,6 @@ class FoundPasswordsTest {
     @Test
     void a_rotated_secret_is_explained_and_used_as_soon_as_the_server_has_it() throws Exception {
         PodFacts pod = pod(ENV);
-        observe(pod);
         cluster.secrets.put("auth", Map.of("pw", "new-s3cret"));
         assertFails(pod, "If the Secret has changed since, set the new password on the server");
         required = "new-s3cret";
@@ -262,5 +269,86 @@ class FoundPasswordsTest {
     void two_observations_give_equal_endpoints_so_that_an_idle_maintenance_rests() throws Exception {
         PodFacts pod = pod(ENV);
         assertEquals(observe(pod), observe(pod));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_password_that_last_worked_is_used_after_a_rotation_and_the_new_one_is_offered_seldom(boolean configured)
+            throws Exception {
+        if (configured) {
+            requested = Optional.of(ConnectionText.read("the test", "{auth: {secretName: auth, passwordKey: pw}}"));
+        }
+        PodFacts pod = pod(ENV);
+        observe(pod);
+        cluster.secrets.put("auth", Map.of("pw", "new"));
+        for (int i = 0; i < AcceptedLogins.RETRY_EVERY; i++) {
+            assertTrue(observe(pod).source().orElseThrow().startsWith("an earlier value of Secret auth"));
+        }
+        assertEquals(1, Collections.frequency(received, "new"));
+        required = "new";
+        assertEquals(Optional.of("new"), observe(pod).password());
+    }
+
+    @Test
+    void a_remembered_password_outlives_its_secret_but_goes_to_no_other_pod_and_is_forgotten_when_unused()
+            throws Exception {
+        PodFacts pod = pod(ENV);
+        observe(pod);
+        cluster.secrets.clear();
+        assertEquals(Optional.of("s3cret"), observe(pod).password());
+        assertFails(cluster.add("cache-1", IP, "containers: [{name: server, " + ENV + "}]"), "there is no such Secret");
+        now += AcceptedLogins.UNUSED.toNanos() + 1;
+        finder.expire();
+        assertFails(pod, "there is no such Secret");
+    }
+
+    private PodFacts ofStatefulSet(String name, String container) {
+        cluster.add(name, IP, "containers: [{name: server, " + container + "}]");
+        cluster.pods
+                .get(name)
+                .getMetadata()
+                .setOwnerReferences(List.of(new OwnerReferenceBuilder()
+                        .withApiVersion("apps/v1")
+                        .withKind("StatefulSet")
+                        .withName("cache")
+                        .withController(true)
+                        .build()));
+        cluster.templates.put("cache", List.of(new PasswordSource("REDIS_PASSWORD", "auth", "pw", true)));
+        return PodReader.read(cluster.pods.get(name));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{name: REDIS_PASSWORD, valueFrom: {secretKeyRef: {name: pruned, key: pw}}}",
+                "{name: REDIS_PASSWORD, value: s3cret}"
+            })
+    void the_secret_of_the_present_template_serves_if_the_pod_has_none(String variable) throws Exception {
+        assertEquals(
+                Optional.of("Secret auth, key pw (REDIS_PASSWORD of its StatefulSet)"),
+                observe(ofStatefulSet("cache-0", "env: [" + variable + "]")).source());
+    }
+
+    @Test
+    void a_pod_that_only_claims_a_stateful_set_gets_no_password_of_its_template() {
+        assertFails(ofStatefulSet("other-0", "env: []"), "refused");
+        assertEquals(List.of(NONE), received);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "VALKEYCLI_AUTH | {name: VALKEY_USER, value: app}",
+                "APP_PASSWORD | {name: APP_USERNAME, valueFrom: {secretKeyRef: {name: auth, key: user}}}"
+            })
+    void a_password_that_the_default_user_refuses_is_tried_with_the_user_that_the_container_names(
+            String name, String user) throws Exception {
+        cluster.secrets.put("auth", Map.of("pw", "s3cret", "user", "app\n"));
+        required = "app:s3cret";
+        PodFacts pod = pod("env: [" + variable(name, "auth", "pw") + ", " + user + "]");
+        observe(pod);
+        observe(pod);
+        assertEquals(List.of(NONE, "s3cret", "app:s3cret", "app:s3cret"), received);
     }
 }

@@ -308,6 +308,7 @@ class PodClassifierTest {
                 (proxy, method, args) -> switch (method.getName()) {
                     case "selectsPods" -> false;
                     case "hasOptedIn" -> true;
+                    case "passwordsOf" -> List.of();
                     case "hints" -> PodHints.NONE;
                     default -> Optional.empty();
                 });

@@ -93,12 +93,12 @@ class EvictionRequestsTest {
     }
 
     @Test
-    void an_uncordon_ends_the_requests_of_a_cancelled_drain_and_the_next_cordon_starts_nothing() {
+    void a_cancelled_drain_ends_when_its_request_expires_and_the_next_cordon_starts_nothing() {
         world.pods.cordon("worker-0");
         k.evict("cache-0");
         k.seconds(15);
         world.pods.uncordon("worker-0");
-        k.seconds(25);
+        k.seconds((int) WebhookWorld.REQUEST_FOR.toSeconds() + 10);
         world.pods.cordon("worker-0");
         k.seconds(10);
         assertEquals(List.of(), world.kubernetes.names());
@@ -159,7 +159,7 @@ class EvictionRequestsTest {
     }
 
     @Test
-    void a_refusal_names_its_cause_and_the_command_that_lets_the_pod_go() {
+    void a_refusal_names_its_cause_and_warns_against_deleting_the_only_copy() {
         WebhookWorld single = new WebhookWorld(Topology.of(1, 0, 0));
         for (int i = 0; i < 30; i++) {
             single.evict("cache-0");
@@ -167,7 +167,7 @@ class EvictionRequestsTest {
         }
         String refusal = single.evict("cache-0").orElseThrow();
         assertTrue(refusal.contains("NodeMaintenance cache-0 is stalled"), refusal);
-        assertTrue(refusal.endsWith("kubectl delete pod cache-0 -n cache"), refusal);
+        assertTrue(refusal.contains("Do not delete pod cache-0") && !refusal.contains("kubectl delete"), refusal);
         DrainLoop.Place place = new DrainLoop.Place("cache", single.world.pods.machineOf("cache-0"));
         assertTrue(single.waiting().get(place).compareTo(Duration.ofSeconds(25)) > 0);
         single.world.pods.label("cache-0", true);

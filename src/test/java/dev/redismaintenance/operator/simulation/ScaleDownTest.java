@@ -53,4 +53,29 @@ class ScaleDownTest {
         w.untilRestored();
         assertTrue(w.primaries().contains("cache-0"));
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_maintenance_of_a_pod_whose_stateful_set_was_deleted_ends(boolean drain) {
+        if (drain) {
+            world.pods.cordon("worker-0");
+        }
+        assertEquals(Optional.empty(), w.insist("cache-0"));
+        w.deleteStatefulSet(true);
+        world.pods.known().forEach(world.pods::delete);
+        w.untilRestored();
+        assertEquals(List.of(), world.kubernetes.snapshotNames());
+    }
+
+    @Test
+    void a_stateful_set_that_is_created_again_at_once_gets_its_roles_back() {
+        assertEquals(Optional.empty(), w.insist("cache-0"));
+        w.deleteStatefulSet(true);
+        world.pods.delete("cache-0");
+        w.seconds(15);
+        w.deleteStatefulSet(false);
+        world.pods.recreate("cache-0");
+        w.untilRestored();
+        assertTrue(w.primaries().contains("cache-0"));
+    }
 }

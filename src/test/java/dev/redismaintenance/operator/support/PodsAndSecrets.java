@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.support;
 
+import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
@@ -21,6 +22,7 @@ public final class PodsAndSecrets {
     public final Map<String, Pod> pods = new TreeMap<>();
     public final Map<String, Map<String, String>> secrets = new HashMap<>();
     public final Map<String, KubernetesException> failingSecrets = new HashMap<>();
+    public final Map<String, List<PasswordSource>> templates = new HashMap<>();
     public final List<String> secretsRead = new CopyOnWriteArrayList<>();
 
     /** Returns a variable from a Secret, in YAML. */
@@ -58,6 +60,7 @@ public final class PodsAndSecrets {
                     case "pods" -> facts();
                     case "pod" -> Optional.ofNullable(pods.get(args[1])).map(PodReader::read);
                     case "hints" -> PodHintsReader.read(pods.get(args[1]), Instant.EPOCH);
+                    case "passwordsOf" -> templates.getOrDefault(args[1], List.of());
                     case "secret" -> secret((String) args[1]);
                     default -> throw new UnsupportedOperationException(method.getName());
                 });

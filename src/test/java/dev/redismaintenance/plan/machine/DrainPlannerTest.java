@@ -32,7 +32,8 @@ class DrainPlannerTest {
                 Duration.ofSeconds(seconds),
                 true,
                 waited,
-                Set.of(CACHE));
+                Set.of(CACHE),
+                false);
     }
 
     private static Leaving cordoned(String worker, int seconds) {
@@ -98,8 +99,8 @@ class DrainPlannerTest {
 
     @Test
     void nothing_begins_where_it_is_not_needed() {
-        Leaving empty =
-                new Leaving(new DrainTarget.Worker("a"), "", Signal.REQUEST, true, LONG_AGO, false, LONG_AGO, Set.of());
+        Leaving empty = new Leaving(
+                new DrainTarget.Worker("a"), "", Signal.REQUEST, true, LONG_AGO, false, LONG_AGO, Set.of(), false);
         assertEquals(List.of(), next(List.of(empty)));
     }
 

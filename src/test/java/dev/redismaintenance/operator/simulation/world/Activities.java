@@ -5,6 +5,7 @@ import dev.redismaintenance.operator.drains.Disruption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** What kubectl, the StatefulSet controller and people do in a {@link SharedNamespace}. */
 public final class Activities {
@@ -25,6 +26,52 @@ public final class Activities {
     /** Drains the worker, and uncordons it after a reboot of so many seconds. */
     public Activity reboot(String worker, int seconds) {
         return drain(worker).then(Activity.pause(seconds)).then(Activity.once(() -> namespace.pods.uncordon(worker)));
+    }
+
+    /** Like a drain with a timeout, whose tool uncordons the worker and tries again after a pause. */
+    public Activity drainInAttempts(String worker, int attempt, int pause) {
+        return inAttempts(worker, attempt, pause, RETRY, cordon -> {
+            if (cordon) {
+                namespace.pods.cordon(worker);
+            } else {
+                namespace.pods.uncordon(worker);
+            }
+        });
+    }
+
+    /** Like cluster-autoscaler with its defaults. A new worker of the same name replaces the removed one. */
+    public Activity scaleDown(String worker) {
+        return inAttempts(worker, 120, 180, 10, taint -> namespace.taintWithDeadline(worker, taint));
+    }
+
+    private Activity inAttempts(String worker, int attempt, int pause, int retry, Consumer<Boolean> close) {
+        return new Activity() {
+            private int second;
+
+            @Override
+            public boolean act() {
+                int time = second++ % (attempt + pause);
+                if (time == 0 || time == attempt) {
+                    close.accept(time == 0);
+                }
+                if (time < attempt && time % retry == 0) {
+                    namespace.on(worker).forEach(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));
+                }
+                return time < attempt && namespace.on(worker).isEmpty();
+            }
+        }.then(Activity.pause(RETRY)).then(Activity.once(() -> close.accept(false)));
+    }
+
+    /** Like the vertical pod autoscaler: each minute it asks for one pod after the other, until one is evicted. */
+    public Activity resize(List<String> pods) {
+        List<String> left = new ArrayList<>(pods);
+        return every(60, () -> {
+            left.stream()
+                    .filter(pod -> namespace.pods.exists(pod) && namespace.stop(pod, Disruption.Kind.EVICTION))
+                    .findFirst()
+                    .ifPresent(left::remove);
+            return left.isEmpty();
+        });
     }
 
     /** Like a drain whose evictions pass the webhook and fail at a PodDisruptionBudget. It never ends. */

@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.cluster.slots.Transfer;
@@ -50,6 +51,7 @@ public final class InMemoryKubernetes implements Kubernetes {
     private final Map<String, ConfigMap> maps = new LinkedHashMap<>();
     private final Map<List<Object>, Snapshot> read = new HashMap<>();
     private final Map<String, Map<String, String>> secrets = new HashMap<>();
+    private final Map<String, List<PasswordSource>> templatePasswords = new HashMap<>();
     private final Map<String, Set<String>> holders = new HashMap<>();
     private final Map<String, Set<String>> declined = new HashMap<>();
     private Set<String> unasked = Set.of();
@@ -226,6 +228,7 @@ public final class InMemoryKubernetes implements Kubernetes {
     @Override
     public synchronized void mark(String namespace, String podName, Mark mark) {
         writes++;
+        pods.label(podName, false);
         pods.mark(podName, mark);
     }
 
@@ -240,6 +243,32 @@ public final class InMemoryKubernetes implements Kubernetes {
         pods.label(podName, drainable && !pods.marks().containsKey(podName));
         writes++;
         pods.find(podName).flatMap(PodFacts::mark).ifPresent(mark -> pods.mark(podName, mark.drainable(drainable)));
+    }
+
+    @Override
+    public synchronized void sayUnneeded(String namespace, PodFacts pod, boolean unneeded) {
+        writes++;
+        if (pods.find(pod.name()).filter(now -> now.uid().equals(pod.uid())).isEmpty()) {
+            return;
+        }
+        if (unneeded) {
+            pods.labelUnneeded(pod.name());
+        } else {
+            pods.label(pod.name(), false);
+        }
+    }
+
+    @Override
+    public synchronized List<PasswordSource> passwordsOf(String namespace, String statefulSet) {
+        return templatePasswords.getOrDefault(statefulSet, List.of());
+    }
+
+    public synchronized void putTemplatePasswords(String statefulSet, List<PasswordSource> sources) {
+        templatePasswords.put(statefulSet, sources);
+    }
+
+    public synchronized void removeSecret(String name) {
+        secrets.remove(name);
     }
 
     @Override

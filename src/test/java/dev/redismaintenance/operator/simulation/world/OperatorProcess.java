@@ -22,6 +22,7 @@ import dev.redismaintenance.operator.underway.NamespaceLease;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,24 +79,40 @@ final class OperatorProcess implements ProtectedPods {
         return counter.isCut();
     }
 
-    /** Returns whether the webhook lets the pod go. A dead operator gives no answer, and the caller asks again. */
-    boolean admits(PodFacts pod, Disruption.Kind kind) {
+    /** Returns the webhook's refusal. A dead operator gives no answer, and the caller asks again. */
+    Optional<String> refusal(PodFacts pod, Disruption.Kind kind) {
         boolean drainable =
                 kind == Disruption.Kind.CONTROLLER_DELETION && pod.leave().drainable();
         Disruption request =
                 new Disruption(InMemoryKubernetes.NAMESPACE, pod.name(), Optional.empty(), kind, false, drainable);
-        return whileAlive(() -> protection.refusal(request).isEmpty());
+        List<String> refusals = new ArrayList<>();
+        boolean answered = whileAlive(() -> {
+            protection.refusal(request).ifPresent(refusals::add);
+            return true;
+        });
+        return answered ? refusals.stream().findFirst() : Optional.of("no answer");
+    }
+
+    void checkPasswords() {
+        List<PodFacts> pods = namespace.pods.all().stream()
+                .filter(pod -> !pod.reach().passwords().isEmpty())
+                .toList();
+        whileAlive(() -> {
+            loop.checkPasswords(Map.of(InMemoryKubernetes.NAMESPACE, pods));
+            return true;
+        });
     }
 
     void checkDrains(List<Machine> workers) {
-        Map<String, UpdatePlan> updates = namespace.clusters().stream()
+        Map<String, UpdatePlan> updates = namespace.pods.all().stream()
+                .flatMap(pod -> pod.reach().statefulSet().stream())
+                .distinct()
                 .collect(Collectors.toMap(
-                        cluster -> cluster.name,
-                        cluster -> namespace.pods.update(cluster.name).orElseThrow()));
+                        set -> set, set -> namespace.pods.update(set).orElseThrow()));
         boolean requested = namespace.pods.all().stream()
                 .anyMatch(pod -> pod.leave().request().isPresent());
         DrainLoop.Asking asking = new DrainLoop.Asking(
-                Set.copyOf(namespace.pods.known()), updates.keySet(), requested, updates, pod -> false);
+                Set.copyOf(namespace.pods.known()), updates.keySet(), requested, updates, pod -> false, pod -> false);
         whileAlive(() -> {
             drains.see(workers);
             drains.reconcile(InMemoryKubernetes.NAMESPACE, asking, workers);

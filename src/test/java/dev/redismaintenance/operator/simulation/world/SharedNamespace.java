@@ -7,6 +7,8 @@ import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Flavour;
@@ -54,6 +56,10 @@ public final class SharedNamespace {
     private final List<WatchedCluster> clusters = new ArrayList<>();
     private final Set<String> workers = new TreeSet<>();
     private final Set<String> tainted = new HashSet<>();
+    private final Set<String> withDeadline = new HashSet<>();
+    private final Map<String, String> refusals = new TreeMap<>();
+    private final List<String> harm = new ArrayList<>();
+    private boolean control;
     private final Map<String, Consumer<InMemoryCluster>> defects = new TreeMap<>();
     private final List<Activity> activities = new ArrayList<>();
     private Supplier<CallCounter> lives = () -> new CallCounter(0);
@@ -105,7 +111,7 @@ public final class SharedNamespace {
         return clusters.get(NAMES.indexOf(name));
     }
 
-    private WatchedCluster clusterOf(String pod) {
+    public WatchedCluster clusterOf(String pod) {
         return cluster(pod.substring(0, pod.lastIndexOf('-')));
     }
 
@@ -117,6 +123,34 @@ public final class SharedNamespace {
     /** Gives the worker the removal taint of an autoscaler. */
     public void taint(String worker) {
         tainted.add(worker);
+    }
+
+    /** Sets or removes the taint of cluster-autoscaler, which also keeps new pods away. */
+    public void taintWithDeadline(String worker, boolean set) {
+        if (set) {
+            List.of(tainted, withDeadline).forEach(workers -> workers.add(worker));
+            pods.cordon(worker);
+        } else {
+            List.of(tainted, withDeadline).forEach(workers -> workers.remove(worker));
+            pods.uncordon(worker);
+        }
+    }
+
+    /** From now on no operator runs. What would fail the test is noted as {@link #harm} instead. */
+    public void removeOperator() {
+        control = true;
+    }
+
+    /** Returns the stops of pods that have cost data or service. */
+    public List<String> harm() {
+        return List.copyOf(harm);
+    }
+
+    /** Returns the webhook's latest refusal for each pod since the last call. */
+    public Map<String, String> takeRefusals() {
+        Map<String, String> latest = new TreeMap<>(refusals);
+        refusals.clear();
+        return latest;
     }
 
     /** The successors of this pod are scheduled, and their servers exit at once. */
@@ -138,7 +172,8 @@ public final class SharedNamespace {
         Set<String> holders = kubernetes.cordon(name).orElseThrow().holders();
         Optional<String> removal =
                 Optional.of("has the taint karpenter.sh/disrupted").filter(text -> tainted.contains(name));
-        return new Machine(name, pods.cordoned(name), holders, removal, kubernetes.declined(name));
+        return new Machine(
+                name, pods.cordoned(name), holders, removal, kubernetes.declined(name), withDeadline.contains(name));
     }
 
     public List<String> on(String worker) {
@@ -156,7 +191,10 @@ public final class SharedNamespace {
     }
 
     boolean admits(String pod, Disruption.Kind kind) {
-        return operator().admits(pods.find(pod).orElseThrow(), kind);
+        Optional<String> refusal =
+                control ? Optional.empty() : operator().refusal(pods.find(pod).orElseThrow(), kind);
+        refusals.compute(pod, (name, before) -> refusal.orElse(null));
+        return refusal.isEmpty();
     }
 
     /** Stops the pod if the webhook lets it go, and returns whether it has. The test fails if a running pod is still needed. */
@@ -165,12 +203,24 @@ public final class SharedNamespace {
         if (!admits(pod, kind) || cluster.isSurprised(pod)) {
             return false;
         }
-        if (cluster.servers.up(pod)) {
-            pods.scheduler().evictUnneeded(pod);
-        } else {
-            pods.scheduler().evict(pod);
+        if (kind == Disruption.Kind.EVICTION && pods.find(pod).orElseThrow().running() && cluster.hasLastVolume(pod)) {
+            harm.add("pod " + pod + " was evicted with the last copy of its shard");
         }
+        delete(pod);
         return true;
+    }
+
+    /** Stops the pod without asking the webhook, like {@code kubectl delete pod}. */
+    public void delete(String pod) {
+        boolean up = clusterOf(pod).servers.up(pod);
+        if (up && !control) {
+            pods.scheduler().evictUnneeded(pod);
+            return;
+        }
+        if (up && pods.needed(pod)) {
+            harm.add("pod " + pod + " was stopped while its shard needed it");
+        }
+        pods.scheduler().evict(pod);
     }
 
     private OperatorProcess operator() {
@@ -191,6 +241,14 @@ public final class SharedNamespace {
     public void second() {
         activities.removeIf(Activity::act);
         check();
+        if (!control) {
+            operate();
+        }
+        advance();
+    }
+
+    private void operate() {
+        operator().checkPasswords();
         operator().checkDrains(workers.stream().map(this::worker).toList());
         check();
         for (String name : kubernetes.names()) {
@@ -205,6 +263,9 @@ public final class SharedNamespace {
             check();
         }
         operator = operator.filter(process -> !process.isDead());
+    }
+
+    private void advance() {
         clusters.forEach(cluster -> cluster.servers.tick());
         pods.scheduler().tick();
         defects.keySet().stream()
@@ -252,8 +313,16 @@ public final class SharedNamespace {
     }
 
     private void check() {
-        Set<String> released =
-                new HashSet<>(pods.known().stream().filter(this::isDrainable).toList());
+        if (control) {
+            return;
+        }
+        // an update may replace a pod whose server is down, whatever it owns
+        Set<String> released = new HashSet<>(pods.all().stream()
+                .filter(pod -> pod.leave().drainable()
+                        && !pod.outlivedRelease()
+                        && !(isUpdated(pod) && !clusterOf(pod.name()).servers.up(pod.name())))
+                .map(PodFacts::name)
+                .toList());
         List<NodeMaintenance> ofWorkers = kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream()
                 .filter(Intent::hasNodeName)
                 .toList();
@@ -265,6 +334,13 @@ public final class SharedNamespace {
                 .map(m -> m.getSpec().getNodeName())
                 .collect(Collectors.toSet());
         clusters.forEach(cluster -> cluster.check(released, manual));
+    }
+
+    private static boolean isUpdated(PodFacts pod) {
+        return pod.leave()
+                .request()
+                .filter(request -> request.kind() == LeaveRequest.Kind.Update)
+                .isPresent();
     }
 
     /** Returns the condition for the present generation of the resource. */

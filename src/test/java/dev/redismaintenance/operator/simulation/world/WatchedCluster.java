@@ -79,6 +79,15 @@ public final class WatchedCluster {
         return !servers.slots(pod).isEmpty();
     }
 
+    /** Returns whether the pod's server is down, and so are all others of its shard. */
+    boolean hasLastVolume(String pod) {
+        String primary = servers.primaryOf(pod).orElse(pod);
+        return ownsSlots(primary)
+                && topology.pods().stream()
+                        .filter(other -> servers.primaryOf(other).orElse(other).equals(primary))
+                        .noneMatch(servers::up);
+    }
+
     /** Kills the server. Its pod stays. */
     public void fail(String pod) {
         failed = true;

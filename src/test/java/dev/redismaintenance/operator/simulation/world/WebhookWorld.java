@@ -31,6 +31,7 @@ public final class WebhookWorld implements ProtectedPods {
     /** Every change of a shard's primary, as the pod that has taken over. */
     public final List<String> promotions = new ArrayList<>();
 
+    private boolean statefulSetDeleted;
     private int firstRequests;
     private MaintenanceLoop operator;
     private DrainLoop drains;
@@ -65,6 +66,10 @@ public final class WebhookWorld implements ProtectedPods {
         drains = new DrainLoop(world.kubernetes, operator.memory(), settings, world.clock());
         policy = new PodProtection(
                 this, world.kubernetes, operator.memory(), Runnable::run, () -> firstRequests++, world.clock());
+    }
+
+    public void deleteStatefulSet(boolean deleted) {
+        statefulSetDeleted = deleted;
     }
 
     /** Returns how often the webhook has asked for an early check. */
@@ -175,7 +180,8 @@ public final class WebhookWorld implements ProtectedPods {
                 Set.of("cache"),
                 requested,
                 Map.of("cache", world.pods.update().orElseThrow()),
-                scaledDown::contains);
+                scaledDown::contains,
+                pod -> statefulSetDeleted);
         drains.see(machines);
         try {
             drains.reconcile(NAMESPACE, asking, machines);

@@ -1,0 +1,31 @@
+package dev.redismaintenance.app;
+
+import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.threads.SharedTimer;
+import io.quarkus.runtime.ShutdownEvent;
+import io.quarkus.runtime.StartupEvent;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+
+/** Starts the check of the passwords of protected pods. */
+@Singleton
+final class PasswordCheckStarter {
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+
+    /** The check has its own timer, because a silent server must not delay a drain. */
+    private final SharedTimer timer = new SharedTimer();
+
+    void start(@Observes StartupEvent started, OperatorConfig config, Informers informers, MaintenanceLoop loop) {
+        if (config.automatic() && config.webhook().enabled()) {
+            DrainSource source = new DrainSource(informers);
+            timer.every(PERIOD, "the check of passwords", () -> loop.checkPasswords(source.podsWithPassword()));
+        }
+    }
+
+    void stop(@Observes ShutdownEvent ending) {
+        timer.close();
+    }
+}

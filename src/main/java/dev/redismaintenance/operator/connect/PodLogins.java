@@ -1,0 +1,127 @@
+package dev.redismaintenance.operator.connect;
+
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.pod.PasswordSource;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.PasswordText;
+import dev.redismaintenance.kubernetes.pod.PodReader;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Reads the logins that the spec of a pod refers to, and explains why none has worked. It serves one server in one observation. */
+final class PodLogins {
+    /** Each wrong password is an entry in the server's ACL log. */
+    private static final int MOST_PASSWORDS = 3;
+
+    private final SecretValues secrets;
+    private final PodFacts pod;
+    private final Map<String, String> unusable = new LinkedHashMap<>();
+
+    PodLogins(SecretValues secrets, PodFacts pod) {
+        this.secrets = secrets;
+        this.pod = pod;
+    }
+
+    /** A login at the server. */
+    interface Attempt {
+        /** Returns empty if the server refuses it. */
+        Optional<NodeReport> with(Login login) throws ServerException;
+    }
+
+    /** Tries the sources in order. A Secret is read only when its turn comes. */
+    Optional<NodeReport> tryEach(List<PasswordSource> sources, Attempt attempt) throws ServerException {
+        Set<String> passwords = new HashSet<>();
+        for (PasswordSource source : sources) {
+            List<Login> logins = passwords.size() < MOST_PASSWORDS ? read(source) : List.of();
+            for (Login login : logins) {
+                passwords.add(login.password());
+                Optional<NodeReport> report = attempt.with(login);
+                if (report.isPresent()) {
+                    return report;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The default user comes first, because it usually has all permissions. */
+    List<Login> read(PasswordSource source) {
+        Optional<String> password = value(source);
+        if (password.isEmpty()) {
+            return List.of();
+        }
+        String namedBy = source.usedAs() + (isOwn(source) ? " of the pod" : " of its StatefulSet");
+        String text = Connections.describe(source.secret(), source.key(), namedBy);
+        Optional<String> user = source.user().flatMap(this::name).filter(name -> !name.equals("default"));
+        return Stream.of(Optional.<String>empty(), user)
+                .distinct()
+                .map(one -> new Login(one, password.get(), text, Optional.of(source)))
+                .toList();
+    }
+
+    private Optional<String> name(PasswordSource.User user) {
+        return user instanceof PasswordSource.User.Named named
+                ? Optional.of(named.name())
+                : value(((PasswordSource.User.InSecret) user).key()).map(String::strip);
+    }
+
+    private Optional<String> value(PasswordSource source) {
+        try {
+            return secrets.value(source);
+        } catch (InvalidConnection e) {
+            unusable.putIfAbsent(
+                    source.secret(),
+                    (isOwn(source) ? "Its pod " : "Its StatefulSet ") + (source.certain() ? "reads " : "may read ")
+                            + describe(source, source.certain()) + ", but " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private boolean isOwn(PasswordSource source) {
+        return pod.reach().passwords().contains(source);
+    }
+
+    /** Returns empty if the Secrets have no password, and nothing is wrong with them. */
+    Optional<String> diagnosis(Endpoint server, List<Login> refused) {
+        List<String> tried = refused.stream()
+                .flatMap(login -> login.key().stream())
+                .distinct()
+                .map(this::describeRefused)
+                .toList();
+        if (tried.isEmpty() && unusable.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> sentences = new ArrayList<>();
+        if (tried.isEmpty()) {
+            sentences.add(server + " requires a password");
+        } else {
+            sentences.add(server + " refuses the password of its pod, which reads " + String.join(", and ", tried));
+            sentences.add(
+                    "A server keeps the password with which it was started. If the Secret has changed since, set the new "
+                            + "password on the server, or put the old one back. " + PasswordText.ACCEPT_NEW);
+        }
+        sentences.addAll(unusable.values());
+        sentences.add("To use another Secret or a user, set auth in the annotation " + PodReader.CONNECTION
+                + " of the pods or their StatefulSet");
+        return Optional.of(String.join(". ", sentences));
+    }
+
+    private String describeRefused(PasswordSource source) {
+        return describe(source, true)
+                + (isOwn(source) ? "" : " after its update")
+                + (source.user().isPresent() ? ", also with its user" : "");
+    }
+
+    private static String describe(PasswordSource source, boolean withKey) {
+        return source.usedAs() + " from the Secret " + source.secret()
+                + (withKey ? ", key '" + source.key() + "'" : "");
+    }
+}

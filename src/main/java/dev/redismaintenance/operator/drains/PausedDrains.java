@@ -1,0 +1,68 @@
+package dev.redismaintenance.operator.drains;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.ClusterId;
+import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.machine.LeaveRequests;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the drains whose tool has given up for now. Their maintenances go on for a while, so that the next attempt finds the pods ready to
+ * leave, and slots do not move out and back each time. A request stays on its pod, so a drain that has evicted all pods is not among them.
+ */
+record PausedDrains(LeaveRequests requests, RunningDrains running) {
+    /** cluster-autoscaler pauses for 3 minutes after a failure, and may then need 10 to choose the worker again (its defaults). */
+    static final Duration AFTER_COPY = Duration.ofMinutes(15);
+
+    /** Returns whether the maintenance of a worker is kept for the next attempt. */
+    boolean keeps(NodeMaintenance m) {
+        if (!Intent.hasNodeName(m) || !Intent.wants(m)) {
+            return false;
+        }
+        Duration time =
+                Collections.max(List.of(requests.requestFor(), running.copiesData(m) ? AFTER_COPY : Duration.ZERO));
+        boolean asked = requests.pods().stream()
+                .filter(pod -> isHeldOn(pod, m))
+                .anyMatch(pod ->
+                        Duration.between(pod.leave().request().orElseThrow().at(), requests.now())
+                                        .abs()
+                                        .compareTo(time)
+                                < 0);
+        boolean prepares = running.hasBegun(m) || !StageReader.of(m).held();
+        return asked && prepares && !movesPod(m) && !isInTheWay(m);
+    }
+
+    static boolean isHeldOn(PodFacts pod, NodeMaintenance worker) {
+        return !pod.terminating()
+                && pod.kubernetesNode().equals(Optional.of(worker.getSpec().getNodeName()))
+                && pod.leave()
+                        .request()
+                        .filter(request -> request.kind() == LeaveRequest.Kind.Drain)
+                        .isPresent();
+    }
+
+    /** The operator would evict that pod, and the scheduler could put it back. */
+    private boolean movesPod(NodeMaintenance m) {
+        return Children.of(m, running.all()).stream().anyMatch(own -> Children.scope(own) == Scope.MOVE);
+    }
+
+    /** A person's maintenance goes first. Other automatic ones take turns with this one. */
+    private boolean isInTheWay(NodeMaintenance m) {
+        Set<ClusterId> clusters = running.clustersOf(RunningDrains.target(m));
+        return running.all().stream()
+                .filter(other -> !Automatic.is(other)
+                        && StageReader.holds(other)
+                        && !StageReader.of(other).servesNothing())
+                .anyMatch(other -> !Collections.disjoint(clusters, running.clustersOf(RunningDrains.target(other))));
+    }
+}

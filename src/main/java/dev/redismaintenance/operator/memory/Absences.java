@@ -1,0 +1,38 @@
+package dev.redismaintenance.operator.memory;
+
+import dev.redismaintenance.cluster.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Measures how long the servers of a cluster have been absent without progress. A new process waits for them from the start. */
+public final class Absences {
+    /** After a longer time without an observation, a server may have returned and left again. */
+    private static final Duration LONGEST_GAP = Duration.ofMinutes(1);
+
+    private Map<NodeId, Duration> absent = Map.of();
+    private Instant observed = Instant.EPOCH;
+
+    /**
+     * Returns the time of each absent server.
+     *
+     * @param working those that copy or load data, which takes as long as there is data and does not count
+     */
+    public synchronized Map<NodeId, Duration> observe(Set<NodeId> servers, Set<NodeId> working, Instant now) {
+        // the maintenance of a worker observes beside those of its pods, so its time may be behind
+        Instant latest = now.isAfter(observed) ? now : observed;
+        Duration gap = Duration.between(observed, latest);
+        Map<NodeId, Duration> before = gap.compareTo(LONGEST_GAP) > 0 ? Map.of() : absent;
+        observed = latest;
+        absent = servers.stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        id -> id,
+                        id -> Optional.ofNullable(before.get(id))
+                                .map(time -> working.contains(id) ? time : time.plus(gap))
+                                .orElse(Duration.ZERO)));
+        return absent;
+    }
+}

@@ -1,0 +1,152 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.operator.connect.ConnectionChoice;
+import dev.redismaintenance.operator.memory.Absences;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.plan.AutomaticRequest;
+import dev.redismaintenance.plan.Permissions;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.replica.BrokenLink;
+import dev.redismaintenance.server.ServerException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Adds to the observation of an automatic maintenance which servers are stopped, and for which it still waits. */
+record AutomaticSurvey(NodeMaintenance self, List<NodeMaintenance> all, MemberSearch members, ConnectionChoice chosen) {
+    /** A pod needs this long at most to be scheduled, get its volume and pull its image. A slot migration usually takes longer. */
+    private static final Duration REPLICA_TIME = Duration.ofMinutes(2);
+    /** cluster-autoscaler and the notice of a spot instance leave two minutes, most of which the slots then need. */
+    private static final Duration REPLICA_TIME_WITH_DEADLINE = Duration.ofSeconds(30);
+    /** An election begins within seconds of the failure ({@code clusterHandleSlaveFailover}), and another failover would spoil it. */
+    private static final Duration ELECTION_TIME = Duration.ofSeconds(15);
+
+    Situation addTo(Situation s, Collection<PodFacts> pods, Absences absences, Instant now) {
+        if (!Automatic.is(self)) {
+            return s;
+        }
+        ClusterView view = s.view();
+        List<PodFacts> stopped = stopped(s, pods);
+        Set<NodeId> working = ids(view, this::isWorking);
+        Map<NodeId, Duration> absent =
+                view.blind() ? Map.of() : absences.observe(ids(view, m -> isAbsent(s, m, stopped)), working, now);
+        Duration patience = Automatic.hasDeadline(Children.owner(self, all).orElse(self))
+                ? REPLICA_TIME_WITH_DEADLINE
+                : REPLICA_TIME;
+        Set<NodeId> replicas = ids(view, m -> absent.containsKey(m.id()) && !m.voter());
+        Set<NodeId> overdue = ids(
+                view,
+                m -> replicas.contains(m.id())
+                        && absent.get(m.id()).compareTo(patience) >= 0
+                        && !working.contains(m.id())
+                        && !hasKnownRepair(view, m));
+        Set<NodeId> failed = Automatic.requestedBy(self).isPresent() ? failedShards(view, absent) : Set.of();
+        AutomaticRequest request = new AutomaticRequest(
+                self.getMetadata().getNamespace(),
+                Automatic.requestedBy(self),
+                stopped,
+                replicas.stream().filter(id -> !overdue.contains(id)).collect(Collectors.toSet()),
+                overdue,
+                failed);
+        Permissions rights = s.rights();
+        // with cluster-require-full-coverage every server reports the failed shard as its own failure, but it still
+        // votes
+        return new Situation(
+                failed.isEmpty() ? view : view.withReports(view.members().keySet(), (id, report) -> report.inOrder()),
+                s.subject(),
+                s.others(),
+                new Permissions(
+                        rights.denied(),
+                        rights.slotsDenied(),
+                        rights.overrides(),
+                        rights.keyLoss(),
+                        Optional.of(request)),
+                s.slots(),
+                s.recorded(),
+                s.remembered());
+    }
+
+    private static Set<NodeId> ids(ClusterView view, Predicate<Member> which) {
+        return view.all().stream().filter(which).map(Member::id).collect(Collectors.toSet());
+    }
+
+    /** A failed primary without slots may be a replica by now. Its entry can also stay for ever, so some pod has to be on its way. */
+    private static boolean isAbsent(Situation s, Member m, List<PodFacts> stopped) {
+        if (m.role() == Role.REPLICA) {
+            return !m.available() || !m.receivesStream();
+        }
+        boolean mayReturn = m.pod().isPresent()
+                || !stopped.isEmpty()
+                || s.peers().stream().anyMatch(p -> p.node().equals(Optional.of(m.id())));
+        return m.voter() ? s.view().down(m) : s.view().suspected(m) && mayReturn;
+    }
+
+    private boolean isWorking(Member m) {
+        return m.report().filter(r -> r.loading() || r.replication().syncing()).isPresent()
+                || members.error(m.name())
+                        .filter(e -> e.kind() == ServerException.Kind.Loading)
+                        .isPresent();
+    }
+
+    /** Another password or version fails a slot migration too, or its way back. */
+    private static boolean hasKnownRepair(ClusterView view, Member replica) {
+        return replica.available()
+                && replica.primary()
+                        .flatMap(view::member)
+                        .flatMap(primary -> BrokenLink.cause(replica, primary))
+                        .isPresent();
+    }
+
+    private static Set<NodeId> failedShards(ClusterView view, Map<NodeId, Duration> absent) {
+        Set<NodeId> failed = ids(
+                view,
+                m -> m.voter() && absent.getOrDefault(m.id(), Duration.ZERO).compareTo(ELECTION_TIME) >= 0);
+        List<Member> others =
+                view.voters().filter(m -> !failed.contains(m.id())).toList();
+        boolean othersWork =
+                others.size() >= view.quorum() && others.stream().allMatch(m -> m.reachable() && !m.failing());
+        return othersWork && view.openSlots().isEmpty() && view.activeJobs().isEmpty() ? failed : Set.of();
+    }
+
+    private List<PodFacts> stopped(Situation s, Collection<PodFacts> pods) {
+        Set<Reach.Controller> controllers = Stream.concat(
+                        s.pod().stream(), s.view().all().stream().flatMap(m -> m.pod().stream()))
+                .flatMap(pod -> pod.reach().controller().stream())
+                .collect(Collectors.toSet());
+        return pods.stream()
+                .filter(pod ->
+                        s.pod().filter(own -> own.name().equals(pod.name())).isPresent()
+                                || pod.reach()
+                                        .controller()
+                                        .filter(controllers::contains)
+                                        .isPresent())
+                .filter(pod -> members.report(pod.name()).isEmpty() && isStopped(s.view(), pod))
+                .toList();
+    }
+
+    /** A server that only does not answer may be frozen or cut off, with its data in memory. A script may keep its container running. */
+    private boolean isStopped(ClusterView view, PodFacts pod) {
+        Optional<ServerException> error = members.error(pod.name());
+        boolean closedPort = error.filter(ServerException::nothingListens).isPresent();
+        boolean confirmed = (!pod.ready() && !chosen.guessed())
+                || view.ofPod(pod.name()).filter(view::down).isPresent();
+        boolean answers =
+                error.filter(e -> e.kind() != ServerException.Kind.Unreachable).isPresent();
+        return (pod.reach().started().isEmpty() && !pod.ready() && !answers) || (closedPort && confirmed);
+    }
+}

@@ -1,0 +1,152 @@
+package dev.redismaintenance.plan.pod;
+
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.AutomaticRequest;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Hold;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.replica.BrokenLink;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Adds the safest way out to the message of a maintenance for which the webhook holds a pod. It names a command only if that loses nothing,
+ * and otherwise says what a deletion would cost.
+ */
+final class HoldAdvice {
+    private static final Set<Reason> WAITS_FOR_SERVERS = Set.of(
+            Reason.WaitingForReplica,
+            Reason.WaitingForFailover,
+            Reason.WaitingForFailedNode,
+            Reason.WaitingForPod,
+            Reason.WaitingForTurn);
+
+    private final Situation s;
+    private final AutomaticRequest request;
+
+    private HoldAdvice(Situation s, AutomaticRequest request) {
+        this.s = s;
+        this.request = request;
+    }
+
+    static Decision addTo(Decision decision, Situation s) {
+        return s.automatic()
+                .filter(request -> request.kind().isPresent()
+                        && s.pod().isPresent()
+                        && decision.reason().hold() != Hold.NOTHING)
+                .map(request -> new HoldAdvice(s, request).addTo(decision))
+                .orElse(decision);
+    }
+
+    private Decision addTo(Decision decision) {
+        if (decision instanceof Decision.Refuse) {
+            String advice = sentences(repair(true).or(this::brokenLink), unusedSpare(decision.reason()), cost());
+            return new Decision.Refuse(decision.reason(), decision.message() + advice, decision.gates());
+        }
+        if (WAITS_FOR_SERVERS.contains(decision.reason()) && decision instanceof Decision.Wait) {
+            String advice =
+                    sentences(repair(decision.reason().hold() == Hold.SHARD), Optional.empty(), Optional.empty());
+            return new Decision.Wait(decision.reason(), decision.message() + advice, decision.gates());
+        }
+        return decision;
+    }
+
+    private static String sentences(Optional<String> repair, Optional<String> spare, Optional<String> cost) {
+        return Stream.of(repair, spare, cost)
+                .flatMap(Optional::stream)
+                .map(text -> ". " + text)
+                .collect(Collectors.joining());
+    }
+
+    /** @param alsoByHand a pod that the update does not repair is named too */
+    private Optional<String> repair(boolean alsoByHand) {
+        List<PodFacts> down = request.stopped().stream()
+                .filter(this::isInTheWay)
+                .sorted(Comparator.comparing((PodFacts pod) ->
+                                s.view().ofPod(pod.name()).filter(Member::voter).isEmpty())
+                        .thenComparing(PodFacts::name))
+                .toList();
+        String namespace = " -n " + request.namespace();
+        return down.stream()
+                .filter(this::isSafeToUpdate)
+                .findFirst()
+                .map(pod -> "Pod " + pod.name()
+                        + " is down, and its update is still to come. Replace it now, which loses no data: "
+                        + "kubectl delete pod " + pod.name() + namespace)
+                .or(() -> down.stream()
+                        .filter(pod -> alsoByHand)
+                        .findFirst()
+                        .map(pod -> "Pod " + pod.name()
+                                + " is down. Bring its server back; this shows the cause: kubectl describe pod "
+                                + pod.name() + namespace));
+    }
+
+    /** A pod that is only starting needs no help, and a replica of another shard holds nothing up. */
+    private boolean isInTheWay(PodFacts pod) {
+        Optional<Member> primary = s.view()
+                .ofPod(pod.name())
+                .flatMap(m -> s.view().primaryOf(m.id()))
+                .filter(Member::voter);
+        boolean otherShard = primary.filter(p ->
+                        p.reachable() && !s.node().flatMap(s.view()::primaryOf).equals(primary))
+                .isPresent();
+        return !pod.terminating() && (pod.running() || pod.reach().standstill().isPresent()) && !otherShard;
+    }
+
+    private boolean isSafeToUpdate(PodFacts pod) {
+        boolean outdated =
+                s.rollouts().stream().anyMatch(rollout -> rollout.toCome().contains(pod.name()));
+        return outdated
+                && (!pod.volumes().isEmpty()
+                        || DeletionCost.ofStopped(s.view(), s.view().ofPod(pod.name())) == DeletionCost.NOTHING);
+    }
+
+    private Optional<String> brokenLink() {
+        return s.node().flatMap(s.view()::primaryOf).stream()
+                .flatMap(primary -> s.view().replicasOf(primary.id()).stream()
+                        .filter(replica -> BrokenLink.isDown(replica, primary))
+                        .flatMap(replica -> BrokenLink.cause(replica, primary).stream()))
+                .findFirst();
+    }
+
+    /** These refusals advise an empty node, which an update does not borrow. */
+    private Optional<String> unusedSpare(Reason reason) {
+        boolean advised = Set.of(Reason.KeyTooBig, Reason.NoEligibleReplica, Reason.InsufficientCapacity)
+                .contains(reason);
+        return s.target()
+                .filter(node -> advised && request.isUpdate() && node.voter())
+                .flatMap(node -> s.view().all().stream()
+                        .filter(m -> m.role() == Role.PRIMARY && !m.voter() && m.available())
+                        .findFirst()
+                        .map(spare -> "An update borrows no empty node. To use " + spare.name()
+                                + ", run CLUSTER REPLICATE " + node.id().value() + " on it"));
+    }
+
+    private Optional<String> cost() {
+        String pod = "pod " + s.pod().orElseThrow().name();
+        return switch (DeletionCost.of(s)) {
+            case NOTHING, COPY -> Optional.empty();
+            case VOLUME -> Optional.of("Keep the volume of " + pod + ": it may hold the last copy of a shard");
+            case WRITES ->
+                Optional.of("Deleting " + pod + " now would stop the writes of its shard until a replica is back");
+            case ELECTION ->
+                Optional.of("Deleting " + pod
+                        + " now would stop its shard until a replica is elected, and can lose the latest "
+                        + "writes. Without persistence, it can lose all keys of the shard");
+            case LAST_COPY ->
+                Optional.of("Do not delete " + pod
+                        + ": it may be the only live copy of its shard, which would stop and lose all "
+                        + "that is not on disk");
+            case UNKNOWN ->
+                Optional.of("Do not delete " + pod
+                        + " unchecked: the operator cannot tell whether it is the only live copy of a shard");
+        };
+    }
+}

@@ -1,0 +1,54 @@
+package dev.redismaintenance.plan.replica;
+
+import dev.redismaintenance.cluster.text.PasswordText;
+import dev.redismaintenance.cluster.view.Member;
+import java.util.Optional;
+
+/** Explains why a replica cannot replicate from its primary. */
+public final class BrokenLink {
+    private BrokenLink() {}
+
+    /** Returns what to check if the link of a replica is down, as the end of a message. Returns nothing if the link is not down. */
+    public static String advice(Member replica, Member primary) {
+        if (!isDown(replica, primary)) {
+            return "";
+        }
+        String log = ". If the link stays down, the log of pod " + replica.name() + " gives the reason";
+        String prefix = PrimaryLogin.prefix(replica);
+        return cause(replica, primary)
+                .map(why -> ". " + why + log)
+                .orElse(log + ", such as a wrong " + prefix + "auth or " + prefix + "user");
+    }
+
+    public static boolean isDown(Member replica, Member primary) {
+        return replica.replicaOf(primary.id())
+                && replica.report()
+                        .filter(r -> !r.loading()
+                                && !r.replication().linkUp()
+                                && !r.replication().syncing())
+                        .isPresent();
+    }
+
+    /** Returns the cause that the two servers show, with the next step, as sentences without the last full stop. */
+    public static Optional<String> cause(Member replica, Member primary) {
+        return PrimaryLogin.doubt(replica, primary)
+                .map(why -> replica.name() + " " + why)
+                .or(() -> Optional.of(replica.name() + " cannot replicate from " + primary.name()
+                                + ", because their passwords differ. " + PasswordText.ACCEPT_NEW)
+                        .filter(text -> PrimaryLogin.passwordsDiffer(replica, primary)))
+                .or(() -> olderVersion(replica, primary));
+    }
+
+    /** Valkey writes an older format only in a diskless copy, and aborts it at a hash field that expires (valkey#2735, valkey#3032). */
+    public static Optional<String> olderVersion(Member replica, Member primary) {
+        if (TakeoverChecks.alwaysReplicates(replica, primary)) {
+            return Optional.empty();
+        }
+        String failure = TakeoverChecks.canReplicate(replica, primary)
+                ? ". A copy to an older version fails if it is not diskless, or if hash fields expire"
+                : ". The older version cannot load its copy";
+        return Optional.of(replica.name() + " runs " + TakeoverChecks.version(replica) + ", and " + primary.name()
+                + " runs " + TakeoverChecks.version(primary) + failure + ": update " + replica.name()
+                + " to the newer version");
+    }
+}
