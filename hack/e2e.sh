@@ -23,8 +23,9 @@ fi
 $mvn -q test-compile dependency:build-classpath -Dmdep.outputFile=target/e2e.classpath -Dmdep.includeScope=test
 # The sample cluster always needs Valkey 9.1, whichever servers are tested.
 read -ra servers <<<"localhost/pause:1 valkey/valkey:9.1 $E2E_SERVER_IMAGES"
-# The case "upgrade" begins with Valkey 8.1.
+# The cases "upgrade" and "canary" begin with Valkey 8.1.
 if [[ $E2E_STORIES == *webhook* && ${E2E_CASES:-upgrade} == *upgrade* ]]; then servers+=(valkey/valkey:8.1); fi
+if [[ $E2E_STORIES == *holds* ]]; then servers+=(valkey/valkey:8.1); fi
 CLUSTER_IMAGES="$(realpath "$E2E_IMAGE_TAR") $(hack/cluster/images.sh "${servers[@]}" | sort -u | tr '\n' ' ')"
 CLASSPATH=target/test-classes:target/classes:$(cat target/e2e.classpath)
 export CLUSTER_IMAGES CLASSPATH

@@ -31,6 +31,7 @@ public final class E2e {
         List<Comparison> comparisons;
         List<ClientResult> clients;
         List<ScaleReport> scale;
+        List<HoldScenario.Result> holds;
         try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
             if (options.stories().stream().anyMatch(story -> !story.usesWebhook())) {
@@ -42,10 +43,11 @@ public final class E2e {
             comparisons = e2e.comparisons(client, options);
             clients = e2e.clients(client, options);
             scale = e2e.scale(client, options);
+            holds = e2e.holds(client, options);
             failures = e2e.failures;
             installation.show();
         }
-        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions)
+        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds)
                 + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients)
                 + scale.stream().map(report -> "\n### " + report.scaleCase().text() + "\n" + report.text()).collect(Collectors.joining());
         Files.writeString(Options.TABLE, text);
@@ -107,6 +109,15 @@ public final class E2e {
         List<ScaleReport> reports = tried("scale", () -> new ScaleScenario(client, options, installation).run()).orElse(List.of());
         reports.forEach(report -> failures.addAll(report.violations()));
         return reports;
+    }
+
+    private List<HoldScenario.Result> holds(KubernetesClient client, Options options) {
+        if (!options.stories().contains(ScenarioKind.HOLDS)) {
+            return List.of();
+        }
+        List<HoldScenario.Result> results = new HoldScenario(client).run(options.holdCases(), installation);
+        results.forEach(result -> result.failure().ifPresent(failures::add));
+        return results;
     }
 
     /** The scenario explains its failures itself, because it has to do so before it deletes its cluster. */

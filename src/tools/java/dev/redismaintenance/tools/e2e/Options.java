@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param protections  {@code E2E_PROTECTIONS}, of the comparison
  * @param clientCases  {@code E2E_CLIENT_CASES}, of the story with client libraries
  * @param scaleCases   {@code E2E_SCALE_CASES}, of the story with many pods
+ * @param holdCases    {@code E2E_HOLD_CASES}, of the story about holds
  * @param storageClass {@code E2E_STORAGE_CLASS}; empty for the cluster's default
  * @param operations   {@code E2E_OPS}, of the client in a second, half of them writes
  * @param megabytes    {@code E2E_MB}, of data
@@ -34,7 +35,8 @@ import java.util.Optional;
  */
 record Options(String operator, String java, List<ScenarioKind> stories, List<String> images, List<Shape> shapes, List<Route> routes,
         List<Way> ways, List<PodLayout> layouts, List<DisruptionCase> cases, List<Protection> protections, List<ClientCase> clientCases,
-        List<ScaleCase> scaleCases, Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep,
+        List<ScaleCase> scaleCases, List<HoldCase> holdCases,
+        Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep,
         boolean write, Optional<String> power, boolean disposable) {
     static final Path TABLE = Path.of("target", "e2e.md");
 
@@ -48,6 +50,7 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
                 constants(Protection.class, "E2E_PROTECTIONS", Comparison.PROTECTIONS.toArray(Protection[]::new)),
                 constants(ClientCase.class, "E2E_CLIENT_CASES", ClientCase.values()),
                 constants(ScaleCase.class, "E2E_SCALE_CASES", ScaleCase.values()),
+                constants(HoldCase.class, "E2E_HOLD_CASES", HoldCase.values()),
                 maybe("E2E_STORAGE_CLASS"),
                 Integer.parseInt(text("E2E_OPS", "500")),
                 Integer.parseInt(text("E2E_MB", "50")), Integer.parseInt(text("E2E_UNRELATED_PODS", "0")),

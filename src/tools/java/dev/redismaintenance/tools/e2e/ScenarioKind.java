@@ -15,9 +15,11 @@ enum ScenarioKind {
     /** Runs real client libraries in each {@link ClientCase}; {@code make clients} installs them first. */
     CLIENTS,
     /** Measures each {@link ScaleCase}: many pods, clusters and workers. */
-    SCALE;
+    SCALE,
+    /** Runs each {@link HoldCase}: what the webhook holds, and how that ends. */
+    HOLDS;
 
     boolean usesWebhook() {
-        return this == WEBHOOK || this == COMPARISON || this == SCALE;
+        return this == WEBHOOK || this == COMPARISON || this == SCALE || this == HOLDS;
     }
 }

@@ -1,0 +1,41 @@
+package dev.redismaintenance.tools.e2e;
+
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/** The situations from public reports that {@code E2E_HOLD_CASES} selects. {@code docs/reference/tools.md} describes each. */
+@SuppressWarnings("ImmutableEnumChecker") // The steps have no state.
+enum HoldCase {
+    CRASHED_REPLICA(HoldSteps::crashedReplica),
+    TWO_SETS(HoldSteps::twoSets),
+    CURE(HoldSteps::cure),
+    RENAMED_SECRET(HoldSteps::renamedSecret),
+    ROTATION(HoldSteps::rotation),
+    SCALE_UP(HoldSteps::scaleUp),
+    CANARY(HoldSteps::canary),
+    ORDINALS(HoldSteps::ordinals),
+    ACL_USER(HoldSteps::aclUser),
+    DELETED_SET(HoldSteps::deletedSet),
+    CONTROLLER(steps -> ControllerCheck.run()),
+    SHORT_ATTEMPTS(HoldSteps::shortAttempts);
+
+    private final Consumer<HoldSteps> steps;
+
+    HoldCase(Consumer<HoldSteps> steps) {
+        this.steps = steps;
+    }
+
+    void run(HoldSteps on) {
+        steps.accept(on);
+    }
+
+    /** A cordon would keep the pods of other cases from their volumes. */
+    boolean runsAlone() {
+        return this == SHORT_ATTEMPTS;
+    }
+
+    /** Returns the name in {@code E2E_HOLD_CASES}, which is also that of its cluster. */
+    String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
