@@ -1,0 +1,300 @@
+package dev.redismaintenance.operator.simulation.world;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.pod.Revision;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
+import dev.redismaintenance.kubernetes.pod.PodReader;
+import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
+import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.support.PodsAndSecrets;
+import dev.redismaintenance.tools.e2e.StatefulSetRules;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The StatefulSets of a {@link SharedNamespace}, with their controller and the kubelets. Pods and StatefulSets are described as Kubernetes
+ * objects, and read as the operator reads them. Unlike Kubernetes, it recreates a pod of an ordered set without waiting for the lower ones.
+ */
+public final class Workloads {
+    private final SharedNamespace namespace;
+    private final Map<String, StatefulSet> sets = new LinkedHashMap<>();
+    private final Map<String, StatefulSet> setsByPod = new HashMap<>();
+    private final Map<String, Template> templatesByUid = new HashMap<>();
+    private final Map<String, Crash> crashing = new TreeMap<>();
+    /** The last value of each Secret. A pod whose Secret is gone would not start, with or without the operator. */
+    private final Map<String, String> passwords = new HashMap<>();
+
+    private final Set<String> startedUids = new HashSet<>();
+    private final Map<List<Object>, PodFacts> containers = new HashMap<>();
+
+    /**
+     * A version of a pod template.
+     *
+     * @param secret has the server's password
+     * @param cures its servers start although those of other templates crash
+     */
+    public record Template(String revision, boolean sidecar, Optional<String> secret, boolean cures) {
+        public static final Template PLAIN = new Template("v1", false, Optional.empty(), false);
+
+        public Template next(Optional<String> newSecret, boolean cure) {
+            return new Template(revision + "+", sidecar, newSecret, cure);
+        }
+    }
+
+    /** How a server fails at each start. */
+    public enum Crash {
+        CONTAINER_ENDS,
+        /** A script keeps the container running. */
+        CONTAINER_STAYS
+    }
+
+    /** One StatefulSet. Its pods have the name of their cluster, whatever its own is. */
+    public final class StatefulSet {
+        public final String name;
+        public final Template first;
+
+        private final String cluster;
+        private final StatefulSetRules rules;
+        private Template wanted;
+        private UpdatePlan plan;
+
+        private StatefulSet(String name, String cluster, StatefulSetRules rules, Template first) {
+            this.name = name;
+            this.cluster = cluster;
+            this.rules = rules;
+            this.first = first;
+            apply(first);
+        }
+
+        /** Changes the template. The controller then acts in each second. */
+        public void apply(Template template) {
+            wanted = template;
+            var object = new StatefulSetBuilder()
+                    .withNewMetadata()
+                    .withName(name)
+                    .endMetadata()
+                    .withNewSpec()
+                    .withReplicas(rules.replicas())
+                    .withNewOrdinals(rules.first())
+                    .withNewUpdateStrategy()
+                    .withNewRollingUpdate()
+                    .withPartition(rules.partition())
+                    .endRollingUpdate()
+                    .endUpdateStrategy()
+                    .withNewTemplate()
+                    .withSpec(spec(template))
+                    .endTemplate()
+                    .endSpec()
+                    .withNewStatus()
+                    .withUpdateRevision(template.revision())
+                    .endStatus()
+                    .build();
+            StatefulSetFacts facts = StatefulSetFacts.of(object);
+            plan = facts.update().orElseThrow();
+            namespace.kubernetes.putTemplatePasswords(name, facts.passwords());
+        }
+
+        public boolean isComplete() {
+            boolean unchanged =
+                    wanted.equals(first) && rules.ordinals().stream().noneMatch(n -> state(n).outdated());
+            return unchanged || rules.isComplete(this::state);
+        }
+
+        private StatefulSetRules.PodState state(int ordinal) {
+            PodFacts pod = namespace.pods.find(cluster + "-" + ordinal).orElseThrow();
+            return new StatefulSetRules.PodState(!template(pod).equals(wanted), pod.ready());
+        }
+
+        private void replacePods() {
+            for (int ordinal : rules.toDelete(this::state)) {
+                PodFacts pod = namespace.pods.find(cluster + "-" + ordinal).orElseThrow();
+                if (!namespace.stop(pod.name(), Disruption.Kind.CONTROLLER_DELETION)) {
+                    assertFalse(
+                            crashOf(pod).equals(Optional.of(Crash.CONTAINER_ENDS)),
+                            "the update of the crashed " + pod.name() + " is held");
+                    return;
+                }
+            }
+        }
+    }
+
+    public Workloads(SharedNamespace namespace) {
+        this.namespace = namespace;
+        namespace.clusters().forEach(cluster -> cluster.servers.modelCrashLoops());
+        namespace.pods.describeBy(
+                this::describe, set -> Optional.ofNullable(sets.get(set)).map(one -> one.plan));
+        namespace.start(() -> {
+            namespace.pods.all().forEach(this::run);
+            sets.values().forEach(StatefulSet::replacePods);
+            return false;
+        });
+    }
+
+    public StatefulSet add(String name, WatchedCluster cluster, StatefulSetRules rules, Template template) {
+        StatefulSet set = new StatefulSet(name, cluster.name, rules, template);
+        sets.put(name, set);
+        rules.ordinals().stream().map(ordinal -> cluster.name + "-" + ordinal).forEach(pod -> {
+            setsByPod.put(pod, set);
+            run(namespace.pods.find(pod).orElseThrow());
+        });
+        return set;
+    }
+
+    /** Adds a StatefulSet like that of the sample, with all pods of the cluster. */
+    public StatefulSet add(WatchedCluster cluster, Template template) {
+        return add(
+                cluster.name,
+                cluster,
+                new StatefulSetRules(0, cluster.topology.pods().size(), 0, true, Optional.empty()),
+                template);
+    }
+
+    public boolean areComplete() {
+        return sets.values().stream().allMatch(StatefulSet::isComplete);
+    }
+
+    /** The server ends now, and at each start until a template or a person cures it. */
+    public void crash(String pod, Crash how) {
+        crashing.put(pod, how);
+        run(namespace.pods.find(pod).orElseThrow());
+    }
+
+    /** Returns whether the server was crashing. */
+    public boolean repair(String name) {
+        PodFacts pod = namespace.pods.find(name).orElseThrow();
+        boolean crashed = crashOf(pod).isPresent();
+        crashing.remove(name);
+        if (crashed && pod.ip().isPresent()) {
+            namespace.clusterOf(name).servers.restart(name);
+            startedUids.remove(pod.uid());
+            run(pod);
+        }
+        return crashed;
+    }
+
+    public void repairAll() {
+        List.copyOf(crashing.keySet()).forEach(this::repair);
+    }
+
+    /** Lets all running servers of the pod's cluster accept the password of its StatefulSet's template. */
+    public void acceptNewPassword(String pod) {
+        WatchedCluster cluster = namespace.clusterOf(pod);
+        password(setsByPod.get(pod).wanted)
+                .ifPresent(password ->
+                        cluster.topology.pods().forEach(one -> cluster.servers.acceptPassword(one, password)));
+    }
+
+    private Optional<String> password(Template template) {
+        template.secret()
+                .ifPresent(name -> namespace
+                        .kubernetes
+                        .secret(InMemoryKubernetes.NAMESPACE, name)
+                        .ifPresent(keys -> passwords.put(name, keys.get("password"))));
+        return template.secret().map(passwords::get);
+    }
+
+    private Optional<Crash> crashOf(PodFacts pod) {
+        return Optional.ofNullable(crashing.get(pod.name()))
+                .filter(how -> !template(pod).cures());
+    }
+
+    /** A server reads its password when it starts. */
+    private void run(PodFacts pod) {
+        WatchedCluster cluster = namespace.clusterOf(pod.name());
+        if (pod.ip().isPresent() && startedUids.add(pod.uid())) {
+            password(template(pod)).ifPresent(password -> cluster.servers.requirePassword(pod.name(), password));
+        }
+        if (crashOf(pod).isPresent() && cluster.servers.up(pod.name())) {
+            cluster.fail(pod.name());
+        }
+    }
+
+    private Template template(PodFacts pod) {
+        StatefulSet set = setsByPod.get(pod.name());
+        int ordinal = Integer.parseInt(pod.name().substring(set.cluster.length() + 1));
+        return templatesByUid.computeIfAbsent(pod.uid(), uid -> set.rules.updates(ordinal) ? set.wanted : set.first);
+    }
+
+    private PodFacts describe(PodFacts pod) {
+        Template template = template(pod);
+        boolean scheduled = pod.ip().isPresent();
+        boolean runs = pod.running() || (scheduled && crashOf(pod).equals(Optional.of(Crash.CONTAINER_STAYS)));
+        PodFacts read = containers.computeIfAbsent(
+                List.of(template, scheduled, runs, pod.ready()), key -> read(template, scheduled, runs, pod.ready()));
+        String set = setsByPod.get(pod.name()).name;
+        Reach reach = new Reach(
+                List.of(),
+                Optional.of(new Reach.Controller("StatefulSet", set, true)),
+                read.reach().listening(),
+                false,
+                read.reach().started(),
+                Optional.empty(),
+                Optional.empty(),
+                read.reach().standstill(),
+                false,
+                false,
+                read.reach().passwords());
+        return new PodFacts(
+                pod.name(),
+                pod.uid(),
+                pod.ip(),
+                pod.kubernetesNode(),
+                pod.zone(),
+                pod.nodeClosed(),
+                read.running(),
+                read.ready(),
+                pod.terminating(),
+                pod.volumes(),
+                pod.mark(),
+                pod.memoryLimit(),
+                pod.connection(),
+                pod.inService(),
+                reach,
+                Optional.of(new Revision("StatefulSet " + set, template.revision())),
+                read.sideCars(),
+                pod.leave());
+    }
+
+    private static PodFacts read(Template template, boolean scheduled, boolean runs, boolean ready) {
+        String running = "{running: {startedAt: '2026-01-01T00:00:00Z'}}";
+        String status =
+                """
+                phase: Running
+                conditions: [{type: Ready, status: "%s"}]
+                containerStatuses:
+                  - {name: server, containerID: id, ready: %s, state: %s}
+                """.formatted(ready ? "True" : "False", ready, runs ? running : "{waiting: {reason: CrashLoopBackOff}}")
+                        + (template.sidecar() ? "  - {name: exporter, ready: true, state: " + running + "}" : "");
+        return PodReader.read(new PodBuilder()
+                .withNewMetadata()
+                .withName("any")
+                .endMetadata()
+                .withSpec(spec(template))
+                .withStatus(Serialization.unmarshal(scheduled ? status : "phase: Pending", PodStatus.class))
+                .build());
+    }
+
+    private static PodSpec spec(Template template) {
+        String variable = template.secret()
+                .map(name -> PodsAndSecrets.variable("REDIS_PASSWORD", name, "password"))
+                .orElse("");
+        return Serialization.unmarshal(
+                "containers: [{name: server, args: [valkey-server], ports: [{containerPort: 6379}], env: [" + variable
+                        + "]}" + (template.sidecar() ? ", {name: exporter, image: exporter}]" : "]"),
+                PodSpec.class);
+    }
+}
