@@ -13,6 +13,7 @@ import dev.redismaintenance.operator.memory.SharedAnswers;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.operator.underway.PendingFailovers;
@@ -41,7 +42,9 @@ record PodPlanner(Kubernetes kubernetes, Observer observer, Clock clock, Pace pa
         Optional<ServerAnswers> shared = r.cluster()
                 .orElseThrow()
                 .answers()
-                .join(r.name(), r.now(), r.reading().answered());
+                .join(r.name(), r.now(), r.reading().answered())
+                // the first plan of a dry run is what a person reads, so it rests on nothing older than the request
+                .filter(answers -> !Intent.dryRun(r.resource()) || Reported.answered(r.resource()));
         Optional<PodPlan> first = shared.isPresent() ? decide(r, shared.get()) : decideAfresh(r);
         Optional<Set<String>> pods = first.flatMap(plan -> DecisionDependencies.of(r, plan));
         if (pods.isEmpty()) {
