@@ -184,8 +184,8 @@ class ConnectionsIT {
             secret("mine", Map.of("password", "pa55word-that-is-right"));
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             secret("mine", Map.of("password", "pa55word-that-is-wrong"));
-            scene.maintenances.await("patch", "not ready", m -> m.getStatus().getConditions().stream()
-                    .anyMatch(c -> c.getType().equals("Ready") && c.getStatus() == dev.redismaintenance.api.ConditionStatus.False));
+            scene.maintenances.await("patch", "the remembered password", m -> m.getStatus().getNodes().stream()
+                    .anyMatch(node -> String.valueOf(node.getPasswordSource()).startsWith("an earlier value of Secret mine")));
             secret("mine", Map.of("password", "pa55word-that-is-right"));
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             scene.maintenances.delete("patch");
