@@ -90,6 +90,11 @@ final class RequestedDrains {
         requests.lapsed().stream()
                 .filter(pod -> paused.stream().noneMatch(m -> PausedDrains.isHeldOn(pod, m)))
                 .forEach(pod -> actions.add(new DrainAction.Withdraw(pod.name())));
+        // only its maintenance would notice that the pod is needed again; the next attempt starts another one
+        asked.stream()
+                .filter(one -> one.pod().leave().unneeded()
+                        && maintenanceOf(one).filter(Automatic::is).isEmpty())
+                .forEach(one -> actions.add(new DrainAction.Withdraw(one.pod().name())));
         return actions;
     }
 

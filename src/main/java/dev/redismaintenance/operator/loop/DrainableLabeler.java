@@ -14,6 +14,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.pod.DeletionCost;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
 import java.time.Duration;
@@ -128,6 +129,8 @@ final class DrainableLabeler {
         if (unneeded.orElse(true)) {
             return unneeded;
         }
-        return serves || decision instanceof Decision.Refuse ? Optional.of(false) : Optional.empty();
+        // the return of a pod that is down only waits, also when the rest of its shard fails meanwhile
+        boolean lastVolume = !Intent.wants(r.resource()) && DeletionCost.of(seen) == DeletionCost.VOLUME;
+        return serves || lastVolume || decision instanceof Decision.Refuse ? Optional.of(false) : Optional.empty();
     }
 }

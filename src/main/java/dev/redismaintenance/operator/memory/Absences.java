@@ -19,9 +19,9 @@ public final class Absences {
     /**
      * Returns the time of each absent server.
      *
-     * @param working those that copy or load data, which takes as long as there is data and does not count
+     * @param excused those whose time does not count now, such as one that copies or loads its data
      */
-    public synchronized Map<NodeId, Duration> observe(Set<NodeId> servers, Set<NodeId> working, Instant now) {
+    public synchronized Map<NodeId, Duration> observe(Set<NodeId> servers, Set<NodeId> excused, Instant now) {
         // the maintenance of a worker observes beside those of its pods, so its time may be behind
         Instant latest = now.isAfter(observed) ? now : observed;
         Duration gap = Duration.between(observed, latest);
@@ -31,7 +31,7 @@ public final class Absences {
                 .collect(Collectors.toUnmodifiableMap(
                         id -> id,
                         id -> Optional.ofNullable(before.get(id))
-                                .map(time -> working.contains(id) ? time : time.plus(gap))
+                                .map(time -> excused.contains(id) ? time : time.plus(gap))
                                 .orElse(Duration.ZERO)));
         return absent;
     }

@@ -42,9 +42,9 @@ record AutomaticSurvey(NodeMaintenance self, List<NodeMaintenance> all, MemberSe
         }
         ClusterView view = s.view();
         List<PodFacts> stopped = stopped(s, pods);
-        Set<NodeId> working = ids(view, this::isWorking);
+        Set<NodeId> excused = ids(view, m -> isWorking(m) || hasKnownRepair(view, m));
         Map<NodeId, Duration> absent =
-                view.blind() ? Map.of() : absences.observe(ids(view, m -> isAbsent(s, m, stopped)), working, now);
+                view.blind() ? Map.of() : absences.observe(ids(view, m -> isAbsent(s, m, stopped)), excused, now);
         Duration patience = Automatic.hasDeadline(Children.owner(self, all).orElse(self))
                 ? REPLICA_TIME_WITH_DEADLINE
                 : REPLICA_TIME;
@@ -53,8 +53,7 @@ record AutomaticSurvey(NodeMaintenance self, List<NodeMaintenance> all, MemberSe
                 view,
                 m -> replicas.contains(m.id())
                         && absent.get(m.id()).compareTo(patience) >= 0
-                        && !working.contains(m.id())
-                        && !hasKnownRepair(view, m));
+                        && !excused.contains(m.id()));
         Set<NodeId> failed = Automatic.requestedBy(self).isPresent() ? failedShards(view, absent) : Set.of();
         AutomaticRequest request = new AutomaticRequest(
                 self.getMetadata().getNamespace(),

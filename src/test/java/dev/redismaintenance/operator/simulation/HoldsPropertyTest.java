@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
  * </ul>
  */
 class HoldsPropertyTest {
-    private static final Seeds SEEDS = Seeds.from(20261230L, 60);
+    /** Three seeds fail if any container counts as the server, if the last copy's deletion is advised, or if no replica is awaited. */
+    private static final Seeds SEEDS = Seeds.from(20261230L, 60, 20261246L, 20261248L, 20261261L, 20261391L);
     /** cluster-autoscaler begins an attempt every five minutes, and no wait of the operator takes longer. */
     private static final int STANDSTILL = 330;
     /** cluster-autoscaler asks again within this time. */
@@ -51,6 +52,7 @@ class HoldsPropertyTest {
         boolean finished = runToStandstill(control);
         control.namespace.seconds(30);
         return finished
+                && !control.hasLateCrash()
                 && control.namespace.harm().isEmpty()
                 && control.namespace.clusters().stream().allMatch(HoldsPropertyTest::replicates);
     }
@@ -99,7 +101,7 @@ class HoldsPropertyTest {
         assertEquals(Map.of(), namespace.pods.marks());
         for (WatchedCluster cluster : namespace.clusters()) {
             assertFalse(
-                    cluster.alwaysHadReplicasElsewhere() && cluster.slotsMoved(),
+                    !ours.hasShortDrains() && cluster.alwaysHadReplicasElsewhere() && cluster.slotsMoved(),
                     "slots of " + cluster.name + " have moved");
         }
         return stopped(namespace) > 0;

@@ -129,6 +129,16 @@ class HoldsTest {
     }
 
     @Test
+    void a_release_ends_with_the_maintenance_that_watches_over_it() {
+        sample(SharedNamespace.pairs(0, 3, 1, 4, 2, 4));
+        cache.servers.trouble("cache-1", ServerException.Kind.Refused, "ERR max number of clients reached");
+        namespace.start(activities.drainAgainstBudget("worker-3"));
+        namespace.within(30, "the release", () -> namespace.isDrainable("cache-3"));
+        namespace.kubernetes.delete("worker-3");
+        namespace.within(2, "the hold", () -> !namespace.isDrainable("cache-3"));
+    }
+
+    @Test
     void a_replica_that_min_replicas_to_write_needs_is_held_and_the_refusal_says_what_its_deletion_costs() {
         sample(PRIMARIES_FIRST);
         cache.servers.configure("cache-0", Setting.MIN_REPLICAS_TO_WRITE, "1");
@@ -298,5 +308,21 @@ class HoldsTest {
                         && namespace.cluster("cache").ownsSlots("cache-0"));
         namespace.start(activities.drain("worker-0"));
         namespace.within(60, "the second drain", () -> !namespace.on("worker-0").contains("cache-0"));
+    }
+
+    @Test
+    void the_time_that_a_replica_has_waited_for_a_person_does_not_count_when_it_restarts() {
+        create(PRIMARIES_FIRST, Flavour.VALKEY_9);
+        namespace.kubernetes.putSecret("login", Map.of("password", "old"));
+        workloads.add(cache, new Template("v1", false, Optional.of("login"), false));
+        namespace.second();
+        namespace.kubernetes.putSecret("login", Map.of("password", "new"));
+        namespace.pods.scheduler().startsIn("cache-5", 20);
+        namespace.delete("cache-5");
+        namespace.start(activities.evict(List.of("cache-2"), Activities.RETRY));
+        assertSays(refusalAfter(200, "cache-2"), "because their passwords differ");
+        namespace.delete("cache-5");
+        namespace.seconds(60);
+        assertFalse(cache.slotsMoved());
     }
 }

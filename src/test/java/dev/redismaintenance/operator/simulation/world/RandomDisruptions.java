@@ -29,6 +29,8 @@ public final class RandomDisruptions {
     /** The programs ask only for replicas, so that a control can finish without an outage. */
     private final boolean onlyReplicas;
 
+    private boolean lateCrash;
+    private boolean shortDrains;
     private int unfinished;
 
     public RandomDisruptions(long seed) {
@@ -54,6 +56,16 @@ public final class RandomDisruptions {
     /** Returns whether every program has got what it wanted. */
     public boolean finished() {
         return unfinished == 0 && workloads.areComplete();
+    }
+
+    /** Returns whether a server crashes after the first request. A faster control may be done by then, and never meet that failure. */
+    public boolean hasLateCrash() {
+        return lateCrash;
+    }
+
+    /** Returns whether a tool may evict the same replica again and again, and so keep it away for longer than it is awaited. */
+    public boolean hasShortDrains() {
+        return shortDrains;
     }
 
     public boolean hasNewPassword(WatchedCluster cluster) {
@@ -139,9 +151,11 @@ public final class RandomDisruptions {
             story.add(cluster.name + " is full");
             cluster.topology.pods().forEach(pod -> cluster.servers.memory(pod, 64 << 20, 65 << 20));
         }
+        int delay = oneIn(4) ? random.nextInt(60) : 0;
+        lateCrash |= delay > 0;
         start(
                 "crash of " + crashing + ", " + how,
-                oneIn(4) ? random.nextInt(60) : 0,
+                delay,
                 Activity.once(() -> crashing.forEach(pod -> workloads.crash(pod, how))));
     }
 
@@ -172,7 +186,10 @@ public final class RandomDisruptions {
     private void drain(String worker) {
         switch (random.nextInt(3)) {
             case 0 -> start("drain of " + worker, activities.reboot(worker, random.nextInt(20)));
-            case 1 -> start("short drains of " + worker, activities.drainInAttempts(worker, 10, 20));
+            case 1 -> {
+                shortDrains = true;
+                start("short drains of " + worker, activities.drainInAttempts(worker, 10, 20));
+            }
             default -> start("scale-down of " + worker, activities.scaleDown(worker));
         }
     }
