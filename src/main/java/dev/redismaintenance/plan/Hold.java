@@ -3,20 +3,9 @@ package dev.redismaintenance.plan;
 /** What the webhook protects by holding a pod while its maintenance has a {@link Reason}. */
 public enum Hold {
     /** The reason shows that there is nothing to hand over, or it occurs only when no pod waits. */
-    NOTHING("nothing"),
+    NOTHING,
     /** The data or the service of the pod's own shard. Once the maintenance stalls, a pod that its shard does not need may go. */
-    SHARD("shard"),
+    SHARD,
     /** Another operation or the clients, which a further missing server would disturb. Every running server with data stays. */
-    TURN("turn");
-
-    private final String word;
-
-    Hold(String word) {
-        this.word = word;
-    }
-
-    /** Returns the name in the documentation. */
-    public String word() {
-        return word;
-    }
+    TURN
 }

@@ -13,6 +13,7 @@ import dev.redismaintenance.plan.Step;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -61,7 +62,7 @@ class ReasonsDocTest {
     private static String reasons() {
         return Arrays.stream(Reason.values()).sorted(Comparator.comparing(Enum::name))
                 .map(r -> "| `" + r.name() + "` | " + GeneratedDocs.cell(r.sentence()) + " | " + GeneratedDocs.cell(r.fix().orElse(""))
-                        + " | " + r.hold().word() + " |\n")
+                        + " | " + r.hold().name().toLowerCase(Locale.ROOT) + " |\n")
                 .collect(Collectors.joining("", "| reason | meaning | what to do | hold |\n|---|---|---|---|\n", ""));
     }
 

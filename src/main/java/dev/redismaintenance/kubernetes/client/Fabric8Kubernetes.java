@@ -251,9 +251,13 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
                     .withLabels(Collections.singletonMap(MarkText.DRAINABLE, unneeded ? "true" : null))
                     .withAnnotations(Collections.singletonMap(MarkText.UNNEEDED, unneeded ? until : null)));
         } catch (KubernetesException e) {
-            if (!(e.getCause() instanceof KubernetesClientException cause && ApiCalls.podIsGone(cause))) {
-                throw e;
-            }
+            unlessPodIsGone(e);
+        }
+    }
+
+    private static void unlessPodIsGone(KubernetesException e) throws KubernetesException {
+        if (!(e.getCause() instanceof KubernetesClientException cause && ApiCalls.podIsGone(cause))) {
+            throw e;
         }
     }
 
@@ -296,9 +300,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
             writes.patch(new Pod(), ApiCalls.named(namespace, pod.name()).withUid(pod.uid())
                     .withAnnotations(Collections.singletonMap(LeaveRequestText.ANNOTATION, text)));
         } catch (KubernetesException e) {
-            if (!(e.getCause() instanceof KubernetesClientException cause && ApiCalls.podIsGone(cause))) {
-                throw e;
-            }
+            unlessPodIsGone(e);
         }
     }
 

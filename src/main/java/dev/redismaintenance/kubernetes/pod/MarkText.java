@@ -17,7 +17,7 @@ public final class MarkText {
     /** On a pod that serves nothing, {@code "true"}: a PodDisruptionBudget that leaves such pods out lets them be evicted, and no other. */
     public static final String DRAINABLE = "redis-maintenance.dev/drainable";
 
-    /** The annotation tells the operator's {@link #DRAINABLE} on a pod without a mark from a person's, which is never taken back. */
+    /** The annotation tells the operator's {@link #DRAINABLE} on a pod without a mark from a person's, which no maintenance removes. */
     public static final String UNNEEDED = "redis-maintenance.dev/nothing-to-hand-over";
 
     /** The value of that annotation instead of {@code "true"}, if the release ends when the pod becomes ready. */

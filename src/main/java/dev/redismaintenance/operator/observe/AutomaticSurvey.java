@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /** Adds to the observation of an automatic maintenance which servers are stopped, and for which it still waits. */
 record AutomaticSurvey(NodeMaintenance self, List<NodeMaintenance> all, MemberSearch members, ConnectionChoice chosen) {
-    /** A pod needs this long at most to be scheduled, get its volume and pull its image. A slot migration usually takes longer. */
+    /** A restarting pod has to be scheduled, get its volume and pull its image. The time is an estimate, not a measurement. */
     private static final Duration REPLICA_TIME = Duration.ofMinutes(2);
     /** cluster-autoscaler and the notice of a spot instance leave two minutes, most of which the slots then need. */
     private static final Duration REPLICA_TIME_WITH_DEADLINE = Duration.ofSeconds(30);

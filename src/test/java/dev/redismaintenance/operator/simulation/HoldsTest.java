@@ -76,6 +76,14 @@ class HoldsTest {
         cache.topology.pods().forEach(pod -> cache.servers.memory(pod, 64 << 20, 65 << 20));
     }
 
+    /** The drain of cache-3 stalls because of another shard, and a budget keeps the released pod in its place. */
+    private void releaseReplicaOfStalledDrain() {
+        sample(SharedNamespace.pairs(0, 3, 1, 4, 2, 4));
+        cache.servers.trouble("cache-1", ServerException.Kind.Refused, "ERR max number of clients reached");
+        namespace.start(activities.drainAgainstBudget("worker-3"));
+        namespace.within(30, "the release", () -> namespace.isDrainable("cache-3"));
+    }
+
     private static void assertSays(String message, String... parts) {
         Stream.of(parts).forEach(part -> assertTrue(message.contains(part), message));
     }
@@ -120,20 +128,14 @@ class HoldsTest {
 
     @Test
     void a_release_is_taken_back_when_the_primary_of_the_released_replica_fails() {
-        sample(SharedNamespace.pairs(0, 3, 1, 4, 2, 4));
-        cache.servers.trouble("cache-1", ServerException.Kind.Refused, "ERR max number of clients reached");
-        namespace.start(activities.drainAgainstBudget("worker-3"));
-        namespace.within(30, "the release", () -> namespace.isDrainable("cache-3"));
+        releaseReplicaOfStalledDrain();
         workloads.crash("cache-0", Crash.CONTAINER_ENDS);
         namespace.within(2, "the hold", () -> !namespace.isDrainable("cache-3"));
     }
 
     @Test
     void a_release_ends_with_the_maintenance_that_watches_over_it() {
-        sample(SharedNamespace.pairs(0, 3, 1, 4, 2, 4));
-        cache.servers.trouble("cache-1", ServerException.Kind.Refused, "ERR max number of clients reached");
-        namespace.start(activities.drainAgainstBudget("worker-3"));
-        namespace.within(30, "the release", () -> namespace.isDrainable("cache-3"));
+        releaseReplicaOfStalledDrain();
         namespace.kubernetes.delete("worker-3");
         namespace.within(2, "the hold", () -> !namespace.isDrainable("cache-3"));
     }
