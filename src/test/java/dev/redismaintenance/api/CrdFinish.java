@@ -17,9 +17,11 @@ import java.util.Map;
 
 /** What has to be said in the schema that no annotation of the generator can say? */
 final class CrdFinish implements CRDPostProcessor {
-    private static final List<String> COLUMNS = Arrays.stream(NodeMaintenance.class.getAnnotationsByType(AdditionalPrinterColumn.class))
-            .map(AdditionalPrinterColumn::name)
-            .toList();
+    private final Class<?> kind;
+
+    CrdFinish(Class<?> kind) {
+        this.kind = kind;
+    }
 
     @Override
     public HasMetadata process(HasMetadata crd, String crdVersion) {
@@ -27,6 +29,10 @@ final class CrdFinish implements CRDPostProcessor {
         columnsAsDeclared(version);
         withoutDefaultPriority(version);
         JSONSchemaProps schema = version.getSchema().getOpenAPIV3Schema();
+        if (kind == ProtectedCluster.class) {
+            protectedCluster(schema);
+            return crd;
+        }
         schema.setDescription(NodeMaintenance.DESCRIPTION);
         Map<String, JSONSchemaProps> spec = schema.getProperties().get("spec").getProperties();
         gateNames(spec.get("overrideGates"));
@@ -40,9 +46,21 @@ final class CrdFinish implements CRDPostProcessor {
         return crd;
     }
 
+    private static void protectedCluster(JSONSchemaProps schema) {
+        schema.setDescription(ProtectedCluster.DESCRIPTION);
+        schema.getProperties().remove("spec");
+        Map<String, JSONSchemaProps> status = schema.getProperties().get("status").getProperties();
+        mapBy("type", status.get("conditions"));
+        status.get("conditions").getItems().getSchema().getProperties().get("lastTransitionTime").setFormat("date-time");
+        status.get("checkedAt").setFormat("date-time");
+    }
+
     /** The generator sorts them by path, which would print the age first. */
-    private static void columnsAsDeclared(CustomResourceDefinitionVersion version) {
-        version.getAdditionalPrinterColumns().sort(Comparator.comparingInt((CustomResourceColumnDefinition column) -> COLUMNS.indexOf(column.getName())));
+    private void columnsAsDeclared(CustomResourceDefinitionVersion version) {
+        List<String> columns = Arrays.stream(kind.getAnnotationsByType(AdditionalPrinterColumn.class)).map(AdditionalPrinterColumn::name)
+                .toList();
+        version.getAdditionalPrinterColumns()
+                .sort(Comparator.comparingInt((CustomResourceColumnDefinition column) -> columns.indexOf(column.getName())));
     }
 
     /** The API server drops a priority of 0, and Argo CD would report that as a difference for good. */

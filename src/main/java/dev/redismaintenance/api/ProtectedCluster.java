@@ -1,0 +1,44 @@
+package dev.redismaintenance.api;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
+import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn.Type;
+import io.fabric8.kubernetes.api.model.Namespaced;
+import io.fabric8.kubernetes.client.CustomResource;
+import io.fabric8.kubernetes.model.annotation.Group;
+import io.fabric8.kubernetes.model.annotation.Plural;
+import io.fabric8.kubernetes.model.annotation.Version;
+
+/** The operator's report about one cluster that has opted in to automatic maintenance. It has no spec, and only the operator writes it. */
+@Group(NodeMaintenance.GROUP)
+@Version("v1alpha1")
+@Plural("protectedclusters")
+@AdditionalPrinterColumn(name = "Shards", jsonPath = ".status.shards", type = Type.INTEGER)
+@AdditionalPrinterColumn(name = "Pods", jsonPath = ".status.pods", type = Type.INTEGER)
+@AdditionalPrinterColumn(
+        name = "Protected",
+        jsonPath = ".status.conditions[?(@.type==\"Protected\")].status",
+        type = Type.STRING)
+@AdditionalPrinterColumn(
+        name = "Drainable",
+        jsonPath = ".status.conditions[?(@.type==\"Drainable\")].status",
+        type = Type.STRING)
+@AdditionalPrinterColumn(name = "Reason", jsonPath = ".status.reason", type = Type.STRING)
+@AdditionalPrinterColumn(name = "Checked", jsonPath = ".status.checkedAt", type = Type.DATE, priority = 1)
+public class ProtectedCluster extends CustomResource<Void, ProtectedClusterStatus> implements Namespaced {
+    static final String DESCRIPTION =
+            "Says whether a cluster with the annotation redis-maintenance.dev/automatic is protected, and "
+                    + "whether its workers could be drained now. The operator creates, updates and deletes it.";
+
+    @Override
+    @JsonPropertyDescription("What the last check has observed.")
+    public ProtectedClusterStatus getStatus() {
+        return super.getStatus();
+    }
+
+    /** The result is null, so that no request carries an empty status. */
+    @Override
+    protected ProtectedClusterStatus initStatus() {
+        return null;
+    }
+}

@@ -1,0 +1,90 @@
+package dev.redismaintenance.api;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.fabric8.generator.annotation.Required;
+import java.util.List;
+
+/** The result of one check of a cluster. Only {@code checkedAt} changes while the cluster is at rest. */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record ProtectedClusterStatus(
+        @JsonPropertyDescription("Number of primaries with slots. Absent if no server has answered.")
+        Integer shards,
+
+        @JsonPropertyDescription("Number of pods of the cluster.")
+        int pods,
+
+        @JsonPropertyDescription("Reason of the condition that needs attention most. Absent if none does.")
+        String reason,
+
+        @JsonPropertyDescription(
+                "When the cluster was last checked. While the operator runs, that is at most five minutes ago.")
+        String checkedAt,
+
+        @JsonPropertyDescription("The conditions Protected and Drainable.")
+        List<ClusterCondition> conditions,
+
+        @JsonPropertyDescription("The StatefulSets or other controllers whose pods have opted in.")
+        List<Workload> workloads,
+
+        @JsonPropertyDescription(
+                "Up to ten workers: first those that could not be drained, then those whose drain has a cost.")
+        List<Worker> workers,
+
+        @JsonPropertyDescription("How many such workers the list leaves out.")
+        Integer omittedWorkers) {
+    public ProtectedClusterStatus {
+        conditions = List.copyOf(Lists.orEmpty(conditions));
+        workloads = List.copyOf(Lists.orEmpty(workloads));
+        workers = List.copyOf(Lists.orEmpty(workers));
+    }
+
+    /** One verdict, after the conventions for Kubernetes conditions. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record ClusterCondition(
+            @Required @JsonPropertyDescription("Protected or Drainable.")
+            String type,
+
+            @Required @JsonPropertyDescription("True, False or Unknown.")
+            ConditionStatus status,
+
+            @Required @JsonPropertyDescription("When the status last changed.")
+            String lastTransitionTime,
+
+            @Required @JsonPropertyDescription("The cause as one CamelCase word, for programs.")
+            String reason,
+
+            @Required @JsonPropertyDescription("The cause in a sentence, with the next step.")
+            String message) {}
+
+    /** The pods of one controller. */
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Workload(
+            @Required @JsonPropertyDescription("Name of the controller.")
+            String name,
+
+            @JsonPropertyDescription(
+                    "UID of the StatefulSet that last had the annotation. A later one of this name stays protected.")
+            String annotatedUid,
+
+            @JsonPropertyDescription("True if the StatefulSet was recreated without the annotation.")
+            Boolean inherited) {}
+
+    /** What a drain of one worker would meet. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Worker(
+            @Required @JsonPropertyDescription("Name of the Kubernetes Node.")
+            String name,
+
+            @Required @JsonPropertyDescription("True, False or Unknown.")
+            ConditionStatus drainable,
+
+            @Required @JsonPropertyDescription("The cause or the cost as one CamelCase word.")
+            String reason,
+
+            @Required @JsonPropertyDescription("The cause and its fix, or the cost.")
+            String message) {}
+}
