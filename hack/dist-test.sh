@@ -43,9 +43,9 @@ expect "SHA256SUMS has the right sum of every other file, also after a refused r
 
 expect "install.yaml runs the image" "$image" "$(values image <$dist/install.yaml)"
 expect "install.yaml has one version" "$version" "$(values app.kubernetes.io/version <$dist/install.yaml)"
-expect "install.yaml begins with the namespace and the CRD, and ends with the webhook" \
-  "Namespace CustomResourceDefinition ValidatingWebhookConfiguration" \
-  "$(sed -n 's/^kind: //p' $dist/install.yaml | sed -n '1p;2p;$p' | xargs)"
+expect "install.yaml begins with the namespace and both CRDs, and ends with the webhook" \
+  "Namespace CustomResourceDefinition CustomResourceDefinition ValidatingWebhookConfiguration" \
+  "$(sed -n 's/^kind: //p' $dist/install.yaml | sed -n '1,3p;$p' | xargs)"
 expect "install.yaml allows the eviction of pods, which nodeName needs" 1 \
   "$(sed '/^kind: ValidatingAdmissionPolicy$/,$d' $dist/install.yaml | grep -c -- '- pods/eviction')"
 

@@ -22,6 +22,11 @@ annotations:
       name: nodemaintenances.redis-maintenance.dev
       displayName: Maintenance of a node
       description: Takes a node of a Redis or Valkey cluster, or all of them on a worker, safely out of service and puts everything back
+    - kind: ProtectedCluster
+      version: v1alpha1
+      name: protectedclusters.redis-maintenance.dev
+      displayName: Protected cluster
+      description: Says whether an annotated cluster is protected, and whether its workers could be drained now
   artifacthub.io/crdsExamples: |
     - apiVersion: redis-maintenance.dev/v1alpha1
       kind: NodeMaintenance

@@ -118,9 +118,10 @@ nameOverride: ""
 fullnameOverride: ""
 
 crds:
-  # Whether this release installs and upgrades the CRD. Only one release per cluster should.
+  # Whether this release installs and upgrades the two CRDs. Only one release per cluster should.
   create: true
-  # Whether the CRD stays when the release is uninstalled. Otherwise all NodeMaintenances of the cluster are deleted with it.
+  # Whether the CRD of NodeMaintenance stays when the release is uninstalled. Otherwise all NodeMaintenances of the cluster are deleted
+  # with it. The CRD of ProtectedCluster never stays.
   keep: true
 
 policies:
@@ -129,8 +130,8 @@ policies:
   create: true
 
 userRoles:
-  # Whether to create ClusterRoles for users: to view NodeMaintenances, to edit them, and to override safety checks. Only one release per
-  # cluster should.
+  # Whether to create ClusterRoles for users: to view NodeMaintenances and ProtectedClusters, to edit NodeMaintenances, and to override
+  # safety checks. Only one release per cluster should.
   create: true
   # Whether the first two are aggregated to the roles view, edit and admin. The third never is.
   aggregate: true

@@ -1,4 +1,4 @@
-# What a cluster has once, however many operators: the resource definition, the policies, and roles for users.
+# What a cluster has once, however many operators: the resource definitions, the policies, and roles for users.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../helm/redis-maintenance-operator/files, user-roles.yaml]

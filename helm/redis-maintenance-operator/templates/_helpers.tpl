@@ -138,6 +138,17 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
   resources: [resourcequotas]
   verbs: [list]
 {{- end }}
+{{- if .Values.automatic.enabled }}
+- apiGroups: [redis-maintenance.dev]
+  resources: [protectedclusters]
+  verbs: [list, watch, create, delete]
+- apiGroups: [redis-maintenance.dev]
+  resources: [protectedclusters/status]
+  verbs: [update]
+- apiGroups: [policy]
+  resources: [poddisruptionbudgets]
+  verbs: [list]
+{{- end }}
 {{- end -}}
 
 {{/* One operator serves all namespaces; of those that serve some, each has this one for itself. */}}

@@ -13,6 +13,9 @@ rules:
   - apiGroups: [redis-maintenance.dev]
     resources: [nodemaintenances]
     verbs: [get, list, watch]
+  - apiGroups: [redis-maintenance.dev]
+    resources: [protectedclusters]
+    verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -27,6 +30,9 @@ rules:
   - apiGroups: [redis-maintenance.dev]
     resources: [nodemaintenances]
     verbs: [get, list, watch, create, update, patch, delete, deletecollection]
+  - apiGroups: [redis-maintenance.dev]
+    resources: [protectedclusters]
+    verbs: [get, list, watch]
 ---
 # part of no other role: to be bound by hand
 apiVersion: rbac.authorization.k8s.io/v1

@@ -5,6 +5,11 @@ patches:
   - target: { kind: ClusterRole, name: redis-maintenance-operator }
     patch: |
       - { op: add, path: /rules/-, value: { apiGroups: [apps], resources: [statefulsets], verbs: [list, watch] } }
+      - op: add
+        path: /rules/-
+        value: { apiGroups: [redis-maintenance.dev], resources: [protectedclusters], verbs: [list, watch, create, delete] }
+      - { op: add, path: /rules/-, value: { apiGroups: [redis-maintenance.dev], resources: [protectedclusters/status], verbs: [update] } }
+      - { op: add, path: /rules/-, value: { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list] } }
   - target: { kind: Deployment, name: redis-maintenance-operator }
     patch: |
       apiVersion: apps/v1

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.marcnuri.helm.Helm;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,6 +72,12 @@ public final class Chart {
             throw new IllegalStateException("several of " + kind.getSimpleName());
         }
         return found.stream().findFirst();
+    }
+
+    /** @param plural the name of the resource, without its group */
+    static CustomResourceDefinition definition(String plural, String values) {
+        return of(CustomResourceDefinition.class, objects("cache", values)).stream()
+                .filter(definition -> definition.getSpec().getNames().getPlural().equals(plural)).findFirst().orElseThrow();
     }
 
     static Path file(String values) {

@@ -55,13 +55,21 @@ class ChartTest {
 
     @Test
     void the_resource_definition_is_the_checked_in_one_and_stays_when_the_release_goes() throws IOException {
-        CustomResourceDefinition rendered = Chart.only(CustomResourceDefinition.class, Chart.objects("cache", "")).orElseThrow();
+        CustomResourceDefinition rendered = Chart.definition("nodemaintenances", "");
         assertEquals(Map.of("helm.sh/resource-policy", "keep"), rendered.getMetadata().getAnnotations());
         CustomResourceDefinition checkedIn = Serialization.unmarshal(Files.readString(Path.of("crds/nodemaintenances.redis-maintenance.dev-v1.yml")), CustomResourceDefinition.class);
         assertEquals(checkedIn.getSpec(), rendered.getSpec());
         assertEquals(checkedIn.getMetadata().getName(), rendered.getMetadata().getName());
-        CustomResourceDefinition going = Chart.only(CustomResourceDefinition.class, Chart.objects("cache", "crds: { keep: false }")).orElseThrow();
+        CustomResourceDefinition going = Chart.definition("nodemaintenances", "crds: { keep: false }");
         assertTrue(going.getMetadata().getAnnotations().isEmpty());
+    }
+
+    @Test
+    void the_definition_of_ProtectedCluster_is_the_checked_in_one_and_is_never_kept() throws IOException {
+        CustomResourceDefinition rendered = Chart.definition("protectedclusters", "crds: { keep: true }");
+        String checkedIn = Files.readString(Path.of("crds/protectedclusters.redis-maintenance.dev-v1.yml"));
+        assertEquals(Serialization.unmarshal(checkedIn, CustomResourceDefinition.class).getSpec(), rendered.getSpec());
+        assertEquals(Map.of(), rendered.getMetadata().getAnnotations());
     }
 
     @ParameterizedTest

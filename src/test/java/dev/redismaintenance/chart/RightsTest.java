@@ -65,6 +65,15 @@ class RightsTest {
     }
 
     @Test
+    void automatic_maintenance_adds_the_watch_of_StatefulSets_its_verdicts_and_the_list_of_budgets() {
+        Set<String> added = operator("home", "{watchNamespaces: [a], automatic: { enabled: true }}").get("a");
+        added.removeAll(with(NAMESPACE, WHOLE_NODES));
+        assertEquals(Set.of("list statefulsets", "watch statefulsets", "list poddisruptionbudgets", "list protectedclusters",
+                "watch protectedclusters", "create protectedclusters", "delete protectedclusters", "update protectedclusters/status"),
+                added);
+    }
+
+    @Test
     void the_right_to_read_StatefulSets_can_be_left_out() {
         Set<String> less = plus(NAMESPACE);
         less.remove("get statefulsets");
@@ -125,8 +134,9 @@ class RightsTest {
     void users_see_or_edit_by_the_clusters_own_roles_and_override_by_none() {
         Map<String, ClusterRole> roles = Chart.of(ClusterRole.class, Chart.objects("cache", "")).stream()
                 .collect(Collectors.toMap(r -> r.getMetadata().getName(), r -> r));
-        assertEquals(plus(Set.of(), "get nodemaintenances", "list nodemaintenances", "watch nodemaintenances"), rights(roles.get("redis-maintenance-view").getRules()));
-        assertEquals(plus(Set.of(), "get nodemaintenances", "list nodemaintenances", "watch nodemaintenances", "create nodemaintenances", "update nodemaintenances",
+        Set<String> verdicts = Set.of("get protectedclusters", "list protectedclusters", "watch protectedclusters");
+        assertEquals(plus(verdicts, "get nodemaintenances", "list nodemaintenances", "watch nodemaintenances"), rights(roles.get("redis-maintenance-view").getRules()));
+        assertEquals(plus(verdicts, "get nodemaintenances", "list nodemaintenances", "watch nodemaintenances", "create nodemaintenances", "update nodemaintenances",
                 "patch nodemaintenances", "delete nodemaintenances", "deletecollection nodemaintenances"), rights(roles.get("redis-maintenance-edit").getRules()));
         assertEquals(plus(Set.of(), "override nodemaintenances"), rights(roles.get("redis-maintenance-override").getRules()));
         assertEquals(Map.of("redis-maintenance-view", Set.of("aggregate-to-view"), "redis-maintenance-edit", Set.of("aggregate-to-edit")), aggregated(""));

@@ -69,8 +69,7 @@ class UpgradeIT {
             assertEquals(Map.of(), container(client).getResources().getLimits());
             assertEquals("7h", environment(client).get("REDIS_MAINTENANCE_OVERDUE_AFTER"));
             assertEquals(
-                    schema(Chart.only(CustomResourceDefinition.class, Chart.objects(HOME, ""))
-                            .orElseThrow()),
+                    schema(Chart.definition("nodemaintenances", "")),
                     schema(client.resources(CustomResourceDefinition.class)
                             .withName(DEFINITION)
                             .get()));
