@@ -45,8 +45,9 @@ webhooks:
         expression: >-
           request.operation != 'DELETE' || request.userInfo.username == 'system:serviceaccount:kube-system:statefulset-controller'
       # The permission tells the operator from a namesake in another namespace. kustomize cannot write a namespace into an expression.
+      # The operator's dry runs do reach the webhook, because they show whether a cluster is protected.
       - name: redis-maintenance.dev/not-the-operator
         expression: >-
-          !(request.userInfo.username.endsWith(':redis-maintenance-operator')
+          request.dryRun || !(request.userInfo.username.endsWith(':redis-maintenance-operator')
           && authorizer.group('admissionregistration.k8s.io').resource('validatingwebhookconfigurations')
           .name('redis-maintenance-operator-webhook').check('patch').allowed())

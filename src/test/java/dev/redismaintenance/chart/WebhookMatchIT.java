@@ -121,6 +121,18 @@ class WebhookMatchIT {
     }
 
     @Test
+    void it_gets_the_dry_runs_of_the_operator_but_not_its_real_evictions() {
+        install("failurePolicy: Fail", "");
+
+        await(() -> {
+            assertEquals(true, operatorsEvictionFails("cache", "cache-0", "?dryRun=All"));
+            assertEquals(true, operatorsEvictionFails("cache", "no-such-pod", "?dryRun=All"));
+            assertEquals(false, operatorsEvictionFails("cache", "no-such-pod", ""));
+            assertEquals(false, operatorsEvictionFails("kube-system", "cache-0", "?dryRun=All"));
+        });
+    }
+
+    @Test
     void it_follows_the_served_namespaces_and_still_exempts_its_own() {
         install("failurePolicy: Fail", "watchNamespaces: [shop, kube-system, " + HOME + "]");
 
@@ -173,6 +185,22 @@ class WebhookMatchIT {
                 .toList();
     }
 
+    /** Admission comes before the pod is looked up, so a missing pod shows the way of a real eviction and stops nothing. */
+    private static boolean operatorsEvictionFails(String namespace, String pod, String query) {
+        String path = "/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction" + query;
+        var eviction = new EvictionBuilder().withNewMetadata().withName(pod).endMetadata().build();
+        return fails(OPERATOR, theirs -> {
+            try {
+                theirs.raw(path, "POST", eviction);
+            } catch (KubernetesClientException e) {
+                if (e.getCode() != 404) {
+                    throw e;
+                }
+            }
+        });
+    }
+
+    /** A dry run in the body is a real request for admission: only the query sets {@code request.dryRun}. */
     private static boolean evictionFails(String user, String namespace, String pod) {
         return fails(
                 user,
