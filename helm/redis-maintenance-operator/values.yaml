@@ -38,6 +38,9 @@ automatic:
     timeoutSeconds: 3
     # Who may reach its port, as `from` in a NetworkPolicy. Empty: everyone, because the API server's addresses differ between clusters.
     ingressFrom: []
+    # More annotations of its ValidatingWebhookConfiguration. They can override `admissions.enforcer/disabled: "true"`, which keeps AKS
+    # from editing it.
+    annotations: {}
     # Whether to create a ValidatingAdmissionPolicy that lets the operator change only `caBundle` and the path of its webhook. Each
     # release has its own.
     createPolicy: true

@@ -13,6 +13,7 @@ automatic:
     matchConditions: []
     timeoutSeconds: 3
     ingressFrom: []
+    annotations: {}
     createPolicy: true
     certManager:
       enabled: false

@@ -17,10 +17,13 @@ metadata:
   name: {{ $configuration }}
   labels:
     {{- include "rmo.labels" . | nindent 4 }}
-  {{- if $webhook.certManager.enabled }}
   annotations:
-    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ include "rmo.webhook" . }}
-  {{- end }}
+    {{- /* AKS otherwise extends namespaceSelector and then owns it, so that a server-side apply fails. */}}
+    {{- $own := dict "admissions.enforcer/disabled" "true" }}
+    {{- if $webhook.certManager.enabled }}
+    {{- $_ := set $own "cert-manager.io/inject-ca-from" (printf "%s/%s" .Release.Namespace (include "rmo.webhook" .)) }}
+    {{- end }}
+    {{- toYaml (mergeOverwrite $own $webhook.annotations) | nindent 4 }}
 # Fields that the API server would default are written out, so that a GitOps tool finds them as they are in Git.
 webhooks:
   - name: disruptions.redis-maintenance.dev

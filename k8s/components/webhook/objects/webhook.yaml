@@ -22,6 +22,8 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
   name: redis-maintenance-operator-webhook
+  # AKS otherwise extends namespaceSelector and then owns it, so that a server-side apply fails.
+  annotations: { admissions.enforcer/disabled: "true" }
 # Fields that the API server would default are written out, so that a GitOps tool finds them as they are in Git.
 webhooks:
   - name: disruptions.redis-maintenance.dev

@@ -74,6 +74,26 @@ class WebhookInstallIT {
         assertNothingLeft();
     }
 
+    /** The patch stands for the admissions enforcer of AKS, which has edited an installation without the annotation. */
+    @Test
+    void a_selector_that_aks_has_extended_conflicts_until_one_forced_apply() throws Exception {
+        String apply = "kubectl apply --server-side -k " + OVERLAY;
+        shell(apply);
+        shell("kubectl patch " + CONFIGURATION + " --field-manager=admissionsenforcer --type json -p '["
+                + "{\"op\": \"remove\", \"path\": \"/metadata/annotations\"}, "
+                + add("/webhooks/0/namespaceSelector/matchExpressions/-", "{\"key\": \"control-plane\", \"operator\": \"DoesNotExist\"}")
+                + "]'");
+
+        Exception e = assertThrows(IllegalStateException.class, () -> shell(apply));
+        assertTrue(e.getMessage().contains("conflict with \"admissionsenforcer\""), e.getMessage());
+
+        shell(apply + " --force-conflicts");
+        shell(apply);
+        assertEquals(
+                "true",
+                shell("kubectl get " + CONFIGURATION + " -o jsonpath='{.metadata.annotations.admissions\\.enforcer/disabled}'"));
+    }
+
     @Test
     void argo_cd_calls_the_chart_synced_after_the_operator_has_written_and_notices_another_change(@TempDir Path files)
             throws Exception {

@@ -144,12 +144,27 @@ class WebhookValuesTest {
                 certificate.get("secretName").asText(),
                 pod(objects).getVolumes().get(1).getSecret().getSecretName());
         assertEquals(container.getVolumeMounts().get(1).getMountPath(), variable(container, "CERTIFICATE"));
+        assertEquals(HOME + "/" + WEBHOOK, annotations(objects).get("cert-manager.io/inject-ca-from"));
+    }
+
+    @Test
+    void aks_is_told_to_leave_the_configuration_alone_unless_the_values_say_otherwise() {
+        String enforcer = "admissions.enforcer/disabled";
+
+        assertEquals(Map.of(enforcer, "true"), annotations(Chart.objects(HOME, enabled("annotations: null"))));
         assertEquals(
-                Map.of("cert-manager.io/inject-ca-from", HOME + "/" + WEBHOOK),
-                Chart.only(ValidatingWebhookConfiguration.class, objects)
-                        .orElseThrow()
-                        .getMetadata()
-                        .getAnnotations());
+                Map.of(enforcer, "true", "team", "caches"),
+                annotations(Chart.objects(HOME, enabled("annotations: { team: caches }"))));
+        assertEquals(
+                Map.of(enforcer, "false"),
+                annotations(Chart.objects(HOME, enabled("annotations: { " + enforcer + ": 'false' }"))));
+    }
+
+    private static Map<String, String> annotations(List<HasMetadata> objects) {
+        return Chart.only(ValidatingWebhookConfiguration.class, objects)
+                .orElseThrow()
+                .getMetadata()
+                .getAnnotations();
     }
 
     @Test
