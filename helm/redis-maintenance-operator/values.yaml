@@ -101,6 +101,18 @@ createdObjects:
 # Number of operator pods. One acts at a time in each namespace; the other continues if its worker goes down.
 replicas: 2
 
+# Whether the pods use the network of their workers, for an API server that cannot reach pod addresses. Each pod then needs a worker of
+# its own, on which `ports` are free.
+hostNetwork: false
+
+ports:
+  # The port of health checks and metrics.
+  http: 8080
+  # The port of the webhook. Its Service keeps 443.
+  webhook: 8443
+  # The port of the REST API. Its Services keep 9443.
+  rest: 9443
+
 image:
   # Image name with its registry.
   repository: redis-maintenance-operator

@@ -30,3 +30,8 @@ restApi:
   clusters: []
   certificateSecret: ""
   ingressFrom: []
+hostNetwork: false
+ports:
+  http: 8080
+  webhook: 8443
+  rest: 9443

@@ -1,5 +1,11 @@
 {{- include "rmo.defaults" . -}}
 {{- $webhook := .Values.automatic.webhook }}
+{{- $ports := list (int .Values.ports.http) }}
+{{- if $webhook.enabled }}{{ $ports = append $ports (int .Values.ports.webhook) }}{{ end }}
+{{- if .Values.restApi.clusters }}{{ $ports = append $ports (int .Values.ports.rest) }}{{ end }}
+{{- if ne (len $ports) (len (uniq $ports)) }}
+{{- fail "ports: two servers of the operator have the same port. Give ports.http, ports.webhook and ports.rest different numbers" }}
+{{- end }}
 {{- $certManager := and $webhook.enabled $webhook.certManager.enabled -}}
 apiVersion: apps/v1
 kind: Deployment
@@ -10,6 +16,12 @@ metadata:
     {{- include "rmo.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
+  {{- if .Values.hostNetwork }}
+  # An old pod must free its worker's ports first. With as many workers as pods, an additional pod would stay pending.
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: { maxSurge: 0, maxUnavailable: 1 }
+  {{- end }}
   selector:
     matchLabels:
       {{- include "rmo.selector" . | nindent 6 }}
@@ -27,6 +39,10 @@ spec:
     spec:
       serviceAccountName: {{ include "rmo.serviceAccount" . }}
       automountServiceAccountToken: true
+      {{- if .Values.hostNetwork }}
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
+      {{- end }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       {{- with .Values.podSecurityContext }}
       securityContext:
@@ -72,6 +88,19 @@ spec:
             {{- with .Values.watchNamespaces }}
             - name: QUARKUS_OPERATOR_SDK_NAMESPACES
               value: {{ join "," . | quote }}
+            {{- end }}
+            {{- /* A default port gets no variable, because a release may already set that in operator.extraEnv. */}}
+            {{- if ne (int .Values.ports.http) 8080 }}
+            - name: QUARKUS_HTTP_PORT
+              value: {{ .Values.ports.http | int | quote }}
+            {{- end }}
+            {{- if and $webhook.enabled (ne (int .Values.ports.webhook) 8443) }}
+            - name: REDIS_MAINTENANCE_WEBHOOK_PORT
+              value: {{ .Values.ports.webhook | int | quote }}
+            {{- end }}
+            {{- if and .Values.restApi.clusters (ne (int .Values.ports.rest) 9443) }}
+            - name: REDIS_MAINTENANCE_REST_PORT
+              value: {{ .Values.ports.rest | int | quote }}
             {{- end }}
             {{- with .Values.operator }}
             - name: QUARKUS_LOG_LEVEL
@@ -138,14 +167,14 @@ spec:
             {{- end }}
           ports:
             - name: http
-              containerPort: 8080
+              containerPort: {{ .Values.ports.http | int }}
             {{- if .Values.restApi.clusters }}
             - name: rest
-              containerPort: 9443
+              containerPort: {{ .Values.ports.rest | int }}
             {{- end }}
             {{- if $webhook.enabled }}
             - name: webhook
-              containerPort: 8443
+              containerPort: {{ .Values.ports.webhook | int }}
             {{- end }}
           # 15 minutes to start and 3 to answer: on a saturated worker, a restart only begins the same work again
           startupProbe:

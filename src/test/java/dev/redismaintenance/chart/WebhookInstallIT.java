@@ -130,6 +130,26 @@ class WebhookInstallIT {
         assertNothingLeft();
     }
 
+    /** The scheduler keeps two pods apart by their host ports, which the API server derives from the template. */
+    @Test
+    void helm_moves_the_pods_to_the_network_of_their_workers_and_back() throws Exception {
+        String deployment = "kubectl get deployment " + Chart.NAME + " -n " + HOME + " -o jsonpath=";
+        HelmProcess.install(api.kubeconfig(), Chart.DIRECTORY, Chart.NAME, HOME, enabled(""));
+
+        HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, "{hostNetwork: true, ports: {webhook: 18443, http: 18080}}");
+        String pod = "{\"apiVersion\": \"v1\", \"kind\": \"Pod\", \"metadata\": {\"name\": \"operator\"}, \"spec\": "
+                + shell(deployment + "'{.spec.template.spec}'") + "}";
+        Path file = Files.writeString(kubeconfig.resolveSibling("pod.json"), pod);
+        assertEquals(
+                "18080 18443",
+                shell("kubectl create --dry-run=server -f " + file + " -o jsonpath='{.spec.containers[0].ports[*].hostPort}'"));
+
+        HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, "hostNetwork: false");
+        assertEquals(
+                "25% ClusterFirst",
+                shell(deployment + "'{.spec.strategy.rollingUpdate.maxSurge} {.spec.template.spec.dnsPolicy}{..hostNetwork}{..hostPort}'"));
+    }
+
     @Test
     void the_operator_may_change_only_the_certificate_and_the_path_of_its_own_webhook() throws Exception {
         shell("kubectl apply --server-side -k " + OVERLAY);
