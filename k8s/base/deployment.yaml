@@ -13,10 +13,9 @@ spec:
       serviceAccountName: redis-maintenance-operator
       automountServiceAccountToken: true
       terminationGracePeriodSeconds: 30
+      # The user ID is left to the image, because OpenShift assigns its own and rejects any other.
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile: { type: RuntimeDefault }
       topologySpreadConstraints:
         - maxSkew: 1

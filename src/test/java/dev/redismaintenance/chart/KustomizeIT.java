@@ -28,7 +28,7 @@ class KustomizeIT {
         Map<String, Object> ours = byName(Kubectl.run("kustomize", "k8s/overlays/" + overlay));
         // helm makes it with --create-namespace
         ours.remove("Namespace /redis-maintenance");
-        assertSame(byName(Chart.render(Chart.NAME, "redis-maintenance", values)), ours);
+        assertSame(byName(chart("redis-maintenance", values)), ours);
     }
 
     /** No overlay has this component, so the test writes the one that a user would. */
@@ -42,7 +42,7 @@ class KustomizeIT {
                 """.formatted(overlay.relativize(Path.of("k8s").toRealPath())));
         Map<String, Object> ours = byName(Kubectl.run("kustomize", overlay.toString()));
         ours.remove("Namespace /redis-maintenance");
-        assertSame(byName(Chart.render(Chart.NAME, "redis-maintenance", "automatic: { enabled: true }")), ours);
+        assertSame(byName(chart("redis-maintenance", "automatic: { enabled: true }")), ours);
     }
 
     @ParameterizedTest
@@ -55,14 +55,19 @@ class KustomizeIT {
                 "namespace: operators\n" + kustomization.formatted(overlay.relativize(Path.of("k8s").toRealPath())));
         Map<String, Object> ours = byName(Kubectl.run("kustomize", overlay.toString()));
         ours.remove("Namespace /operators");
-        assertSame(byName(Chart.render(Chart.NAME, "operators", WebhookValuesTest.enabled(""))), ours);
+        assertSame(byName(chart("operators", WebhookValuesTest.enabled(""))), ours);
     }
 
     @Test
     void for_one_namespace_they_are_the_same_with_what_a_cluster_has_once() throws Exception {
         Map<String, Object> ours = byName(Kubectl.run("kustomize", "k8s/overlays/namespaced"));
         ours.putAll(byName(Kubectl.run("kustomize", "k8s/cluster-wide")));
-        assertSame(byName(Chart.render(Chart.NAME, "cache", "{watchNamespaces: [cache], nodes: { list: false }}")), ours);
+        assertSame(byName(chart("cache", "watchNamespaces: [cache]\nnodes: { list: false }")), ours);
+    }
+
+    /** kustomize names no user ID, as OpenShift requires. The chart needs these values for that. */
+    private static String chart(String namespace, String values) {
+        return Chart.render(Chart.NAME, namespace, "podSecurityContext: { runAsUser: null, runAsGroup: null }\n" + values);
     }
 
     /** One object at a time: both whole would be pages. */
