@@ -36,7 +36,12 @@ public final class ClientListText {
                 field(line, "flags"),
                 (bar < 0 ? command : command.substring(0, bar)).toLowerCase(Locale.ROOT),
                 (int) (number(line, "sub") + number(line, "psub")),
-                (int) number(line, "ssub"));
+                shardChannels(line));
+    }
+
+    /** Redis lists {@code ssub} only since 7.0.3. */
+    private static int shardChannels(String line) {
+        return field(line, "ssub").isEmpty() ? 0 : (int) number(line, "ssub");
     }
 
     /** An IPv6 address stands in brackets. */

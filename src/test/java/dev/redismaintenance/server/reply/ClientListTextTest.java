@@ -21,6 +21,13 @@ class ClientListTextTest {
     }
 
     @Test
+    void a_line_of_redis_before_7_0_3_is_read_as_having_no_shard_channels() {
+        assertEquals(
+                List.of(new ClientConnection(4, "fd00::7", "", "", "", Duration.ofSeconds(3), "rP", "client", 3, 0)),
+                ClientListText.parse(OF_REDIS_7.formatted("").replace("ssub=5 ", "")));
+    }
+
+    @Test
     void a_name_cannot_forge_a_field_and_is_cut() {
         ClientConnection read = ClientListText.parse(
                         OF_REDIS_7.formatted("idle=0,cmd=set\u001b") + " lib-name=" + "x".repeat(100_000))
