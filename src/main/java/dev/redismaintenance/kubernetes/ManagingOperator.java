@@ -11,7 +11,7 @@ import java.util.function.Function;
  * The custom resource or the program that manages a pod.
  *
  * @param name  a description for messages
- * @param pause the command that pauses its operator for this cluster only, if it is known
+ * @param pause the command that pauses its operator for this cluster only, if it is known, with a way out for versions that ignore it
  */
 public record ManagingOperator(String name, Optional<String> pause) {
     private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
@@ -19,6 +19,9 @@ public record ManagingOperator(String name, Optional<String> pause) {
     private static final String HELM = "Helm";
     /** The label on the pods of a ValkeyCluster (valkey-io/valkey-operator). */
     private static final String VALKEY_CLUSTER = "valkey.io/cluster";
+    /** valkey-operator 0.5.0 ignores the annotation. Versions that obey it set this condition. */
+    private static final String WITHOUT_VALKEY_PAUSE =
+            " (if the ValkeyCluster gets no condition ReconciliationPaused, scale that operator's Deployment to 0 instead)";
     /** The API group of a RedisCluster (OT-CONTAINER-KIT/redis-operator). */
     private static final String REDIS_GROUP = "redis.redis.opstreelabs.in/";
 
@@ -43,7 +46,7 @@ public record ManagingOperator(String name, Optional<String> pause) {
         String namespace = " -n " + pod.getMetadata().getNamespace() + " ";
         return label(pod, VALKEY_CLUSTER)
                 .map(cluster -> "kubectl annotate" + namespace + "valkeycluster " + cluster
-                        + " valkey.io/pause-reconciliation=true")
+                        + " valkey.io/pause-reconciliation=true" + WITHOUT_VALKEY_PAUSE)
                 .or(() -> owner.filter(o -> o.getApiVersion().startsWith(REDIS_GROUP)
                                 && o.getKind().equals("RedisCluster"))
                         .map(o -> "kubectl annotate" + namespace + "rediscluster " + o.getName()

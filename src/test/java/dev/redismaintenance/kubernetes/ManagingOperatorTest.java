@@ -51,7 +51,7 @@ class ManagingOperatorTest {
     }
 
     @Test
-    void a_valkey_cluster_is_found_by_the_label_of_its_pods_and_annotated() {
+    void a_valkey_cluster_is_found_by_the_label_of_its_pods_and_annotated_or_else_its_operator_is_stopped() {
         Pod pod = new PodBuilder(pod("valkey.io/v1alpha1", "ValkeyNode", "cache-1-0"))
                 .editMetadata()
                 .addToLabels("valkey.io/cluster", "cache")
@@ -61,7 +61,8 @@ class ManagingOperatorTest {
                 Optional.of(new ManagingOperator(
                         "ValkeyNode cache-1-0",
                         Optional.of(
-                                "kubectl annotate -n shop valkeycluster cache valkey.io/pause-reconciliation=true"))),
+                                "kubectl annotate -n shop valkeycluster cache valkey.io/pause-reconciliation=true (if the ValkeyCluster "
+                                        + "gets no condition ReconciliationPaused, scale that operator's Deployment to 0 instead)"))),
                 ManagingOperator.of(pod, name -> Optional.empty()));
     }
 
