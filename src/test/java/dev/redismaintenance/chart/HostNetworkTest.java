@@ -28,7 +28,8 @@ class HostNetworkTest {
         assertTrue(spec.getTemplate().getSpec().getHostNetwork());
         assertEquals("ClusterFirstWithHostNet", spec.getTemplate().getSpec().getDnsPolicy());
         assertEquals(0, spec.getStrategy().getRollingUpdate().getMaxSurge().getIntVal());
-        assertEquals(1, spec.getStrategy().getRollingUpdate().getMaxUnavailable().getIntVal());
+        assertEquals(
+                1, spec.getStrategy().getRollingUpdate().getMaxUnavailable().getIntVal());
     }
 
     @Test
@@ -47,26 +48,41 @@ class HostNetworkTest {
 
         assertEquals(Map.of("http", 18080, "webhook", 18443, "rest", 19443), ports(spec));
         assertEquals(
-                Map.of("QUARKUS_HTTP_PORT", "18080", "REDIS_MAINTENANCE_WEBHOOK_PORT", "18443", "REDIS_MAINTENANCE_REST_PORT", "19443"),
+                Map.of(
+                        "QUARKUS_HTTP_PORT",
+                        "18080",
+                        "REDIS_MAINTENANCE_WEBHOOK_PORT",
+                        "18443",
+                        "REDIS_MAINTENANCE_REST_PORT",
+                        "19443"),
                 portVariables(spec));
     }
 
     @Test
     void the_port_of_a_server_that_is_off_is_free_for_another() {
         assertEquals(
-                Map.of("http", 8080, "webhook", 9443), ports(deployment(WebhookValuesTest.enabled("") + "ports: { webhook: 9443 }")));
+                Map.of("http", 8080, "webhook", 9443),
+                ports(deployment(WebhookValuesTest.enabled("") + "ports: { webhook: 9443 }")));
     }
 
     @ParameterizedTest
-    @CsvSource({"webhook: 8080, the same port", "webhook: 9443, the same port", "webhook: 443, /ports/webhook", "http: 65536, /ports/http"})
+    @CsvSource({
+        "webhook: 8080, the same port",
+        "webhook: 9443, the same port",
+        "webhook: 443, /ports/webhook",
+        "http: 65536, /ports/http"
+    })
     void a_port_that_the_operator_could_not_open_is_refused(String port, String message) {
-        Exception e = assertThrows(IllegalStateException.class, () -> deployment(ALL_SERVERS + "ports: { " + port + " }"));
+        Exception e =
+                assertThrows(IllegalStateException.class, () -> deployment(ALL_SERVERS + "ports: { " + port + " }"));
 
         assertTrue(e.getMessage().contains(message), e.getMessage());
     }
 
     private static DeploymentSpec deployment(String values) {
-        return Chart.only(Deployment.class, Chart.objects(WebhookValuesTest.HOME, values)).orElseThrow().getSpec();
+        return Chart.only(Deployment.class, Chart.objects(WebhookValuesTest.HOME, values))
+                .orElseThrow()
+                .getSpec();
     }
 
     private static Container container(DeploymentSpec spec) {
@@ -74,7 +90,8 @@ class HostNetworkTest {
     }
 
     private static Map<String, Integer> ports(DeploymentSpec spec) {
-        return container(spec).getPorts().stream().collect(Collectors.toMap(ContainerPort::getName, ContainerPort::getContainerPort));
+        return container(spec).getPorts().stream()
+                .collect(Collectors.toMap(ContainerPort::getName, ContainerPort::getContainerPort));
     }
 
     private static Map<String, String> portVariables(DeploymentSpec spec) {

@@ -29,11 +29,12 @@ class NotesTest {
                 BUDGET + " | false | Set automatic.enabled=true.",
                 "automatic: { enabled: true } | false | Set automatic.webhook.enabled=true",
                 "automatic: { enabled: true } | false | a closed budget, as drainBudgets does",
-                "{automatic: { enabled: true }, " + BUDGET + "} | true | rolling updates need automatic.webhook.enabled=true",
+                "{automatic: { enabled: true }, " + BUDGET
+                        + "} | true | rolling updates need automatic.webhook.enabled=true",
                 "automatic: { enabled: true, webhook: { enabled: true } } | true | port 8443 of the operator's pods"
             })
-    void they_name_the_missing_values_or_the_command_that_shows_the_protection(String values, boolean protects, String advice)
-            throws IOException {
+    void they_name_the_missing_values_or_the_command_that_shows_the_protection(
+            String values, boolean protects, String advice) throws IOException {
         String notes = notes(values);
 
         assertEquals(!protects, notes.contains("This installation protects no cluster"), notes);
@@ -57,7 +58,8 @@ class NotesTest {
             }
         }
         Files.writeString(
-                chart.resolve("templates/notes.yaml"), "notes: {{ include (print .Template.BasePath \"/NOTES.txt\") . | toJson }}");
+                chart.resolve("templates/notes.yaml"),
+                "notes: {{ include (print .Template.BasePath \"/NOTES.txt\") . | toJson }}");
         String rendered = new Helm(chart)
                 .template()
                 .withName(Chart.NAME)

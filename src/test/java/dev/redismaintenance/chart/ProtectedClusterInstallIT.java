@@ -126,9 +126,9 @@ class ProtectedClusterInstallIT {
             assertEquals(List.of(), verbs(user, RESOURCE + " --subresource status"));
         }
 
-        String configuration = shell(
-                "kubectl get validatingwebhookconfiguration " + WEBHOOK
-                        + " -o jsonpath='{.metadata.annotations.admissions\\.enforcer/disabled} {.webhooks[0].matchConditions[1].expression}'");
+        String configuration = shell("kubectl get validatingwebhookconfiguration " + WEBHOOK
+                + " -o jsonpath='{.metadata.annotations.admissions\\.enforcer/disabled}"
+                + " {.webhooks[0].matchConditions[1].expression}'");
         assertTrue(configuration.startsWith("true request.dryRun"), configuration);
     }
 

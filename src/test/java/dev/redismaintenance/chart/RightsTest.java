@@ -135,9 +135,11 @@ class RightsTest {
         Map<String, ClusterRole> roles = Chart.of(ClusterRole.class, Chart.objects("cache", "")).stream()
                 .collect(Collectors.toMap(r -> r.getMetadata().getName(), r -> r));
         Set<String> verdicts = Set.of("get protectedclusters", "list protectedclusters", "watch protectedclusters");
-        assertEquals(plus(verdicts, "get nodemaintenances", "list nodemaintenances", "watch nodemaintenances"), rights(roles.get("redis-maintenance-view").getRules()));
-        assertEquals(plus(verdicts, "get nodemaintenances", "list nodemaintenances", "watch nodemaintenances", "create nodemaintenances", "update nodemaintenances",
-                "patch nodemaintenances", "delete nodemaintenances", "deletecollection nodemaintenances"), rights(roles.get("redis-maintenance-edit").getRules()));
+        assertEquals(plus(verdicts, "get nodemaintenances", "list nodemaintenances", "watch nodemaintenances"),
+                rights(roles.get("redis-maintenance-view").getRules()));
+        assertEquals(plus(verdicts, "get nodemaintenances", "list nodemaintenances", "watch nodemaintenances", "create nodemaintenances",
+                "update nodemaintenances", "patch nodemaintenances", "delete nodemaintenances", "deletecollection nodemaintenances"),
+                rights(roles.get("redis-maintenance-edit").getRules()));
         assertEquals(plus(Set.of(), "override nodemaintenances"), rights(roles.get("redis-maintenance-override").getRules()));
         assertEquals(Map.of("redis-maintenance-view", Set.of("aggregate-to-view"), "redis-maintenance-edit", Set.of("aggregate-to-edit")), aggregated(""));
         assertEquals(Map.of(), aggregated("userRoles: { aggregate: false }"));

@@ -81,7 +81,9 @@ class WebhookInstallIT {
         shell(apply);
         shell("kubectl patch " + CONFIGURATION + " --field-manager=admissionsenforcer --type json -p '["
                 + "{\"op\": \"remove\", \"path\": \"/metadata/annotations\"}, "
-                + add("/webhooks/0/namespaceSelector/matchExpressions/-", "{\"key\": \"control-plane\", \"operator\": \"DoesNotExist\"}")
+                + add(
+                        "/webhooks/0/namespaceSelector/matchExpressions/-",
+                        "{\"key\": \"control-plane\", \"operator\": \"DoesNotExist\"}")
                 + "]'");
 
         Exception e = assertThrows(IllegalStateException.class, () -> shell(apply));
@@ -91,7 +93,8 @@ class WebhookInstallIT {
         shell(apply);
         assertEquals(
                 "true",
-                shell("kubectl get " + CONFIGURATION + " -o jsonpath='{.metadata.annotations.admissions\\.enforcer/disabled}'"));
+                shell("kubectl get " + CONFIGURATION
+                        + " -o jsonpath='{.metadata.annotations.admissions\\.enforcer/disabled}'"));
     }
 
     @Test
@@ -136,18 +139,22 @@ class WebhookInstallIT {
         String deployment = "kubectl get deployment " + Chart.NAME + " -n " + HOME + " -o jsonpath=";
         HelmProcess.install(api.kubeconfig(), Chart.DIRECTORY, Chart.NAME, HOME, enabled(""));
 
-        HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, "{hostNetwork: true, ports: {webhook: 18443, http: 18080}}");
+        HelmProcess.upgradeReusingValues(
+                api.kubeconfig(), Chart.NAME, HOME, "{hostNetwork: true, ports: {webhook: 18443, http: 18080}}");
         String pod = "{\"apiVersion\": \"v1\", \"kind\": \"Pod\", \"metadata\": {\"name\": \"operator\"}, \"spec\": "
                 + shell(deployment + "'{.spec.template.spec}'") + "}";
         Path file = Files.writeString(kubeconfig.resolveSibling("pod.json"), pod);
         assertEquals(
                 "18080 18443",
-                shell("kubectl create --dry-run=server -f " + file + " -o jsonpath='{.spec.containers[0].ports[*].hostPort}'"));
+                shell("kubectl create --dry-run=server -f " + file
+                        + " -o jsonpath='{.spec.containers[0].ports[*].hostPort}'"));
 
         HelmProcess.upgradeReusingValues(api.kubeconfig(), Chart.NAME, HOME, "hostNetwork: false");
         assertEquals(
                 "25% ClusterFirst",
-                shell(deployment + "'{.spec.strategy.rollingUpdate.maxSurge} {.spec.template.spec.dnsPolicy}{..hostNetwork}{..hostPort}'"));
+                shell(
+                        deployment
+                                + "'{.spec.strategy.rollingUpdate.maxSurge} {.spec.template.spec.dnsPolicy}{..hostNetwork}{..hostPort}'"));
     }
 
     @Test

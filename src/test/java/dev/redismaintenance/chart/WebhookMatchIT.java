@@ -188,7 +188,11 @@ class WebhookMatchIT {
     /** Admission comes before the pod is looked up, so a missing pod shows the way of a real eviction and stops nothing. */
     private static boolean operatorsEvictionFails(String namespace, String pod, String query) {
         String path = "/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction" + query;
-        var eviction = new EvictionBuilder().withNewMetadata().withName(pod).endMetadata().build();
+        var eviction = new EvictionBuilder()
+                .withNewMetadata()
+                .withName(pod)
+                .endMetadata()
+                .build();
         return fails(OPERATOR, theirs -> {
             try {
                 theirs.raw(path, "POST", eviction);

@@ -60,9 +60,9 @@ class ManagingOperatorTest {
         assertEquals(
                 Optional.of(new ManagingOperator(
                         "ValkeyNode cache-1-0",
-                        Optional.of(
-                                "kubectl annotate -n shop valkeycluster cache valkey.io/pause-reconciliation=true (if the ValkeyCluster "
-                                        + "gets no condition ReconciliationPaused, scale that operator's Deployment to 0 instead)"))),
+                        Optional.of("kubectl annotate -n shop valkeycluster cache valkey.io/pause-reconciliation=true"
+                                + " (if the ValkeyCluster gets no condition ReconciliationPaused,"
+                                + " scale that operator's Deployment to 0 instead)"))),
                 ManagingOperator.of(pod, name -> Optional.empty()));
     }
 
