@@ -77,9 +77,8 @@ final class HoldAdvice {
         return down.stream()
                 .filter(this::isSafeToUpdate)
                 .findFirst()
-                .map(pod -> "Pod " + pod.name()
-                        + " is down, and its update is still to come. Replace it now, which loses no data: "
-                        + "kubectl delete pod " + pod.name() + namespace)
+                .map(pod -> "Pod " + pod.name() + " is down, and its update is still to come. " + replacement(pod)
+                        + ": kubectl delete pod " + pod.name() + namespace)
                 .or(() -> down.stream()
                         .filter(pod -> alsoByHand)
                         .findFirst()
@@ -103,9 +102,20 @@ final class HoldAdvice {
     private boolean isSafeToUpdate(PodFacts pod) {
         boolean outdated =
                 s.rollouts().stream().anyMatch(rollout -> rollout.toCome().contains(pod.name()));
-        return outdated
-                && (!pod.volumes().isEmpty()
-                        || DeletionCost.ofStopped(s.view(), s.view().ofPod(pod.name())) == DeletionCost.NOTHING);
+        return outdated && (!pod.volumes().isEmpty() || isDispensable(pod));
+    }
+
+    private boolean isDispensable(PodFacts pod) {
+        return DeletionCost.ofStopped(s.view(), s.view().ofPod(pod.name())) == DeletionCost.NOTHING;
+    }
+
+    /** A server that is down cannot say where its data is, and a claim may be there for logs or a side container. */
+    private String replacement(PodFacts pod) {
+        return isDispensable(pod)
+                ? "Replace it now, which loses no data"
+                : "It may have the last copy of a shard, and a deletion keeps only what is on "
+                        + String.join(" and ", pod.volumes())
+                        + ". If its data is there, and not in an emptyDir, replace it now";
     }
 
     private Optional<String> brokenLink() {
