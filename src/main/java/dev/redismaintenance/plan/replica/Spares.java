@@ -10,6 +10,7 @@ import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Backlog;
 import dev.redismaintenance.gate.Room;
+import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
 import java.util.Comparator;
@@ -35,6 +36,8 @@ final class Spares {
     private final Set<NodeId> gone;
     private final Set<NodeId> lent;
     private final Set<NodeId> avoided;
+    /** These replicas have failed to replicate for long. RedundancyKept would refuse each as a spare for just as long. */
+    private final Set<NodeId> overdue;
     private final Optional<Recorded> recorded;
     private final boolean takesOver;
     private final KeyLoss keyLoss;
@@ -48,6 +51,7 @@ final class Spares {
         this.gone = gone;
         this.lent = s.lent();
         this.avoided = s.avoided();
+        this.overdue = s.automatic().map(AutomaticRequest::overdue).orElse(Set.of());
         this.recorded = s.recorded();
     }
 
@@ -95,7 +99,8 @@ final class Spares {
                 || Room.cannotFork(primary).isPresent() || Backlog.doesNotFit(primary, keyLoss).isPresent() || !able(m)) {
             return false;
         }
-        return m.role() == Role.PRIMARY ? empty(m) : !staysByOwner(m) && m.primary().filter(p -> canGiveAway(p, m)).isPresent();
+        return m.role() == Role.PRIMARY ? empty(m)
+                : !overdue.contains(m.id()) && !staysByOwner(m) && m.primary().filter(p -> canGiveAway(p, m)).isPresent();
     }
 
     private boolean able(Member m) {
