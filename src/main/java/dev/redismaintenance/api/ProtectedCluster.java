@@ -2,7 +2,6 @@ package dev.redismaintenance.api;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
-import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn.Type;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
@@ -13,18 +12,22 @@ import io.fabric8.kubernetes.model.annotation.Version;
 @Group(NodeMaintenance.GROUP)
 @Version("v1alpha1")
 @Plural("protectedclusters")
-@AdditionalPrinterColumn(name = "Shards", jsonPath = ".status.shards", type = Type.INTEGER)
-@AdditionalPrinterColumn(name = "Pods", jsonPath = ".status.pods", type = Type.INTEGER)
+@AdditionalPrinterColumn(name = "Shards", jsonPath = ".status.shards", type = AdditionalPrinterColumn.Type.INTEGER)
+@AdditionalPrinterColumn(name = "Pods", jsonPath = ".status.pods", type = AdditionalPrinterColumn.Type.INTEGER)
 @AdditionalPrinterColumn(
         name = "Protected",
         jsonPath = ".status.conditions[?(@.type==\"Protected\")].status",
-        type = Type.STRING)
+        type = AdditionalPrinterColumn.Type.STRING)
 @AdditionalPrinterColumn(
         name = "Drainable",
         jsonPath = ".status.conditions[?(@.type==\"Drainable\")].status",
-        type = Type.STRING)
-@AdditionalPrinterColumn(name = "Reason", jsonPath = ".status.reason", type = Type.STRING)
-@AdditionalPrinterColumn(name = "Checked", jsonPath = ".status.checkedAt", type = Type.DATE, priority = 1)
+        type = AdditionalPrinterColumn.Type.STRING)
+@AdditionalPrinterColumn(name = "Reason", jsonPath = ".status.reason", type = AdditionalPrinterColumn.Type.STRING)
+@AdditionalPrinterColumn(
+        name = "Checked",
+        jsonPath = ".status.checkedAt",
+        type = AdditionalPrinterColumn.Type.DATE,
+        priority = 1)
 public class ProtectedCluster extends CustomResource<Void, ProtectedClusterStatus> implements Namespaced {
     static final String DESCRIPTION =
             "Says whether a cluster with the annotation redis-maintenance.dev/automatic is protected, and "

@@ -74,6 +74,9 @@ final class OperatorBeans {
         if (config.webhook().enabled() && served.isEmpty()) {
             informers.watchNamespaces(client);
         }
+        if (config.automatic()) {
+            informers.watchProtectedClusters(client);
+        }
         return informers;
     }
 
@@ -142,11 +145,14 @@ final class OperatorBeans {
     void startDrains(@Observes StartupEvent started, OperatorConfig config, Kubernetes kubernetes, Informers informers,
             MaintenanceLoop loop, OperatorMetrics metrics, SharedTimer timer, DrainCheckSchedule schedule) {
         if (config.automatic()) {
-            DrainSettings settings = new DrainSettings(config.automaticTriggers(), Duration.ofSeconds(config.automaticCordonSeconds()),
-                    Optional.of(config.webhook()).filter(OperatorConfig.Webhook::enabled).map(OperatorBeans::webhookSettings));
-            DrainLoop drains = new DrainLoop(kubernetes, loop.memory(), settings, Clock.systemUTC());
+            DrainLoop drains = new DrainLoop(kubernetes, loop.memory(), drainSettings(config), Clock.systemUTC());
             new AutomaticDrains(drainSource(informers, config), drains, loop.memory(), metrics::drainsWait).start(timer, schedule);
         }
+    }
+
+    static DrainSettings drainSettings(OperatorConfig config) {
+        return new DrainSettings(config.automaticTriggers(), Duration.ofSeconds(config.automaticCordonSeconds()),
+                Optional.of(config.webhook()).filter(OperatorConfig.Webhook::enabled).map(OperatorBeans::webhookSettings));
     }
 
     private static DrainSource drainSource(Informers informers, OperatorConfig config) {

@@ -155,6 +155,16 @@ public interface Kubernetes extends Machines {
     /** Publishes the event on the pod's controller, or on the pod if it has none. Does nothing if the pod does not exist. */
     void controllerEvent(String namespace, String pod, Event event) throws KubernetesException;
 
+    /** Does the same, and also works while a pod of a StatefulSet is being recreated. */
+    default void controllerEvent(String namespace, PodFacts pod, Event event) throws KubernetesException {
+        controllerEvent(namespace, pod.name(), event);
+    }
+
+    /** Returns the value of the annotation for automatic maintenance on a StatefulSet, or else in its pod template. */
+    default Optional<String> optInOf(String namespace, String statefulSet) throws KubernetesException {
+        return Optional.empty();
+    }
+
     /** Sets or removes the label which says that the pod's cluster cannot lose the pod's Kubernetes Node. */
     void sayAtRisk(String namespace, String pod, boolean atRisk) throws KubernetesException;
 

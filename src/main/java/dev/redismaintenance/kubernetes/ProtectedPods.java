@@ -11,6 +11,11 @@ public interface ProtectedPods {
     /** Returns whether the pod's StatefulSet would recreate it. A scale-down removes a pod for good. */
     boolean isKept(String namespace, PodFacts pod);
 
+    /** Returns whether a pod that may be gone by now has opted in, and is not removed for good by its StatefulSet. */
+    default boolean wouldHold(String namespace, PodFacts pod) {
+        return find(namespace, pod.name()).isPresent() && isKept(namespace, pod);
+    }
+
     /** Returns whether the Kubernetes Node is cordoned or marked for removal. */
     boolean isLeaving(String kubernetesNode);
 }

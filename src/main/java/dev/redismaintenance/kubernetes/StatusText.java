@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Reads the API server's own sentence from a failure. The exception's message adds the URL and the Java object of the status. */
-final class StatusText {
+public final class StatusText {
     /** An event has 1000 characters, and the advice has to fit as well. */
     static final int LONGEST = 600;
 
@@ -24,7 +24,7 @@ final class StatusText {
     }
 
     /** Returns one line of at most {@link #LONGEST} characters, and a mark if it was cut. */
-    static String of(KubernetesClientException e) {
+    public static String of(KubernetesClientException e) {
         String text = whole(e);
         if (text.length() <= LONGEST) {
             return text;

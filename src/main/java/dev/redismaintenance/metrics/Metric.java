@@ -30,7 +30,16 @@ public enum Metric {
     PLACEMENT_AT_RISK("redis_maintenance_placement_at_risk", Type.GAUGE, Unit.NONE,
             "1 for each Kubernetes node that a cluster can no longer lose since a maintenance. It outlives the "
                     + "NodeMaintenance and restarts of the operator. Absent for all other Kubernetes nodes.", NAMESPACE, TARGET),
+    // of each cluster that has opted in
+    CLUSTER_PROTECTED("redis_maintenance_cluster_protected", Type.GAUGE, Unit.NONE,
+            "1 while a ProtectedCluster has Protected=True; else 0. Also 0 for a StatefulSet whose annotation has no effect.",
+            NAMESPACE, Label.PROTECTED_CLUSTER, REASON),
+    CLUSTER_DRAINABLE("redis_maintenance_cluster_drainable", Type.GAUGE, Unit.NONE,
+            "1 while a ProtectedCluster has Drainable=True; else 0.", NAMESPACE, Label.PROTECTED_CLUSTER, REASON),
+
     // of this process, since it started
+    MISSED_HANDOVERS("redis_maintenance_missed_handovers_total", Type.COUNTER, Unit.NONE,
+            "Protected pods that were stopped without being released. Every operator pod counts each."),
     MOVED_BYTES("redis_maintenance_moved_bytes_total", Type.COUNTER, Unit.BYTES, "Data of slots that have migrated, out and back, as estimated for each slot at the start."),
     STEPS("redis_maintenance_steps_total", Type.COUNTER, Unit.NONE, "Steps that were started, including repetitions.", STEP),
     STEP_DURATION("redis_maintenance_step_duration_seconds", Type.TIMER, Unit.SECONDS, "From the start of a step until the next step, the end of the maintenance or a refusal. Waiting after a step is included.", STEP),

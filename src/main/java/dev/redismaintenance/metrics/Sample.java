@@ -19,7 +19,7 @@ public record Sample(Series series, double value) {
         }
     }
 
-    static Sample of(Metric metric, double value, String... labels) {
+    public static Sample of(Metric metric, double value, String... labels) {
         return new Sample(new Series(metric, List.of(labels)), value);
     }
 }

@@ -26,17 +26,22 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
 
     /** Returns the pods that have the annotation, by namespace. */
     public Map<String, Set<String>> askingPods() {
-        return informers.askingPods();
+        return informers.optIns().askingPods();
     }
 
     /** Returns the StatefulSets that have the annotation, by namespace. */
     public Map<String, Set<String>> askingSets() {
-        return informers.askingSets();
+        return informers.optIns().askingSets();
     }
 
     /** Returns the pods with a recorded request to leave, by namespace. */
     public Map<String, Set<String>> requestedPods() {
         return informers.pods().names(pod -> pod.leave().request().isPresent());
+    }
+
+    /** Returns the cached pods of the namespace, whether or not they have opted in. */
+    public List<PodFacts> pods(String namespace) {
+        return informers.pods().in(namespace);
     }
 
     /** Returns the protected pods whose spec or connection settings may name a password, by namespace. */
@@ -80,16 +85,18 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
         return informers
                 .pods()
                 .get(namespace, name)
-                .filter(pod -> pod.reach().automatic()
-                        || statefulSet(namespace, pod)
-                                .filter(StatefulSetFacts::automatic)
-                                .isPresent()
-                        || informers.askedByNamespace(namespace, name));
+                .filter(pod -> informers.optIns().covers(namespace, pod));
     }
 
     @Override
     public boolean isKept(String namespace, PodFacts pod) {
         return statefulSet(namespace, pod).filter(set -> set.keeps(pod.name())).isPresent();
+    }
+
+    @Override
+    public boolean wouldHold(String namespace, PodFacts pod) {
+        return informers.optIns().covers(namespace, pod)
+                && (pod.reach().statefulSet().isEmpty() || isKept(namespace, pod));
     }
 
     /** Returns whether a scale-down has removed the pod of this name. A StatefulSet without pods counts as paused. */
@@ -125,9 +132,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
 
     /** Returns whether the lists of the namespace are complete. Half a list would end the maintenances of the other half. */
     public boolean knows(String namespace) {
-        return informers.knowsNamespaces()
-                && informers.watching(Informers.Kind.PODS, namespace)
-                && informers.watching(Informers.Kind.STATEFUL_SETS, namespace);
+        return informers.knowsOptIns(namespace);
     }
 
     /** Returns all Kubernetes Nodes, or empty while they are not known. */

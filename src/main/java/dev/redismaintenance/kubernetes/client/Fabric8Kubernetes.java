@@ -307,7 +307,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public List<PodFacts> asking(String namespace, List<PodFacts> pods) throws KubernetesException {
         List<PodFacts> own = super.asking(namespace, pods);
-        return pods.stream().filter(p -> own.contains(p) || informers.filter(all -> all.askedByNamespace(namespace, p.name())).isPresent())
+        return pods.stream()
+                .filter(p -> own.contains(p) || informers.filter(all -> all.optIns().byNamespace(namespace, p.name())).isPresent())
                 .toList();
     }
 
@@ -482,6 +483,22 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
         if (found.isPresent()) {
             publish(ControllerReference.of(found.get()), event);
         }
+    }
+
+    @Override
+    public void controllerEvent(String namespace, PodFacts pod, Event event) throws KubernetesException {
+        Optional<ObjectReference> set = pod.reach().statefulSet().flatMap(name -> informers.flatMap(all -> all.statefulSet(namespace, name))
+                .map(facts -> ControllerReference.ofStatefulSet(namespace, name, facts.uid())));
+        if (set.isPresent()) {
+            publish(set.get(), event);
+        } else {
+            controllerEvent(namespace, pod.name(), event);
+        }
+    }
+
+    @Override
+    public Optional<String> optInOf(String namespace, String statefulSet) throws KubernetesException {
+        return factsOf(namespace, statefulSet).flatMap(StatefulSetFacts::optIn);
     }
 
     @Override

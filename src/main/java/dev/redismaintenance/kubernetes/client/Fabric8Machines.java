@@ -116,6 +116,10 @@ class Fabric8Machines implements Machines {
     }
 
     private List<PodFacts> optedIn(String namespace, List<PodFacts> pods) throws KubernetesException {
+        Optional<Informers> watching = informers.filter(all -> all.watching(Informers.Kind.STATEFUL_SETS, namespace));
+        if (watching.isPresent()) {
+            return pods.stream().filter(pod -> watching.get().optIns().byWorkload(namespace, pod)).toList();
+        }
         Map<String, Boolean> sets = new HashMap<>();
         for (PodFacts pod : pods) {
             Optional<String> set = pod.reach().statefulSet();

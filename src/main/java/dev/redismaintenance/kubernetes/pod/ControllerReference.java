@@ -26,4 +26,14 @@ public final class ControllerReference {
                         .withUid(pod.getMetadata().getUid()))
                 .build();
     }
+
+    public static ObjectReference ofStatefulSet(String namespace, String name, String uid) {
+        return new ObjectReferenceBuilder()
+                .withApiVersion("apps/v1")
+                .withKind("StatefulSet")
+                .withNamespace(namespace)
+                .withName(name)
+                .withUid(uid)
+                .build();
+    }
 }

@@ -4,8 +4,10 @@ import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.EvictionResult.Answer;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.ApiWrites;
+import dev.redismaintenance.kubernetes.EvictionProbe;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Refusal;
+import dev.redismaintenance.kubernetes.StatusText;
 import io.fabric8.kubernetes.api.model.DeleteOptions;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Status;
@@ -16,6 +18,8 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Evicts or deletes a pod by its uid, so that a new pod with the same name is safe. The requests are raw because the typed calls of fabric8
@@ -27,6 +31,11 @@ public final class EvictionClient {
     private static final String BUDGET = "DisruptionBudget";
 
     private static final String SEVERAL_BUDGETS = "more than one PodDisruptionBudget";
+
+    /** Both causes begin like this ({@code checkAndDecrement} in the API server's {@code eviction.go}). */
+    private static final Pattern BUDGET_NAME = Pattern.compile("^The disruption budget (\\S+) ");
+
+    private static final String OWN_WEBHOOK = "\"disruptions.redis-maintenance.dev\"";
 
     private final KubernetesClient client;
     private final ApiWrites writes;
@@ -56,6 +65,47 @@ public final class EvictionClient {
             }
             throw ApiCalls.failure("create", "pods/eviction", e);
         }
+    }
+
+    /** Asks for the eviction as a dry run. The query says so for the match conditions of the webhook, which do not see the options. */
+    public EvictionProbe probe(String namespace, String pod) throws KubernetesException {
+        var eviction = new EvictionBuilder()
+                .withMetadata(ApiCalls.named(namespace, pod).build())
+                .withDeleteOptions(new DeleteOptionsBuilder().withDryRun("All").build())
+                .build();
+        try {
+            ApiWrites.withoutRetries(client).raw(path(namespace, pod) + "/eviction?dryRun=All", "POST", eviction);
+            return new EvictionProbe(EvictionProbe.Answer.NOT_HELD, "");
+        } catch (KubernetesClientException e) {
+            if (e.getStatus() == null) {
+                throw ApiCalls.failure("create", "pods/eviction", e);
+            }
+            return new EvictionProbe(refuser(namespace, e), StatusText.of(e));
+        }
+    }
+
+    private EvictionProbe.Answer refuser(String namespace, KubernetesClientException e) throws KubernetesException {
+        String sentence = StatusText.of(e);
+        if (sentence.startsWith("admission webhook " + OWN_WEBHOOK + " denied")) {
+            return EvictionProbe.Answer.HELD_BY_WEBHOOK;
+        }
+        if (sentence.contains("failed calling webhook " + OWN_WEBHOOK)) {
+            return EvictionProbe.Answer.WEBHOOK_FAILED;
+        }
+        Optional<String> budget =
+                refusal(e).map(BUDGET_NAME::matcher).filter(Matcher::find).map(found -> found.group(1));
+        if (budget.isEmpty()) {
+            return EvictionProbe.Answer.UNCLEAR;
+        }
+        var named = client.policy()
+                .v1()
+                .podDisruptionBudget()
+                .inNamespace(namespace)
+                .withField("metadata.name", budget.get());
+        return ApiCalls.call("list", "poddisruptionbudgets", named::list).getItems().stream()
+                        .anyMatch(ClosedBudget::is)
+                ? EvictionProbe.Answer.HELD_BY_CLOSED_BUDGET
+                : EvictionProbe.Answer.NOT_HELD;
     }
 
     public void delete(String namespace, String pod, String uid) throws KubernetesException {

@@ -5,17 +5,21 @@ import dev.redismaintenance.cluster.pod.UpdatePlan;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
  * What a maintenance needs of a StatefulSet.
  *
  * @param automatic it has the {@link AutomaticOptIn}
+ * @param optIn     the value of that annotation on it, or else in its pod template
  * @param first     the ordinal of its first pod
  * @param passwords those of its present template
  */
 public record StatefulSetFacts(
+        String uid,
         boolean automatic,
+        Optional<String> optIn,
         int first,
         int replicas,
         Optional<UpdatePlan> update,
@@ -24,7 +28,11 @@ public record StatefulSetFacts(
     public static StatefulSetFacts of(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         return new StatefulSetFacts(
+                Objects.requireNonNullElse(set.getMetadata().getUid(), ""),
                 AutomaticOptIn.of(set.getMetadata().getAnnotations()),
+                AutomaticOptIn.value(set.getMetadata())
+                        .or(() -> spec.map(StatefulSetSpec::getTemplate)
+                                .flatMap(template -> AutomaticOptIn.value(template.getMetadata()))),
                 UpdatePlanReader.firstOrdinal(set),
                 UpdatePlanReader.replicas(set),
                 UpdatePlanReader.read(set),
@@ -33,6 +41,11 @@ public record StatefulSetFacts(
                         .map(template -> template.getSpec())
                         .map(PasswordReader::read)
                         .orElse(List.of()));
+    }
+
+    /** Returns whether the annotation, on it or in its template, has this value. */
+    public boolean says(boolean value) {
+        return optIn.equals(Optional.of(String.valueOf(value)));
     }
 
     /** Returns whether the StatefulSet wants a pod of this name. A scale-down removes the others. */

@@ -1,6 +1,8 @@
 package dev.redismaintenance.kubernetes.watch;
 
+import dev.redismaintenance.api.ProtectedCluster;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.StoredReport;
 import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
@@ -17,7 +19,6 @@ import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
 import io.fabric8.kubernetes.client.dsl.MixedOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +64,9 @@ public final class Informers {
             namespace -> Optional.of(AutomaticOptIn.of(namespace.getMetadata().getAnnotations()))
                     .filter(asks -> asks),
             change -> {});
+    private final ReducedCache<ProtectedCluster, StoredReport> reports =
+            new ReducedCache<>(ProtectedCluster::new, resource -> Optional.of(StoredReport.of(resource)), change -> {});
+    private final OptIns optIns = new OptIns(pods, sets, askingNamespaces, reports);
     private volatile Supplier<List<InformerState>> maintenances = List::of;
     private volatile BiConsumer<String, String> gatedPods = (namespace, pod) -> {};
 
@@ -73,7 +76,8 @@ public final class Informers {
         SNAPSHOTS("configmaps"),
         NODES("nodes"),
         STATEFUL_SETS("statefulsets"),
-        NAMESPACES("namespaces");
+        NAMESPACES("namespaces"),
+        PROTECTED_CLUSTERS("protectedclusters");
 
         private final String resource;
 
@@ -119,9 +123,25 @@ public final class Informers {
         add(Kind.NAMESPACES, "", false, client.namespaces(), askingNamespaces);
     }
 
-    /** Returns false while a watch of Namespaces is wanted and does not work. */
-    public boolean knowsNamespaces() {
-        return !informers.containsKey(new Scope(Kind.NAMESPACES, "")) || watching(Kind.NAMESPACES, "");
+    /** Adds the watch of ProtectedClusters, without which the operator works too. It has to precede {@link #start}. */
+    public void watchProtectedClusters(KubernetesClient client) {
+        for (String namespace : namespaces.isEmpty() ? List.of("") : namespaces) {
+            add(
+                    Kind.PROTECTED_CLUSTERS,
+                    namespace,
+                    true,
+                    in(client.resources(ProtectedCluster.class), namespace),
+                    reports);
+        }
+    }
+
+    /** Returns false while an opt-in may be missing from the caches, because a watch does not work yet or any more. */
+    public boolean knowsOptIns(String namespace) {
+        return (!informers.containsKey(new Scope(Kind.NAMESPACES, "")) || watching(Kind.NAMESPACES, ""))
+                && watching(Kind.PODS, namespace)
+                && watching(Kind.STATEFUL_SETS, namespace)
+                && own(Kind.PROTECTED_CLUSTERS, namespace)
+                        .noneMatch(state -> state.phase() == InformerState.Phase.CONNECTING);
     }
 
     private static <T, L, R extends Resource<T>> FilterWatchListDeletable<T, L, R> in(
@@ -253,11 +273,15 @@ public final class Informers {
                 ? maintenances.get().stream()
                         .filter(state ->
                                 state.namespace().map(namespace::equals).orElse(true))
-                : Stream.of(namespace, "")
-                        .map(name -> informers.get(new Scope(kind, name)))
-                        .filter(Objects::nonNull)
-                        .map(RetryingInformer::state);
+                : own(kind, namespace);
         return covering.anyMatch(state -> state.phase() == InformerState.Phase.WATCHING);
+    }
+
+    private Stream<InformerState> own(Kind kind, String namespace) {
+        return Stream.of(namespace, "")
+                .map(name -> informers.get(new Scope(kind, name)))
+                .filter(Objects::nonNull)
+                .map(RetryingInformer::state);
     }
 
     /** Returns the namespaces that the operator serves; none stands for all. */
@@ -274,9 +298,8 @@ public final class Informers {
         return watching(Kind.NODES, "") ? Optional.of(List.copyOf(nodes.in("").values())) : Optional.empty();
     }
 
-    /** Returns the names of the StatefulSets that ask for automatic maintenance, by namespace. */
-    public Map<String, Set<String>> askingSets() {
-        return sets.names(StatefulSetFacts::automatic);
+    public OptIns optIns() {
+        return optIns;
     }
 
     public Optional<StatefulSetFacts> statefulSet(String namespace, String name) {
@@ -286,29 +309,5 @@ public final class Informers {
     /** Returns one Kubernetes Node, as it was last seen. */
     public Optional<Node> node(String name) {
         return nodes.get("", name);
-    }
-
-    /** Returns the names of the pods that ask for automatic maintenance by their own annotation or by that of their namespace. */
-    public Map<String, Set<String>> askingPods() {
-        Map<String, Set<String>> asking =
-                new HashMap<>(pods.names(pod -> pod.reach().automatic()));
-        for (String namespace : askingNamespaces.in("").keySet()) {
-            asking.put(
-                    namespace,
-                    pods.in(namespace).stream()
-                            .filter(pod -> pod.reach().automatic() || askedByNamespace(namespace, pod.name()))
-                            .map(PodFacts::name)
-                            .collect(Collectors.toSet()));
-        }
-        return asking;
-    }
-
-    /** The annotation of a namespace counts only for pods that look like servers. Its applications must not be held. */
-    public boolean askedByNamespace(String namespace, String pod) {
-        return askingNamespaces.get("", namespace).isPresent()
-                && pods.cache()
-                        .get(namespace, pod)
-                        .filter(PodCache.Entry::looksLikeServer)
-                        .isPresent();
     }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 public final class PodCache {
     private final ReducedCache<Pod, Entry> cache = new ReducedCache<>(Pod::new, this::keep, this::changed);
     private final Listener listener;
+    private volatile History history = (namespace, before, after) -> {};
 
     /** The pods of which the API server has a newer state. Each write puts a new value, so that an older read does not remove it. */
     private final Map<PodName, Object> lagging = new ConcurrentHashMap<>();
@@ -55,12 +57,26 @@ public final class PodCache {
         void changed(String namespace, String name, Optional<PodFacts> now);
     }
 
+    /** Learns what a server's pod was before a change, and what it is now. It must not block. */
+    public interface History {
+        void changed(String namespace, PodFacts before, Optional<PodFacts> after);
+    }
+
     PodCache(Listener listener) {
         this.listener = listener;
     }
 
     ReducedCache<Pod, Entry> cache() {
         return cache;
+    }
+
+    public void tell(History receiver) {
+        history = receiver;
+    }
+
+    /** Returns the recognised and the followed pods of all namespaces. */
+    public Map<String, List<PodFacts>> all() {
+        return names(pod -> true).keySet().stream().collect(Collectors.toMap(namespace -> namespace, this::in));
     }
 
     /** Returns the recognised and the followed pods of the namespace. */
@@ -179,6 +195,10 @@ public final class PodCache {
     }
 
     private void changed(ReducedCache.Change<Entry> change) {
+        change.before()
+                .filter(Entry::server)
+                .ifPresent(before -> history.changed(
+                        change.namespace(), before.facts(), change.after().map(Entry::facts)));
         boolean followedAndGone =
                 change.after().isEmpty() && followedNames.keys().remove(new PodName(change.namespace(), change.name()));
         if (followedAndGone

@@ -33,6 +33,7 @@ public record AutomaticDrains(
     public void check() {
         Set<String> concerned = new TreeSet<>(source.askingPods().keySet());
         concerned.addAll(source.askingSets().keySet());
+        concerned.addAll(source.requestedPods().keySet());
         memory.all().stream().filter(AutomaticDrains::isUnfinished).forEach(known -> concerned.add(known.name()));
         // this precedes the reads below, so that a list which completes in between is not mistaken for a complete one
         List<String> namespaces = concerned.stream().filter(source::knows).toList();
@@ -55,6 +56,14 @@ public record AutomaticDrains(
                     pod -> source.lacksStatefulSet(namespace, pod));
             try {
                 loop.reconcile(namespace, asking, machines.get());
+                if (!asked.isEmpty()) {
+                    loop.remindUpdates(
+                            namespace,
+                            asking,
+                            source.pods(namespace).stream()
+                                    .filter(pod -> asked.contains(pod.name()))
+                                    .toList());
+                }
             } catch (KubernetesException e) {
                 LOG.warn("automatic maintenance in namespace {} is tried again: {}", namespace, e.getMessage());
             }

@@ -151,6 +151,27 @@ public final class DrainLoop {
         }
     }
 
+    /**
+     * Looks after the updates that the webhook has refused. This needs no Lease, because the webhook writes the same annotation.
+     *
+     * @param requested the pods with a recorded request, whether or not they have opted in
+     */
+    public void remindUpdates(String name, Asking asking, List<PodFacts> requested) throws KubernetesException {
+        DrainMemory known = memory.of(name).drains();
+        if (known.pausedAt(clock.instant())) {
+            return;
+        }
+        Map<Boolean, List<PodFacts>> byOptIn = requested.stream().collect(Collectors.partitioningBy(asking::asks));
+        HeldUpdates updates = new HeldUpdates(kubernetes, name, clock.instant());
+        try {
+            updates.withdraw(byOptIn.get(false));
+            updates.remind(byOptIn.get(true), asking.updates(), known.causes());
+        } catch (KubernetesException e) {
+            known.pauseUntil(clock.instant().plus(PAUSE_AFTER_FAILURE));
+            throw e;
+        }
+    }
+
     private void actUnderLease(NamespaceMemory namespace, Asking asking, List<Machine> machines)
             throws KubernetesException {
         String name = namespace.name();

@@ -12,9 +12,11 @@ import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.observe.ClusterDiscovery;
 import dev.redismaintenance.operator.observe.ClusterOverview;
+import dev.redismaintenance.operator.observe.DrainSurvey;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.observe.PasswordCheck;
 import dev.redismaintenance.operator.observe.PodClassifier;
+import dev.redismaintenance.operator.observe.SlotCounts;
 import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Intent;
@@ -32,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Reconciles one NodeMaintenance. It reads the resource again, and hands it to {@link PodLoop} or, with {@code nodeName}, to
@@ -56,6 +59,8 @@ import java.util.function.Consumer;
 public final class MaintenanceLoop {
     /** The first attempt learns which lock to take, and the second may find that the pod is of another cluster. */
     private static final int ATTEMPTS = 3;
+    /** A ProtectedCluster has its first verdict within 15 seconds, even if several of its workers need a count. */
+    private static final Duration COUNT_PATIENCE = Duration.ofSeconds(2);
 
     private final Wakeups wakeups = new Wakeups();
     private final Kubernetes kubernetes;
@@ -66,6 +71,7 @@ public final class MaintenanceLoop {
     private final LeaseGuard leases;
     private final ReadyMonitor readyMonitor;
     private final PasswordCheck passwords;
+    private final DrainPreview preview;
     private final ErrorReporter errors;
     private final LoopListener listener;
     private final Clock clock;
@@ -81,11 +87,12 @@ public final class MaintenanceLoop {
         this.listener = listener;
         this.clock = clock;
         this.pace = pace;
-        this.memory = new OperatorMemory(namespace -> {
+        Supplier<OperatorMemory> emptyMemory = () -> new OperatorMemory(namespace -> {
             NamespaceLease lease = new NamespaceLease(kubernetes, namespace, process);
             SlotWorkers workers = new SlotWorkers(slotWork, LogContext.carriedBy(labour), clock, lease::holds);
             return NamespaceMemory.empty(namespace, lease, workers, listener::failover);
         }, clock);
+        this.memory = emptyMemory.get();
         Executor questions = LogContext.carriedBy(executor);
         ClusterDiscovery discovery = new ClusterDiscovery(kubernetes, servers, questions);
         Observer observer = new Observer(kubernetes, servers, memory, discovery, settings.snapshotsKept());
@@ -93,6 +100,9 @@ public final class MaintenanceLoop {
         this.leases = new LeaseGuard(kubernetes, listener, pace);
         this.readyMonitor = new ReadyMonitor(kubernetes, servers, questions);
         this.passwords = new PasswordCheck(discovery);
+        SlotCounts counts = new SlotCounts(slotWork, executor, clock, COUNT_PATIENCE);
+        this.preview = new DrainPreview(new DrainSurvey.Sources(kubernetes, servers, discovery, counts, settings.evictions()), emptyMemory,
+                clock);
         this.errors = new ErrorReporter(kubernetes);
         this.pods = new PodLoop(kubernetes, new PodPlanner(kubernetes, observer, clock, pace, settings), runner,
                 new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()), new SubscriberCloser(kubernetes, servers),
@@ -250,5 +260,10 @@ public final class MaintenanceLoop {
 
     public OperatorMemory memory() {
         return memory;
+    }
+
+    /** Returns the preview of drains. It logs in with the passwords that maintenances would use. */
+    public DrainPreview preview() {
+        return preview;
     }
 }

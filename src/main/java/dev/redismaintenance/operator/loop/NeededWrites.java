@@ -21,7 +21,9 @@ import dev.redismaintenance.plan.machine.WorkerSituation;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -112,6 +114,13 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
             }
         });
         return writes;
+    }
+
+    /** Returns the same needs with the first write of each kind. Admission hardly tells one pod of a cluster from another. */
+    NeededWrites sample() {
+        Map<Class<?>, PlannedWrite> first = new LinkedHashMap<>();
+        writes.forEach(write -> first.putIfAbsent(write.getClass(), write));
+        return new NeededWrites(List.copyOf(first.values()), snapshots, maintenances);
     }
 
     boolean hasSeveralOfAKind() {

@@ -29,8 +29,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Carries out one step: a few calls, none of which waits for an outcome. Whether it worked shows the next look. */
 public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory memory) {
@@ -66,11 +64,11 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             // whoever still knows it could tell the others again when their ban is over
             forEach(s.by(), id -> servers.forget(endpoint(seen, id), s.dead()));
         } else if (step instanceof Step.CountSlots s) {
-            known.workers().count(pod, s.slots(), seen.endpoints(), onlyKeyByKey(seen));
+            known.workers().count(pod, s.slots(), seen.endpoints(), seen.onlyKeyByKey());
         } else if (step instanceof Step.MoveSlots s) {
             List<NodeId> primaries = seen.situation().view().all().stream().filter(m -> m.role() == Role.PRIMARY).map(Member::id).toList();
             known.workers().move(pod, s.transfers(),
-                    new SlotWorkers.Terms(resource.getSpec().getMaxConcurrentMoves(), allowed(s, seen.situation()), onlyKeyByKey(seen),
+                    new SlotWorkers.Terms(resource.getSpec().getMaxConcurrentMoves(), allowed(s, seen.situation()), seen.onlyKeyByKey(),
                             report -> mayFork(seen, report)),
                     seen.endpoints(), primaries);
         } else if (step instanceof Step.Adopt s) {
@@ -109,11 +107,6 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
 
     private static boolean mayFork(Observation seen, NodeReport now) {
         return seen.situation().view().withReport(now.id(), before -> now).member(now.id()).flatMap(Room::cannotFork).isEmpty();
-    }
-
-    private static Set<NodeId> onlyKeyByKey(Observation seen) {
-        return seen.situation().view().all().stream().filter(m -> Room.onlyKeyByKey(m, seen.situation().rights().keyLoss()))
-                .map(Member::id).collect(Collectors.toSet());
     }
 
     /** Of what others have left half-way no key is lost: nobody has allowed it. */

@@ -17,6 +17,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -79,12 +80,15 @@ record WorkerPodReleaser(Kubernetes kubernetes, Observer observer, Wakeups wakeu
 
     /** The worker's reason may be about another pod, so the pod's own one counts. */
     private static Optional<Boolean> change(Reconciliation r, NodeMaintenance own, Observation seen, boolean stalled) {
-        Request request = seen.request(own, r.now());
-        Decision decision =
-                seen.hindrance(own, request, false).orElseGet(() -> EnterPlanner.decide(seen.situation(), request));
+        Decision decision = ownDecision(own, seen, r.now());
         return DrainableLabeler.changeWithoutMark(
                 seen.situation(),
                 new ReleasePlanner.Obstacle(
                         decision.reason(), stalled, r.memory().phases().waited(r.now())));
+    }
+
+    static Decision ownDecision(NodeMaintenance own, Observation seen, Instant now) {
+        Request request = seen.request(own, now);
+        return seen.hindrance(own, request, false).orElseGet(() -> EnterPlanner.decide(seen.situation(), request));
     }
 }

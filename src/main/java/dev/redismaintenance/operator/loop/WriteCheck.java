@@ -56,7 +56,7 @@ record WriteCheck(Kubernetes kubernetes) {
                 .orElse(decided);
     }
 
-    private Optional<Trouble> obstacle(String namespace, NeededWrites needed) throws KubernetesException {
+    Optional<Trouble> obstacle(String namespace, NeededWrites needed) throws KubernetesException {
         try {
             for (PlannedWrite write : needed.writes()) {
                 kubernetes.tryWrite(namespace, write);

@@ -13,8 +13,18 @@ public final class Absences {
     /** After a longer time without an observation, a server may have returned and left again. */
     private static final Duration LONGEST_GAP = Duration.ofMinutes(1);
 
+    private final Duration initial;
     private Map<NodeId, Duration> absent = Map.of();
     private Instant observed = Instant.EPOCH;
+
+    public Absences() {
+        this(Duration.ZERO);
+    }
+
+    /** @param initial the time that a server counts as absent when it is first missed */
+    public Absences(Duration initial) {
+        this.initial = initial;
+    }
 
     /**
      * Returns the time of each absent server.
@@ -32,7 +42,7 @@ public final class Absences {
                         id -> id,
                         id -> Optional.ofNullable(before.get(id))
                                 .map(time -> excused.contains(id) ? time : time.plus(gap))
-                                .orElse(Duration.ZERO)));
+                                .orElse(initial)));
         return absent;
     }
 }

@@ -42,8 +42,12 @@ public final class ClusterOverview {
 
     /** @param executor runs the queries to the servers in parallel */
     public ClusterOverview(Kubernetes kubernetes, Servers servers, Executor executor) {
+        this(kubernetes, new ClusterDiscovery(kubernetes, servers, executor));
+    }
+
+    public ClusterOverview(Kubernetes kubernetes, ClusterDiscovery discovery) {
         this.kubernetes = kubernetes;
-        this.discovery = new ClusterDiscovery(kubernetes, servers, executor);
+        this.discovery = discovery;
     }
 
     /** @param nodes selects pods of the cluster; the other members are discovered from them */
@@ -53,6 +57,12 @@ public final class ClusterOverview {
 
     /** @param uncached the pods to read if the cache has none of the cluster */
     public Seen look(String namespace, Predicate<PodFacts> nodes, PodQuery uncached) throws KubernetesException {
+        return look(namespace, nodes, uncached, new ServerAnswers());
+    }
+
+    /** @param answers those that the servers have given already; it receives the new ones */
+    public Seen look(String namespace, Predicate<PodFacts> nodes, PodQuery uncached, ServerAnswers answers)
+            throws KubernetesException {
         List<PodFacts> cached = kubernetes.pods(namespace);
         // pods that do not look like servers are cached only after they have been requested
         boolean cacheMiss = kubernetes.selectsPods() && cached.stream().noneMatch(nodes);
@@ -63,7 +73,7 @@ public final class ClusterOverview {
                 Optional.empty(),
                 PodQuery.named(selected.stream().map(PodFacts::name).toList()),
                 new Selected(nodes),
-                new ServerAnswers());
+                answers);
         List<PodFacts> pods = found.pods().values().stream().filter(nodes).toList();
         ClusterView view = ViewBuilder.build(found.members().probes(), Map.of());
         return new Seen(

@@ -4,7 +4,9 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
@@ -19,6 +21,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What one reconciliation has read about a pod and its cluster.
@@ -47,6 +51,18 @@ public record Observation(
     public Request request(NodeMaintenance resource, Instant now) {
         Request asked = Reported.request(resource, now);
         return situation.pod().map(p -> asked.ofPod(p.name())).orElse(asked);
+    }
+
+    Observation with(Situation other) {
+        return new Observation(other, endpoints, others, going, guests, wanted, copies, blocked, cluster);
+    }
+
+    /** Returns the servers that have no room for an atomic migration. */
+    public Set<NodeId> onlyKeyByKey() {
+        return situation.view().all().stream()
+                .filter(m -> Room.onlyKeyByKey(m, situation.rights().keyLoss()))
+                .map(Member::id)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the Secret and key of the password with which the pod's server was asked, in words. */

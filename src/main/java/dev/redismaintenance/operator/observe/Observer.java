@@ -24,6 +24,7 @@ import dev.redismaintenance.kubernetes.PodHints;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.UnlistedPod;
+import dev.redismaintenance.operator.memory.Absences;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
@@ -49,6 +50,7 @@ import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.snapshot.NodeLocator;
 import dev.redismaintenance.snapshot.Snapshot;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -80,6 +82,7 @@ public final class Observer {
     private static final Logger LOG = LoggerFactory.getLogger(Observer.class);
     private static final String STATEFUL_SET = "StatefulSet ";
     private static final int MOST_LOOKS = 5;
+    private static final Duration FOR_LONG = Duration.ofDays(1);
 
     private final Kubernetes kubernetes;
     private final Servers servers;
@@ -87,11 +90,23 @@ public final class Observer {
     private final OperatorMemory operatorMemory;
     private final RequestedSnapshots requested;
     private final AnnouncedNames names;
+    private final boolean preview;
 
     /**
      * @param snapshotsKept how many snapshots that were made ahead of one pod are kept; 0: all
      */
     public Observer(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery, int snapshotsKept) {
+        this(kubernetes, servers, memory, discovery, snapshotsKept, false);
+    }
+
+    /** Returns one for a drain that nobody has begun. No step follows, so cached pods suffice, and it waits for no absent server. */
+    static Observer ofPreview(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery) {
+        return new Observer(kubernetes, servers, memory, discovery, 0, true);
+    }
+
+    private Observer(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery, int snapshotsKept,
+                     boolean preview) {
+        this.preview = preview;
         this.kubernetes = kubernetes;
         this.servers = servers;
         this.discovery = discovery;
@@ -189,7 +204,7 @@ public final class Observer {
             SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> memory.workers().seen(podName, left, now));
             Situation plain = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
             Situation situation = new AutomaticSurvey(self, all, members, chosen)
-                    .addTo(PasswordSurvey.addTo(plain, endpoints), pods.values(), cluster.absences(), now);
+                    .addTo(PasswordSurvey.addTo(plain, endpoints), pods.values(), preview ? new Absences(FOR_LONG) : cluster.absences(), now);
             Situation withClients = new ClientSurvey(servers, memory.listedClients(), self, now).addTo(situation, endpoints);
             return new Observation(UsageSurvey.addTo(withClients, servers, endpoints, preflight), endpoints, ofOtherPods(), going(),
                     guests(view), requested.look(self, all), members.copies(),
@@ -202,7 +217,11 @@ public final class Observer {
             // a snapshot names only a controller that may recreate the pod under another name, as "kind name"
             List<Reach.Controller> controllers = ofThisPod().flatMap(p -> p.controller().stream()).map(text -> text.split(" ", 2))
                     .filter(words -> words.length == 2).map(words -> new Reach.Controller(words[0], words[1], false)).toList();
-            return PodQuery.fresh(List.of(podName)).and(PodQuery.named(members.toList())).and(PodQuery.ownedBy(controllers));
+            return own(podName).and(PodQuery.named(members.toList())).and(PodQuery.ownedBy(controllers));
+        }
+
+        private PodQuery own(String name) {
+            return preview ? PodQuery.named(List.of(name)) : PodQuery.fresh(List.of(name));
         }
 
         @Override
@@ -216,7 +235,7 @@ public final class Observer {
         public PodQuery leads(MemberSearch done) {
             Set<NodeId> recorded = snapshots.stream().flatMap(s -> s.placement().stream()).flatMap(p -> p.positions().values().stream())
                     .filter(p -> pods.containsKey(p.podName())).map(Position::id).collect(Collectors.toSet());
-            return done.leads(recorded).and(PodQuery.fresh(List.of(called())));
+            return done.leads(recorded).and(own(called()));
         }
 
         @Override

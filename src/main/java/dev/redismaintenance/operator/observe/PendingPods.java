@@ -98,6 +98,12 @@ public final class PendingPods {
                 return with(early.get(), waiting);
             }
         }
+        return with(rehearse(e, pods, answers, looks), waiting);
+    }
+
+    /** @param looks the observations that exist already */
+    Found rehearse(Entering e, List<PodFacts> pods, ServerAnswers answers, Map<String, Look> looks)
+            throws KubernetesException {
         PodClassifier.Found found = classifier.on(e.resource(), pods, answers);
         Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
         List<String> ignored = new ArrayList<>(found.ignored());
@@ -111,7 +117,7 @@ public final class PendingPods {
                 looks.put(pod, look);
             }
         }
-        return with(rehearse(e, looks, ignored, troubles), waiting);
+        return rehearse(e, looks, ignored, troubles);
     }
 
     private static Found with(Found found, List<String> waiting) {
@@ -200,7 +206,7 @@ public final class PendingPods {
         return new Look(child, observer.look(child, e.all(), true, e.now(), answers));
     }
 
-    private Found rehearse(Entering e, Map<String, Look> looks, List<String> ignored, Map<String, Trouble> troubles)
+    Found rehearse(Entering e, Map<String, Look> looks, List<String> ignored, Map<String, Trouble> troubles)
             throws KubernetesException {
         looks.forEach((pod, look) -> look.observation().blocked().ifPresent(trouble -> troubles.put(pod, trouble)));
         Collection<List<Look>> byCluster = looks.values().stream()

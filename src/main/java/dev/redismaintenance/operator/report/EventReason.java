@@ -49,6 +49,14 @@ public enum EventReason {
             + "message has the result of the check and the program that set the field."),
     PlacementAtRisk(Type.Warning, "Pods have returned to other workers, and the cluster can no longer lose every single worker. Failovers "
             + "cannot change that. The event is on the pod's StatefulSet or other controller, and names the pods to move."),
+    NotProtected(Type.Warning, "A cluster has the annotation, but nothing holds its pods. The message has the cause and the fix. This "
+            + "event and the next four are on the StatefulSet."),
+    NotDrainable(Type.Warning, "The drain of one of the cluster's workers would be held. The message has the cause and the fix."),
+    AnnotationMissing(Type.Warning, "The StatefulSet was recreated without the annotation. It stays protected until that says true or "
+            + "false."),
+    StoppedWithoutHandover(Type.Warning, "A protected pod was stopped although it was not released: someone has deleted it, or the webhook "
+            + "did not answer."),
+    UpdateHeld(Type.Normal, "The webhook has held a rolling update for about a minute or longer. The message says what it waits for."),
     MissingPermission(Type.Warning, "The operator lacks a permission that it needs to start, to write the status, or to uncordon a "
             + "Kubernetes Node. The message has the verb and the resource. Other missing permissions are a reason of Ready."),
     ApiServerRefuses(Type.Warning, "The API server refuses a write that no status can report: the finalizer, the uncordoning of a "

@@ -47,7 +47,11 @@ public final class ConditionList {
 
     public void add(ConditionType type, ConditionStatus status, Enum<?> reason, String message) {
         String since = before(type).filter(c -> c.getStatus() == status).map(Condition::getLastTransitionTime).orElse(now);
-        conditions.add(new Condition(type, status, generation, since, reason.name(), NOT_YAML.matcher(message).replaceAll("\ufffd")));
+        conditions.add(new Condition(type, status, generation, since, reason.name(), storable(message)));
+    }
+
+    public static String storable(String message) {
+        return NOT_YAML.matcher(message).replaceAll("\ufffd");
     }
 
     /** As it was: for what cannot be looked at any more. */

@@ -51,6 +51,7 @@ public final class OperatorMetrics implements LoopListener {
     public OperatorMetrics(MeterRegistry registry) {
         this.registry = registry;
         counter(Metric.MOVED_BYTES);
+        counter(Metric.MISSED_HANDOVERS);
         List.of(Outcome.Promoted, Outcome.NotPromoted).forEach(o -> counter(Metric.FAILOVERS, o.name()));
         List.of(Outcome.Succeeded, Outcome.Failed).forEach(o -> counter(Metric.RECONCILIATIONS, o.name()));
         for (GateName gate : GateName.values()) {
@@ -75,6 +76,20 @@ public final class OperatorMetrics implements LoopListener {
     public synchronized void placementsAtRisk(Map<String, Set<String>> workers) {
         show(Metric.PLACEMENT_AT_RISK.text(), workers.entrySet().stream().flatMap(e -> e.getValue().stream().map(machine ->
                 new Sample(new Sample.Series(Metric.PLACEMENT_AT_RISK, List.of(e.getKey(), "node/" + machine)), 1))).toList());
+    }
+
+    /** Shows these verdicts of ProtectedClusters, and no others. */
+    public synchronized void verdicts(List<Sample> samples) {
+        show(Metric.CLUSTER_DRAINABLE.text(), samples);
+    }
+
+    /** Shows these StatefulSets as unprotected, and no others. */
+    public synchronized void ineffectiveAnnotations(List<Sample> samples) {
+        show(Metric.CLUSTER_PROTECTED.text(), samples);
+    }
+
+    public void missedHandover() {
+        counter(Metric.MISSED_HANDOVERS).increment();
     }
 
     @Override

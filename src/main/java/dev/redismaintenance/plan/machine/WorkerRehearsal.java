@@ -83,6 +83,13 @@ public record WorkerRehearsal(List<One> parts) {
                             .allMatch(step -> QUICK.contains(step.step().kind()));
         }
 
+        /** Returns the count without which the rehearsal cannot go on. */
+        public Optional<Step.CountSlots> neededCount() {
+            return rehearsal.end() instanceof Decision.Act act && act.step() instanceof Step.CountSlots count
+                    ? Optional.of(count)
+                    : Optional.empty();
+        }
+
         /** The last pod has no other to wait for, so its wait is a refusal. */
         private One last() {
             Decision end = rehearsal.end();

@@ -31,6 +31,17 @@ public final class ReleasePlanner {
         if (kind.isEmpty() || s.automatic().flatMap(AutomaticRequest::kind).isEmpty()) {
             return Optional.of(false);
         }
+        return mayGo(s, obstacle, kind.get());
+    }
+
+    /** Returns whether a drain that stays stalled for this reason would get the pod. */
+    public static boolean leavesStalledDrain(Situation s, Reason reason) {
+        return s.pod().isPresent()
+                && mayGo(s, new Obstacle(reason, true, STEADY), LeaveRequest.Kind.Drain)
+                        .orElse(false);
+    }
+
+    private static Optional<Boolean> mayGo(Situation s, Obstacle obstacle, LeaveRequest.Kind kind) {
         if (obstacle.reason().hold() == Hold.NOTHING) {
             return Optional.of(true).filter(go -> obstacle.stalled());
         }
@@ -39,11 +50,10 @@ public final class ReleasePlanner {
         Optional<Boolean> whenSteady = Optional.of(true).filter(go -> steady);
         return switch (DeletionCost.of(s)) {
             case NOTHING -> whenSteady;
-            case VOLUME -> isHeldForUpdate(s.pod().orElseThrow(), kind.get()) ? whenSteady : Optional.of(false);
+            case VOLUME -> isHeldForUpdate(s.pod().orElseThrow(), kind) ? whenSteady : Optional.of(false);
             case COPY ->
-                whenSteady.filter(go -> obstacle.reason().hold() == Hold.SHARD
-                        && obstacle.stalled()
-                        && !staysForPrimary(s, kind.get()));
+                whenSteady.filter(go ->
+                        obstacle.reason().hold() == Hold.SHARD && obstacle.stalled() && !staysForPrimary(s, kind));
             case WRITES, ELECTION, LAST_COPY, UNKNOWN -> Optional.of(false);
         };
     }

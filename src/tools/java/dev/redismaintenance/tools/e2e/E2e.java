@@ -32,6 +32,7 @@ public final class E2e {
         List<ClientResult> clients;
         List<ScaleReport> scale;
         List<HoldScenario.Result> holds;
+        String verdicts;
         try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
             if (options.stories().stream().anyMatch(story -> !story.usesWebhook())) {
@@ -44,10 +45,11 @@ public final class E2e {
             clients = e2e.clients(client, options);
             scale = e2e.scale(client, options);
             holds = e2e.holds(client, options);
+            verdicts = e2e.verdicts(client, options);
             failures = e2e.failures;
             installation.show();
         }
-        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds)
+        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds) + verdicts
                 + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients)
                 + scale.stream().map(report -> "\n### " + report.scaleCase().text() + "\n" + report.text()).collect(Collectors.joining());
         Files.writeString(Options.TABLE, text);
@@ -118,6 +120,12 @@ public final class E2e {
         List<HoldScenario.Result> results = new HoldScenario(client).run(options.holdCases(), installation);
         results.forEach(result -> result.failure().ifPresent(failures::add));
         return results;
+    }
+
+    private String verdicts(KubernetesClient client, Options options) {
+        return options.stories().contains(ScenarioKind.PROTECTION)
+                ? tried("protection", new ProtectionScenario(client, installation)::run).map(table -> "\n```\n" + table + "```\n").orElse("")
+                : "";
     }
 
     /** The scenario explains its failures itself, because it has to do so before it deletes its cluster. */

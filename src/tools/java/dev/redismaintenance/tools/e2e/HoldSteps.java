@@ -1,5 +1,7 @@
 package dev.redismaintenance.tools.e2e;
 
+import static dev.redismaintenance.tools.e2e.Polling.require;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.Comparator;
@@ -271,11 +273,5 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         require(
                 history.of(cluster.name).noneMatch(entry -> entry.reason().equals(reason)),
                 "a maintenance had the reason " + reason);
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalStateException(otherwise);
-        }
     }
 }

@@ -22,4 +22,10 @@ final class Polling {
             return missing.get();
         });
     }
+
+    static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalStateException(otherwise);
+        }
+    }
 }

@@ -83,6 +83,11 @@ final class SampleCluster {
         }
         if (protection.annotated()) {
             Kube.typed("--namespace", Kube.NAMESPACE, "annotate", STATEFUL_SET, "redis-maintenance.dev/automatic=true");
+            Polling.untilNothing(
+                    "the verdict",
+                    Duration.ofSeconds(90),
+                    () -> Optional.of(Kube.in("get", "protectedclusters", "--no-headers"))
+                            .filter(table -> !table.matches("(?s)\\S+ +3 +6 +True .*")));
         }
     }
 

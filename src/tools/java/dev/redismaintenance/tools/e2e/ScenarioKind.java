@@ -17,9 +17,11 @@ enum ScenarioKind {
     /** Measures each {@link ScaleCase}: many pods, clusters and workers. */
     SCALE,
     /** Runs each {@link HoldCase}: what the webhook holds, and how that ends. */
-    HOLDS;
+    HOLDS,
+    /** Checks the verdicts of ProtectedClusters in a {@link ProtectionScenario}. */
+    PROTECTION;
 
     boolean usesWebhook() {
-        return this == WEBHOOK || this == COMPARISON || this == SCALE || this == HOLDS;
+        return this == WEBHOOK || this == COMPARISON || this == SCALE || this == HOLDS || this == PROTECTION;
     }
 }

@@ -15,6 +15,7 @@ import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.drains.PodProtection;
+import dev.redismaintenance.operator.loop.DrainPreview;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
@@ -73,6 +74,10 @@ final class OperatorProcess implements ProtectedPods {
     private void afterGroup(InMemoryCluster servers) {
         servers.tick();
         namespace.moves.afterGroup();
+    }
+
+    DrainPreview preview() {
+        return loop.preview();
     }
 
     boolean isDead() {

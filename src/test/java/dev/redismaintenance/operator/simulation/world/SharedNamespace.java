@@ -223,7 +223,7 @@ public final class SharedNamespace {
         pods.scheduler().evict(pod);
     }
 
-    private OperatorProcess operator() {
+    OperatorProcess operator() {
         if (operator.isEmpty()) {
             operator = Optional.of(new OperatorProcess(this, lives.get()));
         }

@@ -191,6 +191,22 @@ public final class WebhookWorld implements ProtectedPods {
         world.turn(operator);
     }
 
+    public void remindUpdates(Set<String> annotatedSets) throws KubernetesException {
+        DrainLoop.Asking asking = new DrainLoop.Asking(
+                Set.of(),
+                annotatedSets,
+                true,
+                Map.of("cache", world.pods.update().orElseThrow()),
+                pod -> false,
+                pod -> false);
+        drains.remindUpdates(
+                NAMESPACE,
+                asking,
+                world.pods.all().stream()
+                        .filter(pod -> pod.leave().request().isPresent())
+                        .toList());
+    }
+
     public Map<DrainLoop.Place, Duration> waiting() {
         return drains.waiting();
     }

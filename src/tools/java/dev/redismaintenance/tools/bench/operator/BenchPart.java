@@ -12,7 +12,8 @@ enum BenchPart {
     WORKER("A worker with many pods"),
     PLANNERS("The planners"),
     UNRELATED("Beside unrelated pods"),
-    WEBHOOK("The webhook");
+    WEBHOOK("The webhook"),
+    PROTECTION("Protected clusters");
 
     private static final String TITLE = "# What the operator costs\n\n";
     private static final String METHOD = """
@@ -41,8 +42,8 @@ enum BenchPart {
         return Stream.of(values())
                 .filter(part -> part.name().toLowerCase(Locale.ROOT).equals(word))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "BENCH_PARTS: \"" + word + "\" is not resources, worker, planners, unrelated or webhook"));
+                .orElseThrow(() -> new IllegalArgumentException("BENCH_PARTS: \"" + word
+                        + "\" is not resources, worker, planners, unrelated, webhook or protection"));
     }
 
     /**

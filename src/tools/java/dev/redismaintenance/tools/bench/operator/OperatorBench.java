@@ -70,6 +70,7 @@ public final class OperatorBench {
                     case PLANNERS -> planners();
                     case UNRELATED -> unrelated();
                     case WEBHOOK -> webhook();
+                    case PROTECTION -> protection();
                 });
             }
             bars.forEach(System.out::println);
@@ -105,6 +106,12 @@ public final class OperatorBench {
         WebhookFindings findings = new WebhookBench(number("BENCH_PODS", ScaleBench.PODS), WINDOW_SECONDS).run();
         write(BenchPart.WEBHOOK, findings.result(), findings.text());
         return findings.bars();
+    }
+
+    private static List<Bar> protection() throws Exception {
+        ProtectionBench.Texts texts = new ProtectionBench(number("BENCH_PROTECTED", ProtectionBench.CLUSTERS)).run();
+        write(BenchPart.PROTECTION, texts.result(), texts.section());
+        return List.of();
     }
 
     private static void write(BenchPart part, String result, String text) throws IOException {

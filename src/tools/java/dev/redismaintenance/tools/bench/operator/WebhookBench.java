@@ -30,13 +30,7 @@ final class WebhookBench {
     private final int pods;
     private final int seconds;
     private final int port = InstalledWebhook.freePort();
-    private final String values = """
-            automatic: { enabled: true, webhook: { enabled: true } }
-            operator:
-              extraEnv:
-                - { name: REDIS_MAINTENANCE_WEBHOOK_HOST, value: 127.0.0.1 }
-                - { name: REDIS_MAINTENANCE_WEBHOOK_PORT, value: "%d" }
-            """.formatted(port);
+    private final String values = values(port);
 
     WebhookBench(int pods, int seconds) {
         if (pods < FEWEST_PODS || pods > ScaleFindings.LARGEST || seconds < 1) {
@@ -45,6 +39,17 @@ final class WebhookBench {
         }
         this.pods = pods;
         this.seconds = seconds;
+    }
+
+    /** Returns the chart's values for a webhook on this port of loopback. */
+    static String values(int port) {
+        return """
+                automatic: { enabled: true, webhook: { enabled: true } }
+                operator:
+                  extraEnv:
+                    - { name: REDIS_MAINTENANCE_WEBHOOK_HOST, value: 127.0.0.1 }
+                    - { name: REDIS_MAINTENANCE_WEBHOOK_PORT, value: "%d" }
+                """.formatted(port);
     }
 
     WebhookFindings run() throws Exception {

@@ -1,0 +1,88 @@
+package dev.redismaintenance.app;
+
+import dev.redismaintenance.kubernetes.ExtraMetadata;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.ProtectionApi;
+import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.client.Fabric8ProtectionApi;
+import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.protection.AnnotationCheck;
+import dev.redismaintenance.operator.protection.ClusterCheck;
+import dev.redismaintenance.operator.protection.MissedHandovers;
+import dev.redismaintenance.operator.protection.ProtectionMonitor;
+import dev.redismaintenance.operator.sdk.OperatorMetrics;
+import dev.redismaintenance.threads.DaemonThreads;
+import dev.redismaintenance.threads.SharedTimer;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.quarkus.runtime.ShutdownEvent;
+import io.quarkus.runtime.StartupEvent;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Starts the checks that show whether clusters are protected. */
+@Singleton
+final class ProtectionStarter {
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final Duration ANNOTATION_TICK = Duration.ofSeconds(5);
+
+    /** A check mostly waits: for servers, and for three seconds if the API server cannot reach the webhook. */
+    private static final int PARALLEL_CHECKS = 8;
+
+    private final SharedTimer timer = new SharedTimer();
+    private final ThreadPoolExecutor checks = new ThreadPoolExecutor(
+            PARALLEL_CHECKS,
+            PARALLEL_CHECKS,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            DaemonThreads.named("cluster-check"));
+
+    void start(
+            @Observes StartupEvent started,
+            OperatorConfig config,
+            Kubernetes kubernetes,
+            Informers informers,
+            ProtectionApi api,
+            MaintenanceLoop loop,
+            OperatorMetrics metrics) {
+        Clock clock = Clock.systemUTC();
+        AnnotationCheck annotations =
+                new AnnotationCheck(kubernetes, config.automatic(), clock, metrics::ineffectiveAnnotations);
+        timer.every(
+                ANNOTATION_TICK,
+                "the check of annotations",
+                () -> annotations.tick(informers.pods().all()));
+        if (config.automatic()) {
+            checks.allowCoreThreadTimeOut(true);
+            ClusterCheck check =
+                    new ClusterCheck(kubernetes, api, loop.preview(), OperatorBeans.drainSettings(config), clock);
+            timer.every(
+                    TICK,
+                    "the check of protected clusters",
+                    new ProtectionMonitor(check, checks, metrics::verdicts)::tick);
+            MissedHandovers missed =
+                    new MissedHandovers(new DrainSource(informers), kubernetes, clock, metrics::missedHandover);
+            informers.pods().tell(missed::changed);
+            timer.every(TICK, "the report of missed handovers", missed::report);
+        }
+    }
+
+    @Produces
+    @Singleton
+    static ProtectionApi api(KubernetesClient client, Informers informers, ExtraMetadata extra, OperatorConfig config) {
+        return new Fabric8ProtectionApi(
+                client, informers, extra, config.webhook().configuration());
+    }
+
+    void stop(@Observes ShutdownEvent ending) {
+        timer.close();
+        checks.shutdownNow();
+    }
+}

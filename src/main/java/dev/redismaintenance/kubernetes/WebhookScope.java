@@ -1,0 +1,10 @@
+package dev.redismaintenance.kubernetes;
+
+/** Whether the webhook's configuration selects the evictions of a namespace. */
+public enum WebhookScope {
+    SELECTED,
+    EXCLUDED,
+    /** It has conditions or selectors that only the API server can evaluate. */
+    UNDECIDED,
+    NO_CONFIGURATION
+}

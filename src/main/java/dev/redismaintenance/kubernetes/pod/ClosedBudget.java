@@ -1,0 +1,32 @@
+package dev.redismaintenance.kubernetes.pod;
+
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpec;
+import java.util.Set;
+
+/** Recognises the budget of {@code docs/closed-budget.md}: it never allows an eviction, and leaves released pods out. */
+final class ClosedBudget {
+    private ClosedBudget() {}
+
+    static boolean is(PodDisruptionBudget budget) {
+        PodDisruptionBudgetSpec spec = budget.getSpec();
+        boolean closed = text(spec.getMinAvailable()).equals("100%")
+                || Set.of("0", "0%").contains(text(spec.getMaxUnavailable()));
+        return closed
+                && spec.getSelector() != null
+                && spec.getSelector().getMatchExpressions().stream().anyMatch(ClosedBudget::excludesReleasedPods);
+    }
+
+    private static boolean excludesReleasedPods(LabelSelectorRequirement rule) {
+        return rule.getKey().equals(MarkText.DRAINABLE)
+                && (rule.getOperator().equals("DoesNotExist")
+                        || (rule.getOperator().equals("NotIn")
+                                && rule.getValues().contains("true")));
+    }
+
+    private static String text(IntOrString amount) {
+        return amount == null ? "" : String.valueOf(amount.getValue());
+    }
+}

@@ -1,0 +1,168 @@
+package dev.redismaintenance.kubernetes.watch;
+
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.OptedInWorkload;
+import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Tells from the caches which pods have opted in to automatic maintenance: by their own annotation, or by that of their StatefulSet or
+ * namespace. A StatefulSet that is deleted without its pods passes its opt-in on to them, and to the next StatefulSet of its name. The
+ * ProtectedCluster remembers the UID that had the annotation, so that survives a restart and needs no change of the user's objects.
+ */
+public final class OptIns {
+    private final PodCache pods;
+    private final ReducedCache<?, StatefulSetFacts> sets;
+    private final ReducedCache<?, Boolean> namespaces;
+    private final ReducedCache<?, StoredReport> reports;
+
+    OptIns(
+            PodCache pods,
+            ReducedCache<?, StatefulSetFacts> sets,
+            ReducedCache<?, Boolean> namespaces,
+            ReducedCache<?, StoredReport> reports) {
+        this.pods = pods;
+        this.sets = sets;
+        this.namespaces = namespaces;
+        this.reports = reports;
+    }
+
+    public boolean covers(String namespace, PodFacts pod) {
+        return byWorkload(namespace, pod) || byNamespace(namespace, pod.name());
+    }
+
+    /** Returns whether the pod or its StatefulSet has opted in. */
+    public boolean byWorkload(String namespace, PodFacts pod) {
+        boolean orphan = pod.reach().controller().isEmpty();
+        return pod.reach().automatic()
+                || pod.reach().statefulSet().filter(set -> asks(namespace, set)).isPresent()
+                || (orphan
+                        && record(namespace, OptedInWorkload.nameOf(pod)).isPresent()
+                        && asks(namespace, OptedInWorkload.nameOf(pod)));
+    }
+
+    /** The annotation of a namespace counts only for pods that look like servers. Its applications must not be held. */
+    public boolean byNamespace(String namespace, String pod) {
+        return namespaces.get("", namespace).isPresent()
+                && pods.cache()
+                        .get(namespace, pod)
+                        .filter(PodCache.Entry::looksLikeServer)
+                        .isPresent();
+    }
+
+    private boolean asks(String namespace, String set) {
+        return sets.get(namespace, set).filter(StatefulSetFacts::automatic).isPresent()
+                || inheritance(namespace, set).isPresent();
+    }
+
+    private Stream<ProtectedClusterStatus.Workload> records(String namespace) {
+        return reports.in(namespace).values().stream()
+                .flatMap(report -> report.workloads().stream())
+                .filter(workload -> workload.annotatedUid() != null);
+    }
+
+    private Optional<ProtectedClusterStatus.Workload> record(String namespace, String set) {
+        return records(namespace)
+                .filter(workload -> workload.name().equals(set))
+                .findFirst();
+    }
+
+    /** Returns the record of an earlier StatefulSet of this name, unless the present one has an opinion of its own. */
+    private Optional<ProtectedClusterStatus.Workload> inheritance(String namespace, String set) {
+        Optional<StatefulSetFacts> present = sets.get(namespace, set);
+        if (present.filter(facts -> facts.says(true) || facts.says(false)).isPresent()) {
+            return Optional.empty();
+        }
+        return record(namespace, set)
+                .filter(earlier -> !present.map(StatefulSetFacts::uid).equals(Optional.of(earlier.annotatedUid())));
+    }
+
+    /** Returns the names of the StatefulSets that have opted in, by namespace. */
+    public Map<String, Set<String>> askingSets() {
+        Map<String, Set<String>> asking = new HashMap<>(sets.names(StatefulSetFacts::automatic));
+        for (String namespace : reportedNamespaces()) {
+            heirs(namespace)
+                    .forEach(set -> asking.computeIfAbsent(namespace, none -> new HashSet<>())
+                            .add(set));
+        }
+        return asking;
+    }
+
+    private List<String> heirs(String namespace) {
+        return records(namespace)
+                .map(ProtectedClusterStatus.Workload::name)
+                .filter(set -> inheritance(namespace, set).isPresent())
+                .toList();
+    }
+
+    /** Returns the names of the pods that have opted in without the help of their present StatefulSet, by namespace. */
+    public Map<String, Set<String>> askingPods() {
+        Map<String, Set<String>> asking =
+                new HashMap<>(pods.names(pod -> pod.reach().automatic()));
+        pods.names(pod -> pod.reach().controller().isEmpty())
+                .forEach((namespace, names) -> names.stream()
+                        .filter(name -> pods.get(namespace, name)
+                                .filter(pod -> byWorkload(namespace, pod))
+                                .isPresent())
+                        .forEach(name -> asking.computeIfAbsent(namespace, none -> new HashSet<>())
+                                .add(name)));
+        for (String namespace : namespaces.in("").keySet()) {
+            pods.in(namespace).stream()
+                    .map(PodFacts::name)
+                    .filter(name -> byNamespace(namespace, name))
+                    .forEach(asking.computeIfAbsent(namespace, none -> new HashSet<>())::add);
+        }
+        return asking;
+    }
+
+    public Set<String> reportedNamespaces() {
+        return reports.names(report -> true).keySet();
+    }
+
+    public List<StoredReport> reports(String namespace) {
+        return reports.in(namespace).values().stream()
+                .sorted(Comparator.comparing(StoredReport::name))
+                .toList();
+    }
+
+    /** Returns the workloads that have opted in, sorted by name. A StatefulSet counts also while it has no pod. */
+    public List<OptedInWorkload> workloads(String namespace) {
+        Map<String, List<PodFacts>> byName = pods.in(namespace).stream()
+                .filter(pod -> covers(namespace, pod))
+                .sorted(Comparator.comparing(PodFacts::name))
+                .collect(Collectors.groupingBy(OptedInWorkload::nameOf, TreeMap::new, Collectors.toList()));
+        sets.in(namespace).entrySet().stream()
+                .filter(set -> set.getValue().automatic())
+                .forEach(set -> byName.putIfAbsent(set.getKey(), List.of()));
+        heirs(namespace).forEach(set -> byName.putIfAbsent(set, List.of()));
+        return byName.entrySet().stream()
+                .flatMap(workload -> workload(namespace, workload.getKey(), workload.getValue()).stream())
+                .toList();
+    }
+
+    private Optional<OptedInWorkload> workload(String namespace, String name, List<PodFacts> own) {
+        Optional<StatefulSetFacts> set = sets.get(namespace, name);
+        Optional<ProtectedClusterStatus.Workload> earlier = inheritance(namespace, name);
+        Optional<String> connection = set.flatMap(StatefulSetFacts::connection);
+        if (earlier.isEmpty()) {
+            return Optional.of(new OptedInWorkload(
+                    name, set.filter(facts -> facts.says(true)).map(StatefulSetFacts::uid), false, connection, own));
+        }
+        // a StatefulSet whose pods go with it leaves nothing to adopt; an heir may later be without pods for a while
+        boolean adopted = set.isPresent() && Boolean.TRUE.equals(earlier.get().inherited());
+        return Optional.of(new OptedInWorkload(
+                        name, Optional.of(earlier.get().annotatedUid()), set.isPresent(), connection, own))
+                .filter(workload -> adopted || own.stream().anyMatch(pod -> !pod.terminating()));
+    }
+}

@@ -1,0 +1,153 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.observe.ClusterOverview;
+import dev.redismaintenance.operator.observe.DrainSurvey;
+import dev.redismaintenance.operator.observe.PendingPods;
+import dev.redismaintenance.operator.observe.WorkerObservation;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.plan.machine.DrainForecast;
+import dev.redismaintenance.plan.pod.ReleasePlanner;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Foresees the drain of each worker of a cluster, with the observers and planners of a real one. It changes nothing. */
+public final class DrainPreview {
+    private final DrainSurvey.Sources sources;
+    private final Supplier<OperatorMemory> emptyMemory;
+    private final Clock clock;
+
+    DrainPreview(DrainSurvey.Sources sources, Supplier<OperatorMemory> emptyMemory, Clock clock) {
+        this.sources = sources;
+        this.emptyMemory = emptyMemory;
+        this.clock = clock;
+    }
+
+    /** Finds the cluster of these pods. */
+    public ClusterOverview.Seen cluster(String namespace, List<PodFacts> pods, ServerAnswers answers)
+            throws KubernetesException {
+        Set<String> names = pods.stream().map(PodFacts::name).collect(Collectors.toSet());
+        return new ClusterOverview(sources.kubernetes(), sources.discovery())
+                .look(namespace, pod -> names.contains(pod.name()), PodQuery.named(names), answers);
+    }
+
+    /**
+     * @param pods    those of one cluster that have opted in
+     * @param webhook whether the webhook holds them. The closed budget releases no pod of a stalled drain
+     */
+    public List<DrainForecast> of(String namespace, List<PodFacts> pods, boolean webhook, ServerAnswers answers)
+            throws KubernetesException {
+        DrainSurvey survey = new DrainSurvey(sources, emptyMemory.get(), answers);
+        Map<String, List<PodFacts>> byWorker = pods.stream()
+                .filter(pod -> pod.kubernetesNode().isPresent() && !pod.terminating())
+                .collect(Collectors.groupingBy(
+                        pod -> pod.kubernetesNode().orElseThrow(), TreeMap::new, Collectors.toList()));
+        List<DrainForecast> forecasts = new ArrayList<>();
+        Optional<Optional<Trouble>> refusedWrite = Optional.empty();
+        // the worker with most pods needs most of a quota, and its writes are tried for all
+        for (String worker : byWorker.keySet().stream()
+                .sorted(Comparator.comparing(name -> -byWorker.get(name).size()))
+                .toList()) {
+            NodeMaintenance drain = drain(namespace, worker, webhook);
+            WorkerObservation seen = survey.look(drain, pods, Set.of(), clock.instant());
+            DrainForecast forecast = DrainForecast.of(seen.situation());
+            if (forecast.isHeld() && webhook) {
+                forecast = afterReleases(survey, drain, seen, pods).orElse(forecast);
+            } else if (!forecast.isHeld() && !seen.ahead().isEmpty()) {
+                refusedWrite = refusedWrite.isPresent() ? refusedWrite : Optional.of(refusedWrite(drain, seen));
+                forecast = refusedWrite
+                        .get()
+                        .map(why ->
+                                new DrainForecast(worker, DrainForecast.Outcome.REFUSED, why.reason(), why.message()))
+                        .orElse(forecast);
+            }
+            forecasts.add(forecast);
+        }
+        return forecasts;
+    }
+
+    private NodeMaintenance drain(String namespace, String worker, boolean webhook) {
+        NodeMaintenance drain = new NodeMaintenance();
+        drain.setMetadata(ApiCalls.named(namespace, worker)
+                .withUid(UUID.nameUUIDFromBytes(worker.getBytes(StandardCharsets.UTF_8))
+                        .toString())
+                .withGeneration(1L)
+                .withCreationTimestamp(TimeText.of(clock.instant()))
+                .withLabels(
+                        Automatic.labels(Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)))
+                .build());
+        drain.setSpec(new NodeMaintenanceSpec());
+        drain.getSpec().setNodeName(worker);
+        return drain;
+    }
+
+    /**
+     * Returns how a stalled drain ends by itself, if it does. {@link WorkerPodReleaser} lets the pods go that have nothing to hand over,
+     * and an empty node can be a spare once it runs on another worker. The webhook does not hold a pod that has never started.
+     */
+    private Optional<DrainForecast> afterReleases(
+            DrainSurvey survey, NodeMaintenance drain, WorkerObservation seen, List<PodFacts> pods)
+            throws KubernetesException {
+        String worker = drain.getSpec().getNodeName();
+        List<PodFacts> held = pods.stream()
+                .filter(pod -> pod.kubernetesNode().equals(Optional.of(worker)) && pod.running() && !pod.terminating())
+                .filter(pod -> !seen.situation().ignored().contains(pod.name()))
+                .toList();
+        List<PodFacts> released = new ArrayList<>();
+        for (PodFacts pod : held) {
+            PendingPods.Look look = survey.lookAt(pod.name(), drain, seen, clock.instant());
+            Decision own = WorkerPodReleaser.ownDecision(look.maintenance(), look.observation(), clock.instant());
+            if (ReleasePlanner.leavesStalledDrain(look.observation().situation(), own.reason())) {
+                released.add(pod);
+            }
+        }
+        if (released.equals(held)) {
+            return Optional.of(DrainForecast.free(worker, DrainForecast.Outcome.FREE));
+        }
+        Set<String> moved = new HashSet<>();
+        for (PodFacts pod : released) {
+            if (pod.ready()
+                    && sources.kubernetes()
+                            .elsewhere(drain.getMetadata().getNamespace(), pod.name())
+                            .possible()) {
+                moved.add(pod.name());
+            }
+        }
+        return moved.isEmpty()
+                ? Optional.empty()
+                : Optional.of(DrainForecast.of(
+                                survey.look(drain, pods, moved, clock.instant()).situation()))
+                        .filter(then -> !then.isHeld());
+    }
+
+    private Optional<Trouble> refusedWrite(NodeMaintenance drain, WorkerObservation seen) throws KubernetesException {
+        NodeMaintenance dryRun = Serialization.clone(drain);
+        dryRun.getSpec().setDryRun(true);
+        NeededWrites needed =
+                NeededWrites.ofMachine(dryRun, seen, clock.instant()).sample();
+        return new WriteCheck(sources.kubernetes()).obstacle(drain.getMetadata().getNamespace(), needed);
+    }
+}

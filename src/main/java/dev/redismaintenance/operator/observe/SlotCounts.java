@@ -1,0 +1,126 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.slots.Inventory;
+import dev.redismaintenance.plan.SlotsSeen;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.ServerException;
+import dev.redismaintenance.server.SlotWork;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Counts slots for previews of drains. Asking every key costs a server seconds, so a count is used for a hundred times as long as it took,
+ * and a slow one goes on in the background. Any thread may use it.
+ */
+public final class SlotCounts {
+    private static final int KEPT_FACTOR = 100;
+    private static final Duration LONGEST_KEPT = Duration.ofHours(1);
+
+    /** A slow count has to last until the next check, which is at most this far away. */
+    private static final Duration UNCLAIMED = Duration.ofMinutes(5);
+
+    private static final SlotWork.Listener TO_THE_END = new SlotWork.Listener() {
+        @Override
+        public boolean stopped() {
+            return false;
+        }
+
+        @Override
+        public void moved(SlotRanges slots, long keys, long bytes) {
+            throw new IllegalStateException("a count has moved the slots " + slots);
+        }
+    };
+
+    private final SlotWork work;
+    private final Executor executor;
+    private final Clock clock;
+    private final Duration patience;
+    private final Map<Key, Count> counts = new ConcurrentHashMap<>();
+
+    private record Key(NodeId node, SlotRanges slots, boolean everyKey) {}
+
+    private record Result(Optional<Inventory> inventory, Optional<String> failure, Instant validUntil) {}
+
+    /** @param claimed whether a preview has used the result */
+    private record Count(CompletableFuture<Result> result, AtomicBoolean claimed) {
+        boolean isOver(Instant now) {
+            return result.isDone()
+                    && !now.isBefore(result.join().validUntil().plus(claimed.get() ? Duration.ZERO : UNCLAIMED));
+        }
+    }
+
+    /** @param patience how long a preview waits for a count */
+    public SlotCounts(SlotWork work, Executor executor, Clock clock, Duration patience) {
+        this.work = work;
+        this.executor = executor;
+        this.clock = clock;
+        this.patience = patience;
+    }
+
+    /** Returns what the situation knows of slots, with these counts added. It says so if one is still running, or has failed. */
+    SlotsSeen add(Step.CountSlots step, Observation seen) {
+        Instant now = clock.instant();
+        counts.values().removeIf(count -> count.isOver(now));
+        Map<NodeId, Inventory> counted = new HashMap<>(seen.situation().slots().counted());
+        for (Map.Entry<NodeId, SlotRanges> wanted : step.slots().entrySet()) {
+            Key key = new Key(
+                    wanted.getKey(), wanted.getValue(), seen.onlyKeyByKey().contains(wanted.getKey()));
+            // the planner asks a second time if the keys have changed too much
+            if (counted.containsKey(key.node())) {
+                counts.remove(key);
+            }
+            Optional<Result> result = await(counts.computeIfAbsent(
+                    key, absent -> start(key, seen.endpoints().get(key.node()))));
+            if (result.flatMap(Result::inventory).isEmpty()) {
+                Optional<SlotsSeen.Failure> failure =
+                        result.flatMap(Result::failure).map(why -> new SlotsSeen.Failure(false, why));
+                return new SlotsSeen(
+                        Optional.of(new SlotsSeen.Working(List.of(), 0, 0, 0)), Map.of(), failure, SlotRanges.NONE);
+            }
+            counted.put(key.node(), result.get().inventory().orElseThrow());
+        }
+        return new SlotsSeen(Optional.empty(), counted, Optional.empty(), SlotRanges.NONE);
+    }
+
+    private Count start(Key key, Endpoint server) {
+        return new Count(CompletableFuture.supplyAsync(() -> count(key, server), executor), new AtomicBoolean());
+    }
+
+    private Result count(Key key, Endpoint server) {
+        Instant began = clock.instant();
+        try {
+            Inventory inventory = key.everyKey()
+                    ? work.countEveryKey(server, key.node(), key.slots(), TO_THE_END)
+                    : work.count(server, key.node(), key.slots(), TO_THE_END);
+            Instant ended = clock.instant();
+            Duration kept =
+                    Collections.min(List.of(Duration.between(began, ended).multipliedBy(KEPT_FACTOR), LONGEST_KEPT));
+            return new Result(Optional.of(inventory), Optional.empty(), ended.plus(kept));
+        } catch (ServerException | RuntimeException e) {
+            return new Result(Optional.empty(), Optional.of(String.valueOf(e.getMessage())), began);
+        }
+    }
+
+    private Optional<Result> await(Count count) {
+        Optional<Result> result = count.result()
+                .thenApply(Optional::of)
+                .completeOnTimeout(Optional.empty(), patience.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        result.ifPresent(done -> count.claimed().set(true));
+        return result;
+    }
+}

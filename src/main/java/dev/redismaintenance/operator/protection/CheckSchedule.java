@@ -1,0 +1,119 @@
+package dev.redismaintenance.operator.protection;
+
+import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.kubernetes.OptedInWorkload;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides when one cluster is checked: at once if it is new, soon after a change, and otherwise by the age of its verdict. */
+final class CheckSchedule {
+    /** A verdict is at most five minutes old. The rest is for the spread, the queue and the check itself. */
+    static final Duration PERIOD = Duration.ofSeconds(210);
+
+    /** Nothing reports the fix of a server or of the network. Somebody is likely to work on it while the verdict is new. */
+    static final Duration NEW_PROBLEM_PERIOD = Duration.ofSeconds(30);
+
+    private static final Duration NEW_PROBLEM = Duration.ofMinutes(10);
+    private static final int SPREAD_SECONDS = 45;
+
+    /** Pods change several times within seconds, and a rolling update changes them all the time. */
+    private static final Duration QUIET = Duration.ofSeconds(3);
+
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
+    private static final Duration RETRY = Duration.ofSeconds(3);
+
+    private final Duration spread;
+    private final Instant firstSeen;
+    private List<OptedInWorkload> seen;
+    private Instant lastChange;
+    private Optional<Instant> uncheckedSince = Optional.empty();
+    private Optional<Instant> forcedAt;
+    private Instant lastCheck;
+    private Duration pause = RETRY;
+    private boolean running;
+    private boolean inDoubt;
+    private boolean hadReport;
+
+    /** A report without workloads gets a moment, in which its creator may write the first status. */
+    CheckSchedule(String name, WorkloadGroup group, Instant now) {
+        this.spread = Duration.ofSeconds(Math.floorMod(name.hashCode(), SPREAD_SECONDS));
+        this.firstSeen = now;
+        this.seen = group.workloads();
+        this.lastChange = now;
+        this.lastCheck = now;
+        this.forcedAt =
+                Optional.of(group.workloads().isEmpty() && group.status().isEmpty() ? now.plus(LONGEST_DELAY) : now);
+    }
+
+    /** Returns whether a check is due. The caller then has to report its end. */
+    synchronized boolean starts(WorkloadGroup group, Instant now) {
+        if (!group.workloads().equals(seen) || (hadReport && group.report().isEmpty())) {
+            seen = group.workloads();
+            lastChange = now;
+            uncheckedSince = uncheckedSince.or(() -> Optional.of(now));
+        }
+        hadReport = group.report().isPresent();
+        if (running || !isDue(group, now)) {
+            return false;
+        }
+        running = true;
+        uncheckedSince = Optional.empty();
+        return true;
+    }
+
+    private boolean isDue(WorkloadGroup group, Instant now) {
+        if (forcedAt.isPresent()) {
+            return !now.isBefore(forcedAt.get());
+        }
+        boolean changed = uncheckedSince
+                .filter(since -> passed(lastChange, QUIET, now) || passed(since, LONGEST_DELAY, now))
+                .isPresent();
+        // a check by the other operator pod counts too, unless its clock is far ahead
+        Instant checked = group.status()
+                .map(status -> time(status.checkedAt()))
+                .filter(at -> at.isAfter(lastCheck) && at.isBefore(now.plus(LONGEST_DELAY)))
+                .orElse(lastCheck);
+        return changed || passed(checked, hasNewProblem(group, now) ? NEW_PROBLEM_PERIOD : PERIOD.plus(spread), now);
+    }
+
+    /** Servers without a report may be about to form their cluster. */
+    private boolean hasNewProblem(WorkloadGroup group, Instant now) {
+        return group.status()
+                .map(status -> status.conditions().stream()
+                        .anyMatch(condition -> ProtectionStatus.needsAttention(condition)
+                                && !passed(time(condition.lastTransitionTime()), NEW_PROBLEM, now)))
+                .orElse(!passed(firstSeen, NEW_PROBLEM, now));
+    }
+
+    private static Instant time(String text) {
+        return text != null && TimeText.isTime(text) ? Instant.parse(text) : Instant.EPOCH;
+    }
+
+    private static boolean passed(Instant since, Duration time, Instant now) {
+        return !now.isBefore(since.plus(time));
+    }
+
+    synchronized boolean isInDoubt() {
+        return inDoubt;
+    }
+
+    synchronized void ended(ClusterCheck.Result result, Instant now) {
+        running = false;
+        inDoubt = result == ClusterCheck.Result.IN_DOUBT;
+        forcedAt = Optional.of(now.plus(RETRY)).filter(at -> inDoubt);
+        lastCheck = now;
+        pause = RETRY;
+    }
+
+    /** Returns whether this is the first failure in a row. */
+    synchronized boolean failed(Instant now) {
+        boolean first = pause.equals(RETRY);
+        running = false;
+        forcedAt = Optional.of(now.plus(pause));
+        pause = Collections.min(List.of(pause.multipliedBy(2), PERIOD));
+        return first;
+    }
+}

@@ -1,0 +1,171 @@
+package dev.redismaintenance.operator.protection;
+
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.OptedInWorkload;
+import dev.redismaintenance.kubernetes.ProtectionApi;
+import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.operator.drains.DrainSettings;
+import dev.redismaintenance.operator.loop.DrainPreview;
+import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.report.EventReason;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.plan.machine.DrainForecast;
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks one cluster and writes its ProtectedCluster. It changes nothing else, so it needs neither the Lease nor the lock of the cluster.
+ * Every operator pod may run it: a write names the version that it replaces.
+ */
+public record ClusterCheck(
+        Kubernetes kubernetes, ProtectionApi api, DrainPreview preview, DrainSettings settings, Clock clock) {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterCheck.class);
+
+    /** How a check has ended. */
+    enum Result {
+        DONE,
+        /** Nothing holds the pods, which is new and not reported yet. The answering operator pod may not have seen the annotation. */
+        IN_DOUBT
+    }
+
+    /** @param confirming whether an earlier check was in doubt */
+    Result run(String namespace, WorkloadGroup scheduled, boolean confirming) throws KubernetesException {
+        if (scheduled.workloads().isEmpty()) {
+            api.delete(namespace, scheduled.report().orElseThrow());
+            return Result.DONE;
+        }
+        ServerAnswers answers = new ServerAnswers();
+        ClusterView view =
+                preview.cluster(namespace, scheduled.seeds(), answers).view();
+        WorkloadGroup group = scheduled.as(view, groups(namespace));
+        if (group.workloads().isEmpty()) {
+            return Result.DONE;
+        }
+        Judgement hold = hold(namespace, group);
+        boolean reported = ProtectionStatus.find(group.status(), ProtectionStatus.PROTECTED)
+                .filter(last -> last.reason().equals(hold.reason()))
+                .isPresent();
+        if (hold.status() == ConditionStatus.False && !reported && !confirming) {
+            return Result.IN_DOUBT;
+        }
+        ProtectionStatus.Findings found = withForecasts(namespace, group, view, hold, answers);
+        // the other operator pod may have written meanwhile
+        List<WorkloadGroup> all = groups(namespace);
+        WorkloadGroup latest = scheduled.as(view, all);
+        if (!names(latest).equals(names(group))) {
+            throw KubernetesException.ofConflict("the workloads of the cluster have changed during the check", null);
+        }
+        if (!found.isNoCluster() || !group.workloads().stream().allMatch(OptedInWorkload::onlyByNamespace)) {
+            store(
+                    namespace,
+                    latest.report().isPresent()
+                            ? latest.report().get()
+                            : create(namespace, group.freeName(view, all), all),
+                    found);
+        } else if (latest.report().isPresent()) {
+            api.delete(namespace, latest.report().get());
+        }
+        return Result.DONE;
+    }
+
+    List<WorkloadGroup> groups(String namespace) {
+        return WorkloadGroup.of(api.workloads(namespace), api.reports(namespace));
+    }
+
+    private static List<String> names(WorkloadGroup group) {
+        return group.workloads().stream().map(OptedInWorkload::name).toList();
+    }
+
+    private Judgement hold(String namespace, WorkloadGroup group) {
+        try {
+            return new HoldProbe(api, settings).of(namespace, group.workloads());
+        } catch (KubernetesException e) {
+            return Judgement.ofFailure(e.getMessage());
+        }
+    }
+
+    private ProtectionStatus.Findings withForecasts(
+            String namespace, WorkloadGroup group, ClusterView view, Judgement hold, ServerAnswers answers) {
+        List<DrainForecast> forecasts = List.of();
+        Optional<Judgement> unchecked;
+        try {
+            unchecked = inMaintenance(namespace, group.pods(), view)
+                    .map(pod -> Judgement.of(ProtectionReason.MaintenanceRunning, "Its name is " + pod + "."));
+            if (unchecked.isEmpty()) {
+                forecasts = preview.of(
+                        namespace, group.pods(), settings.webhookIn(namespace).isPresent(), answers);
+            }
+        } catch (KubernetesException e) {
+            unchecked = Optional.of(Judgement.ofFailure(e.getMessage()));
+        } catch (RuntimeException e) {
+            LOG.error("the drains of the cluster of {}/{} cannot be foreseen", namespace, group.key(), e);
+            unchecked = Optional.of(Judgement.ofFailure("an error of the operator, which its log shows"));
+        }
+        return new ProtectionStatus.Findings(group.workloads(), view, hold, forecasts, unchecked);
+    }
+
+    /** Roles are temporary during a maintenance. A pod that is being recreated has no mark, but its maintenance has a snapshot. */
+    private Optional<String> inMaintenance(String namespace, List<PodFacts> own, ClusterView view)
+            throws KubernetesException {
+        List<PodFacts> pods = Stream.concat(own.stream(), view.all().stream().flatMap(member -> member.pod().stream()))
+                .toList();
+        Set<String> names = pods.stream().map(PodFacts::name).collect(Collectors.toSet());
+        Stream<String> begun = kubernetes.maintenances(namespace).stream()
+                .filter(m -> !Intent.hasNodeName(m) && Reported.notedBegun(m) && !Reported.restored(m))
+                .map(m -> m.getSpec().getPodName())
+                .filter(names::contains);
+        return Stream.concat(pods.stream().filter(pod -> pod.mark().isPresent()).map(PodFacts::name), begun)
+                .min(Comparator.naturalOrder());
+    }
+
+    /** A report without workloads is taken over. An operator pod may have stopped between its creation and its first status. */
+    private StoredReport create(String namespace, String name, List<WorkloadGroup> all) throws KubernetesException {
+        Optional<StoredReport> unused = all.stream()
+                .flatMap(group -> group.report().stream())
+                .filter(report -> report.name().equals(name))
+                .findFirst();
+        return unused.isPresent() ? unused.get() : api.create(namespace, name);
+    }
+
+    /** The warnings come first, so that an interruption does not lose them. */
+    private void store(String namespace, StoredReport report, ProtectionStatus.Findings found)
+            throws KubernetesException {
+        ProtectionStatus next = new ProtectionStatus(report.status(), clock.instant());
+        ProtectedClusterStatus status = next.of(found);
+        for (Kubernetes.Event warning : next.warnings(status)) {
+            LOG.warn("ProtectedCluster {}/{}: {}", namespace, report.name(), warning.message());
+            publish(namespace, found.workloads(), warning);
+        }
+        if (!report.status().equals(Optional.of(status))) {
+            api.write(namespace, report, status);
+        }
+    }
+
+    private void publish(String namespace, List<OptedInWorkload> workloads, Kubernetes.Event warning)
+            throws KubernetesException {
+        boolean onlyHeirs = warning.reason().equals(EventReason.AnnotationMissing.name());
+        try {
+            for (OptedInWorkload workload : workloads) {
+                if (!workload.pods().isEmpty() && (workload.inherited() || !onlyHeirs)) {
+                    kubernetes.controllerEvent(namespace, workload.pods().get(0), warning);
+                }
+            }
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            LOG.warn("nor can an event say so: {}", e.getMessage());
+        }
+    }
+}

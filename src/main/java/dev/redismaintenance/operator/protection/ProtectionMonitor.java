@@ -1,0 +1,111 @@
+package dev.redismaintenance.operator.protection;
+
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.metrics.Metric;
+import dev.redismaintenance.metrics.Sample;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a ProtectedCluster for each cluster that has opted in, by a {@link ClusterCheck} whenever one is due. One thread calls it. */
+public final class ProtectionMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(ProtectionMonitor.class);
+
+    /** After an installation, the webhook is unreachable until a pod of the operator is ready and in its Service. */
+    static final Duration WEBHOOK_START = Duration.ofSeconds(30);
+
+    private final ClusterCheck check;
+    private final Executor executor;
+    private final Consumer<List<Sample>> metrics;
+    private final Instant reachableFrom;
+    private final Map<Key, CheckSchedule> schedules = new HashMap<>();
+
+    /** A missing permission concerns many clusters alike, and is logged once. */
+    private final AtomicBoolean forbiddenLogged = new AtomicBoolean();
+
+    private record Key(String namespace, String group) {}
+
+    /** @param executor runs the checks side by side, so that a silent server delays no other cluster */
+    public ProtectionMonitor(ClusterCheck check, Executor executor, Consumer<List<Sample>> metrics) {
+        this.check = check;
+        this.executor = executor;
+        this.metrics = metrics;
+        this.reachableFrom =
+                check.clock().instant().plus(check.settings().webhook().isPresent() ? WEBHOOK_START : Duration.ZERO);
+    }
+
+    /** Starts the checks that are due. It reads only caches itself. */
+    public void tick() {
+        Instant now = check.clock().instant();
+        Set<Key> present = new HashSet<>();
+        List<Sample> samples = new ArrayList<>();
+        for (String namespace : check.api().namespaces()) {
+            for (WorkloadGroup group : check.groups(namespace)) {
+                Key key = new Key(namespace, group.key());
+                present.add(key);
+                group.report().ifPresent(report -> samples.addAll(samples(namespace, report)));
+                CheckSchedule schedule =
+                        schedules.computeIfAbsent(key, absent -> new CheckSchedule(key.toString(), group, now));
+                if (schedule.starts(group, now)) {
+                    executor.execute(() -> run(key, schedule));
+                }
+            }
+        }
+        schedules.keySet().retainAll(present);
+        metrics.accept(samples);
+    }
+
+    /** The group is looked up again, because an earlier check in the queue may have joined it to another. */
+    private void run(Key key, CheckSchedule schedule) {
+        try {
+            Optional<WorkloadGroup> group = check.groups(key.namespace()).stream()
+                    .filter(one -> one.key().equals(key.group()))
+                    .findFirst();
+            boolean confirming =
+                    schedule.isInDoubt() && !check.clock().instant().isBefore(reachableFrom);
+            ClusterCheck.Result result =
+                    group.isEmpty() ? ClusterCheck.Result.DONE : check.run(key.namespace(), group.get(), confirming);
+            schedule.ended(result, check.clock().instant());
+        } catch (KubernetesException e) {
+            boolean first = schedule.failed(check.clock().instant());
+            boolean usual = e.conflict() || e.namespaceEnds();
+            boolean news = e.forbidden() && !e.refused() && !usual ? !forbiddenLogged.getAndSet(true) : first && !usual;
+            LOG.atLevel(news ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.DEBUG)
+                    .log(
+                            "the ProtectedCluster of {}/{} is not up to date: {}",
+                            key.namespace(),
+                            key.group(),
+                            e.getMessage());
+        } catch (RuntimeException e) {
+            schedule.failed(check.clock().instant());
+            LOG.error("the check of the cluster of {}/{} has failed, and is repeated", key.namespace(), key.group(), e);
+        }
+    }
+
+    private static List<Sample> samples(String namespace, StoredReport report) {
+        return report.status().stream()
+                .flatMap(status -> status.conditions().stream())
+                .map(condition -> Sample.of(
+                        condition.type().equals(ProtectionStatus.PROTECTED)
+                                ? Metric.CLUSTER_PROTECTED
+                                : Metric.CLUSTER_DRAINABLE,
+                        condition.status() == ConditionStatus.True ? 1 : 0,
+                        namespace,
+                        report.name(),
+                        condition.reason()))
+                .toList();
+    }
+}

@@ -1,0 +1,100 @@
+package dev.redismaintenance.operator.protection;
+
+import dev.redismaintenance.api.ConditionStatus;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The reasons of a ProtectedCluster's conditions. A worker that cannot be drained has a {@link Reason} of its maintenance instead. */
+public enum ProtectionReason {
+    // Protected
+    HeldByWebhook(
+            ConditionStatus.True,
+            "A dry-run eviction through the API server has reached the webhook, which held the pod.",
+            ""),
+    HeldByBudget(
+            ConditionStatus.True,
+            "The closed budget holds the eviction of every ready pod. It does not hold rolling updates.",
+            ""),
+    AnnotationInherited(
+            ConditionStatus.True,
+            "A StatefulSet was recreated without the annotation, and keeps the protection of the pods that it has adopted.",
+            "Add the annotation redis-maintenance.dev/automatic to its manifest: true keeps the protection, and false ends it."),
+    AutomaticMaintenanceOff(
+            ConditionStatus.False,
+            "The annotation has no effect, because the operator runs without automatic maintenance.",
+            "Set automatic.enabled=true and automatic.webhook.enabled=true in the operator's chart, or apply install.yaml."),
+    InvalidAnnotation(
+            ConditionStatus.False,
+            "The annotation redis-maintenance.dev/automatic has no effect, because its value is neither true nor false.",
+            "Set it to true, in lower case."),
+    NoWebhookOrBudget(
+            ConditionStatus.False,
+            "The webhook is off, and no closed budget holds the pod.",
+            "Set automatic.webhook.enabled=true in the operator's chart, or add a closed budget with its value drainBudgets."),
+    WebhookUnreachable(
+            ConditionStatus.False,
+            "The API server cannot reach the webhook.",
+            "Open the webhook's port from the control plane to the operator's pods, and check that its Service has endpoints. "
+                    + "If the control plane has no route to pod addresses, set hostNetwork in the operator's chart."),
+    OutsideWebhookSelectors(
+            ConditionStatus.False,
+            "The webhook does not select the namespace.",
+            "Label the namespace as automatic.webhook.namespaceSelector demands, or widen that value. "
+                    + "In kube-system and in the operator's own namespace, add a closed budget instead."),
+    WebhookNotCalled(
+            ConditionStatus.False,
+            "A dry-run eviction has not reached the webhook: its conditions leave the pod out, or the API server cannot reach it.",
+            "Check matchConditions and namespaceSelector under automatic.webhook in the operator's chart, and then the network path."),
+    WebhookMissing(
+            ConditionStatus.False,
+            "The ValidatingWebhookConfiguration of the operator does not exist.",
+            "Install the chart or the manifests again."),
+    PartlyAnnotated(
+            ConditionStatus.False,
+            "Some pods of the cluster have not opted in.",
+            "Add the annotation redis-maintenance.dev/automatic=true to each StatefulSet of the cluster."),
+    NoRunningPod(ConditionStatus.Unknown, "No pod is running that could be held.", ""),
+    NotACluster(
+            ConditionStatus.Unknown,
+            "No server in these pods belongs to a cluster, so there is nothing to hand over.",
+            "Create the cluster. For Sentinel or a single server, remove the annotation."),
+    CheckFailed(
+            ConditionStatus.Unknown,
+            "The check has failed, and is repeated.",
+            "If this lasts, fix the cause that the message quotes."),
+
+    // Drainable
+    AllWorkersDrainable(ConditionStatus.True, "Each worker of the cluster could be drained now, one at a time.", ""),
+    MaintenanceRunning(
+            ConditionStatus.Unknown, "A pod is in maintenance, so the workers are checked when that has ended.", "");
+
+    private final ConditionStatus status;
+    private final String sentence;
+    private final String fix;
+
+    ProtectionReason(ConditionStatus status, String sentence, String fix) {
+        this.status = status;
+        this.sentence = sentence;
+        this.fix = fix;
+    }
+
+    public ConditionStatus status() {
+        return status;
+    }
+
+    public String sentence() {
+        return sentence;
+    }
+
+    public Optional<String> fix() {
+        return Optional.of(fix).filter(text -> !text.isEmpty());
+    }
+
+    /** @param details sentences about this case, which stand between the cause and the fix */
+    String message(String... details) {
+        return Stream.of(Stream.of(sentence), Stream.of(details), fix().stream())
+                .flatMap(part -> part)
+                .collect(Collectors.joining(" "));
+    }
+}

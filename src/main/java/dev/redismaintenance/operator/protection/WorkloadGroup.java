@@ -1,0 +1,131 @@
+package dev.redismaintenance.operator.protection;
+
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.kubernetes.OptedInWorkload;
+import dev.redismaintenance.kubernetes.StoredReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The workloads that are known to form one cluster, with its report. A report remembers them, because servers that cannot be read do not
+ * tell. All methods are pure functions.
+ *
+ * @param workloads sorted by name; a report without any is obsolete
+ */
+record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> workloads) {
+    /** Returns a group for each report, and one for each other workload. A workload in two reports belongs to the first. */
+    static List<WorkloadGroup> of(List<OptedInWorkload> workloads, List<StoredReport> reports) {
+        Map<String, OptedInWorkload> left = new TreeMap<>();
+        workloads.forEach(workload -> left.put(workload.name(), workload));
+        List<WorkloadGroup> groups = new ArrayList<>();
+        for (StoredReport report : reports) {
+            List<OptedInWorkload> listed = report.workloads().stream()
+                    .map(ProtectedClusterStatus.Workload::name)
+                    .sorted()
+                    .map(left::remove)
+                    .filter(Objects::nonNull)
+                    .toList();
+            groups.add(new WorkloadGroup(Optional.of(report), listed));
+        }
+        left.values().forEach(workload -> groups.add(new WorkloadGroup(Optional.empty(), List.of(workload))));
+        return groups;
+    }
+
+    /** Returns the name by which the group is scheduled. It stays the same when the group gets its report. */
+    String key() {
+        return workloads.isEmpty()
+                ? "/" + report.orElseThrow().name()
+                : workloads.get(0).name();
+    }
+
+    List<PodFacts> pods() {
+        return workloads.stream().flatMap(workload -> workload.pods().stream()).toList();
+    }
+
+    Optional<ProtectedClusterStatus> status() {
+        return report.flatMap(StoredReport::status);
+    }
+
+    /** Returns the pods at which the search begins. They are of one workload, because the others may have left the cluster. */
+    List<PodFacts> seeds() {
+        return workloads.stream()
+                .map(OptedInWorkload::pods)
+                .max(Comparator.comparing(pods -> pods.stream().anyMatch(PodFacts::ready)))
+                .orElse(List.of());
+    }
+
+    /**
+     * Returns the group as the servers describe it.
+     *
+     * @param all the groups of the namespace
+     */
+    WorkloadGroup as(ClusterView view, List<WorkloadGroup> all) {
+        Set<String> linked = workloadsOf(view);
+        boolean complete = !view.blind()
+                && view.all().stream().allMatch(member -> member.pod().isPresent());
+        // an heir stays, because only its report remembers its opt-in
+        Predicate<OptedInWorkload> stays = workload -> linked.contains(workload.name())
+                || !complete
+                || workload.inherited()
+                || workload.pods().stream().noneMatch(PodFacts::ready);
+        List<WorkloadGroup> joined = all.stream()
+                .filter(other -> other.key().equals(key())
+                        || other.workloads.stream().map(OptedInWorkload::name).anyMatch(linked::contains))
+                .toList();
+        return new WorkloadGroup(
+                joined.stream().flatMap(group -> group.report.stream()).findFirst(),
+                joined.stream()
+                        .flatMap(group -> group.workloads.stream())
+                        .filter(stays)
+                        .sorted(Comparator.comparing(OptedInWorkload::name))
+                        .toList());
+    }
+
+    /** Returns the names of the workloads that have a pod in the cluster. */
+    static Set<String> workloadsOf(ClusterView view) {
+        return view.all().stream()
+                .flatMap(member -> member.pod().stream())
+                .map(OptedInWorkload::nameOf)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the name for a new report: "cache" for cache-leader and cache-follower, unless something else has that name. */
+    String freeName(ClusterView view, List<WorkloadGroup> all) {
+        Set<String> own = workloadsOf(view);
+        workloads.forEach(workload -> own.add(workload.name()));
+        Set<String> taken = new HashSet<>();
+        for (WorkloadGroup group : all) {
+            group.workloads.stream()
+                    .map(OptedInWorkload::name)
+                    .filter(name -> !own.contains(name))
+                    .forEach(taken::add);
+            group.report.filter(other -> !group.workloads.isEmpty()).ifPresent(other -> taken.add(other.name()));
+        }
+        String first = own.iterator().next();
+        Stream<String> prefixes = Stream.iterate(
+                        first, name -> !name.isEmpty(), name -> name.substring(0, Math.max(0, name.lastIndexOf('-'))))
+                .filter(prefix ->
+                        !prefix.endsWith("-") && own.stream().allMatch(name -> (name + "-").startsWith(prefix + "-")))
+                .limit(1);
+        return Stream.concat(
+                        Stream.concat(prefixes, Stream.of(first)),
+                        IntStream.iterate(2, i -> i + 1).mapToObj(i -> first + "-" + i))
+                .filter(name -> !taken.contains(name))
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,88 @@
+package dev.redismaintenance.plan.machine;
+
+import dev.redismaintenance.cluster.text.PodText;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.plan.rehearsal.Rehearsal;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What the drain of one worker would meet in one cluster, by the planner of that worker. */
+public record DrainForecast(String worker, Outcome outcome, Reason reason, String message) {
+    /** The outcomes are sorted from the worst to the best. */
+    public enum Outcome {
+        /** The drain is held until a person acts. */
+        REFUSED,
+        /** The drain is held by something that may end by itself. */
+        WAITS,
+        /** The drain succeeds after data was copied. */
+        COPIES,
+        /** The drain needs failovers at most. */
+        FREE,
+        /** No pod on the worker is a cluster node. */
+        NO_CLUSTER_NODE
+    }
+
+    public static DrainForecast of(WorkerSituation s) {
+        Decision decision = WorkerPlanner.enter(s, true).get(0);
+        if (decision instanceof Decision.Refuse) {
+            return new DrainForecast(s.kubernetesNode(), Outcome.REFUSED, decision.reason(), decision.message());
+        }
+        // a real maintenance would take the steps before the wait, and then wait too
+        Optional<WorkerRehearsal.One> waits = s.stops().stream().findFirst();
+        if (waits.isPresent()) {
+            Decision end = waits.get().rehearsal().end();
+            return new DrainForecast(
+                    s.kubernetesNode(),
+                    Outcome.WAITS,
+                    end.reason(),
+                    PodText.about(waits.get().pod(), end.message()));
+        }
+        Outcome otherwise = s.parts().isEmpty() && !s.ignored().isEmpty() ? Outcome.NO_CLUSTER_NODE : Outcome.FREE;
+        return cost(s).orElseGet(() -> free(s.kubernetesNode(), otherwise));
+    }
+
+    public static DrainForecast free(String worker, Outcome outcome) {
+        return new DrainForecast(worker, outcome, Reason.Planned, "");
+    }
+
+    /** The message has no amounts, which would change with each write. */
+    private static Optional<DrainForecast> cost(WorkerSituation s) {
+        List<Trouble> costs =
+                s.rehearsed().stream().flatMap(DrainForecast::costs).distinct().toList();
+        String message = costs.stream().map(Trouble::message).collect(Collectors.joining("; "));
+        return costs.stream()
+                .map(Trouble::reason)
+                .min(Comparator.naturalOrder())
+                .map(reason -> new DrainForecast(s.kubernetesNode(), Outcome.COPIES, reason, message));
+    }
+
+    private static Stream<Trouble> costs(WorkerRehearsal.One pod) {
+        Stream<Trouble> move = Stream.of(
+                        new Trouble(Reason.EvictingPods, "pod " + pod.pod() + " would move to another worker first"))
+                .filter(cost -> pod.moves());
+        return Stream.concat(move, pod.rehearsal().steps().stream().flatMap(step -> cost(pod.pod(), step).stream()));
+    }
+
+    private static Optional<Trouble> cost(String pod, Rehearsal.Foreseen step) {
+        if (step.step() instanceof Step.MoveSlots) {
+            return Optional.of(new Trouble(
+                    Reason.MovingSlots,
+                    "the slots of " + pod
+                            + " would move to other primaries, which a replica on another worker avoids"));
+        }
+        return step.to()
+                .filter(spare -> step.step() instanceof Step.RecordLoan)
+                .map(spare -> new Trouble(
+                        Reason.MovingReplicaDuty, "the shard of " + pod + " would be copied to " + spare + " first"));
+    }
+
+    public boolean isHeld() {
+        return outcome == Outcome.REFUSED || outcome == Outcome.WAITS;
+    }
+}

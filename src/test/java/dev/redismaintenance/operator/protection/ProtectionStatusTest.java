@@ -1,0 +1,75 @@
+package dev.redismaintenance.operator.protection;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.machine.DrainForecast;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProtectionStatusTest {
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+
+    private static ProtectedClusterStatus status(
+            Optional<ProtectedClusterStatus> before,
+            int second,
+            DrainForecast.Outcome outcome,
+            Reason reason,
+            String message) {
+        List<DrainForecast> forecasts = List.of(new DrainForecast("worker-1", outcome, reason, message));
+        return new ProtectionStatus(before, START.plusSeconds(second))
+                .of(new ProtectionStatus.Findings(
+                        List.of(),
+                        Situation.NOTHING_SEEN.view(),
+                        Judgement.of(ProtectionReason.HeldByWebhook),
+                        forecasts,
+                        Optional.empty()));
+    }
+
+    private static String refusalAfter(String first, String second) {
+        ProtectedClusterStatus before =
+                status(Optional.empty(), 0, DrainForecast.Outcome.REFUSED, Reason.InsufficientCapacity, first);
+        return status(Optional.of(before), 30, DrainForecast.Outcome.REFUSED, Reason.InsufficientCapacity, second)
+                .workers()
+                .get(0)
+                .message();
+    }
+
+    @Test
+    void a_message_stays_while_only_its_amounts_drift() {
+        assertEquals("cache-10 needs 101.5 MB", refusalAfter("cache-10 needs 101.5 MB", "cache-10 needs 103 MB"));
+        assertEquals("cache-10 needs 150 MB", refusalAfter("cache-10 needs 101.5 MB", "cache-10 needs 150 MB"));
+        assertEquals("cache-21 needs 100 MB", refusalAfter("cache-20 needs 100 MB", "cache-21 needs 100 MB"));
+        assertEquals("10.0.0.21 fails", refusalAfter("10.0.0.20 fails", "10.0.0.21 fails"));
+    }
+
+    @Test
+    void a_long_message_is_cut_between_characters() {
+        String stored = refusalAfter("", "x" + "\ud83d\ude00".repeat(5000));
+
+        assertTrue(stored.length() < 2010 && stored.endsWith("\ud83d\ude00..."), stored);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WaitingForViews, 5, Unknown", "WaitingForViews, 30, False", "CountingSlots, 300, Unknown"})
+    void a_wait_counts_as_a_hold_once_it_lasts_unless_it_is_the_count_of_the_check(
+            Reason reason, int second, ConditionStatus expected) {
+        ProtectedClusterStatus first = status(Optional.empty(), 0, DrainForecast.Outcome.WAITS, reason, "waits");
+
+        assertEquals(ConditionStatus.Unknown, first.conditions().get(1).status());
+        assertEquals(
+                expected,
+                status(Optional.of(first), second, DrainForecast.Outcome.WAITS, reason, "waits")
+                        .conditions()
+                        .get(1)
+                        .status());
+    }
+}

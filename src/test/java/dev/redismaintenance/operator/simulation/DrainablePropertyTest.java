@@ -1,0 +1,150 @@
+package dev.redismaintenance.operator.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.Timing;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.simulation.world.Activities;
+import dev.redismaintenance.operator.simulation.world.ProtectionReports;
+import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.WatchedCluster;
+import dev.redismaintenance.operator.simulation.world.Workloads;
+import dev.redismaintenance.tier.Seeds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The verdict about a worker of a random cluster with random faults is what its drain then meets. */
+class DrainablePropertyTest {
+    /** Two seeds fail if a replica that cannot replicate counts as a spare, or if a released spare stays on its worker. */
+    private static final Seeds SEEDS = Seeds.from(20261231L, 100, 20261474L, 20261441L);
+
+    /** An absent replica is awaited for two minutes, and the copies take their time after that. */
+    private static final int DRAIN_SECONDS = 420;
+
+    @Test
+    void a_drain_succeeds_after_true_and_is_held_after_false() {
+        SEEDS.forAllReaching(0.2, seed -> new Case(seed).isHeld());
+    }
+
+    private static final class Case {
+        private final Random random;
+        private final List<String> workers;
+        private final SharedNamespace namespace;
+        private final Workloads workloads;
+        private final List<String> story = new ArrayList<>();
+
+        Case(long seed) {
+            // the first numbers of java.util.Random are alike for neighbouring seeds
+            random = new Random(new Random(seed).nextLong());
+            workers = IntStream.range(0, 3 + random.nextInt(3))
+                    .mapToObj(i -> "worker-" + i)
+                    .toList();
+            List<Topology> topologies =
+                    Stream.generate(this::topology).limit(oneIn(4) ? 2 : 1).toList();
+            namespace = new SharedNamespace(
+                    topologies, any(List.of(Flavour.values())), oneIn(3) ? Timing.SLOW : Timing.PROMPT);
+            workers.forEach(namespace::addWorker);
+            workloads = new Workloads(namespace);
+            namespace.clusters().forEach(cluster -> workloads.add(cluster, Workloads.Template.PLAIN));
+        }
+
+        private Topology topology() {
+            List<Integer> replicas = Stream.generate(() -> any(List.of(0, 1, 1, 1, 2)))
+                    .limit(3 + random.nextInt(2))
+                    .toList();
+            Topology topology = Topology.of(replicas, oneIn(5) ? 1 : 0);
+            boolean spread = !oneIn(3);
+            for (String pod : topology.spares()) {
+                topology = topology.onMachine(any(workers), pod);
+            }
+            for (int shard = 0; shard < replicas.size(); shard++) {
+                for (int copy = 0; copy <= replicas.get(shard); copy++) {
+                    String worker = spread ? workers.get((shard + copy) % workers.size()) : any(workers);
+                    topology = topology.onMachine(
+                            worker, topology.shards().get(shard).get(copy));
+                }
+            }
+            return topology;
+        }
+
+        private void addFault(WatchedCluster cluster) {
+            List<String> pods = cluster.topology.pods();
+            List<String> shard = any(cluster.topology.shards());
+            String pod = any(pods);
+            int kind = random.nextInt(9);
+            story.add("fault " + kind + " of " + pod + " or " + shard);
+            switch (kind) {
+                case 0, 1 -> pods.forEach(one -> cluster.servers.memory(one, 64 << 20, 65 << 20));
+                case 2 -> workloads.crash(pod, Workloads.Crash.CONTAINER_ENDS);
+                case 3 -> shard.forEach(one -> workloads.crash(one, Workloads.Crash.CONTAINER_ENDS));
+                case 4 -> pods.forEach(one -> cluster.servers.requirePassword(one, "unknown"));
+                case 5 -> pods.forEach(one -> namespace.pods.scheduler().bind(one, namespace.pods.machineOf(one)));
+                case 6 ->
+                    cluster.servers.configure(
+                            shard.get(0), Setting.MIN_REPLICAS_TO_WRITE, String.valueOf(shard.size() - 1));
+                case 7 ->
+                    cluster.servers.bigKey(
+                            shard.get(0),
+                            cluster.servers.slots(shard.get(0)).stream()
+                                    .findFirst()
+                                    .orElse(0),
+                            60_000);
+                default -> cluster.servers.cutLink(shard.get(shard.size() - 1), shard.size() > 1);
+            }
+        }
+
+        boolean isHeld() {
+            namespace.seconds(5);
+            namespace
+                    .clusters()
+                    .forEach(cluster -> IntStream.range(0, random.nextInt(3)).forEach(i -> addFault(cluster)));
+            namespace.seconds(60);
+            List<Integer> changes = changes();
+            ProtectionReports reports = new ProtectionReports(namespace).monitor(true);
+            namespace.seconds(45);
+            assertEquals(changes, changes());
+            assertEquals(List.of(), namespace.kubernetes.names());
+
+            String worker = any(
+                    workers.stream().filter(one -> !namespace.on(one).isEmpty()).toList());
+            List<ProtectedClusterStatus.Worker> held = namespace.clusters().stream()
+                    .flatMap(cluster -> reports.status(cluster.name).workers().stream())
+                    .filter(one -> one.name().equals(worker) && one.drainable() != ConditionStatus.True)
+                    .toList();
+            List<StoredReport> verdicts = reports.reports("cache");
+            namespace.start(new Activities(namespace).drain(worker));
+            for (int i = 0; i < DRAIN_SECONDS && !namespace.on(worker).isEmpty(); i++) {
+                namespace.second();
+            }
+            String details = worker + ": " + verdicts + "\n" + story
+                    + namespace.clusters().stream().map(one -> one.topology).toList() + "\n" + namespace;
+            assertTrue(held.stream().allMatch(one -> one.drainable() == ConditionStatus.False), details);
+            assertEquals(held.isEmpty(), namespace.on(worker).isEmpty(), details);
+            return !held.isEmpty();
+        }
+
+        private List<Integer> changes() {
+            return namespace.clusters().stream()
+                    .map(cluster -> cluster.servers.changeCount())
+                    .toList();
+        }
+
+        private boolean oneIn(int n) {
+            return random.nextInt(n) == 0;
+        }
+
+        private <T> T any(List<T> all) {
+            return all.get(random.nextInt(all.size()));
+        }
+    }
+}

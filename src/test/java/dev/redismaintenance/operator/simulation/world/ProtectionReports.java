@@ -1,0 +1,141 @@
+package dev.redismaintenance.operator.simulation.world;
+
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.api.ProtectedClusterStatus.ClusterCondition;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.EvictionProbe;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.OptedInWorkload;
+import dev.redismaintenance.kubernetes.ProtectionApi;
+import dev.redismaintenance.kubernetes.StoredReport;
+import dev.redismaintenance.kubernetes.WebhookScope;
+import dev.redismaintenance.metrics.Sample;
+import dev.redismaintenance.operator.drains.DrainSettings;
+import dev.redismaintenance.operator.protection.ClusterCheck;
+import dev.redismaintenance.operator.protection.ProtectionMonitor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The ProtectedClusters of a {@link SharedNamespace}, with the monitors that write them. A test sets what a dry-run eviction meets. */
+public final class ProtectionReports implements ProtectionApi {
+    public final Set<String> notAnnotated = new HashSet<>();
+    public final Set<String> inherited = new HashSet<>();
+    public final List<String> probed = new ArrayList<>();
+    public EvictionProbe.Answer answer = EvictionProbe.Answer.HELD_BY_WEBHOOK;
+    public WebhookScope scope = WebhookScope.SELECTED;
+    public List<Sample> samples = List.of();
+    public boolean onlyNamespaceAnnotated;
+    public int writes;
+
+    private final SharedNamespace namespace;
+    private final Map<String, StoredReport> reports = new TreeMap<>();
+
+    public ProtectionReports(SharedNamespace namespace) {
+        this.namespace = namespace;
+    }
+
+    /** Starts the monitor of one more operator pod. */
+    public ProtectionReports monitor(boolean webhook) {
+        DrainSettings settings = new DrainSettings(
+                Set.of(DrainSettings.Trigger.values()),
+                Duration.ofSeconds(5),
+                Optional.of(new DrainSettings.Webhook(Duration.ofMinutes(6), Set.of()))
+                        .filter(on -> webhook));
+        ClusterCheck check = new ClusterCheck(
+                namespace.kubernetes, this, namespace.operator().preview(), settings, namespace.clock());
+        ProtectionMonitor monitor = new ProtectionMonitor(check, Runnable::run, latest -> samples = latest);
+        namespace.start(() -> {
+            monitor.tick();
+            return false;
+        });
+        return this;
+    }
+
+    public Set<String> names() {
+        return Set.copyOf(reports.keySet());
+    }
+
+    public ProtectedClusterStatus status(String name) {
+        return reports.get(name).status().orElseThrow();
+    }
+
+    public ClusterCondition condition(String name, String type) {
+        return status(name).conditions().stream()
+                .filter(condition -> condition.type().equals(type))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the status and the reason of the condition, such as "False WebhookUnreachable". */
+    public String verdict(String name, String type) {
+        return reports.containsKey(name)
+                ? condition(name, type).status() + " " + condition(name, type).reason()
+                : "none";
+    }
+
+    @Override
+    public Set<String> namespaces() {
+        return Set.of(InMemoryKubernetes.NAMESPACE);
+    }
+
+    @Override
+    public List<OptedInWorkload> workloads(String in) {
+        Map<String, List<PodFacts>> byName = namespace.pods.all().stream()
+                .collect(Collectors.groupingBy(OptedInWorkload::nameOf, TreeMap::new, Collectors.toList()));
+        return byName.keySet().stream()
+                .filter(name -> !notAnnotated.contains(name))
+                .map(name -> new OptedInWorkload(
+                        name,
+                        Optional.of("uid-" + name).filter(uid -> !onlyNamespaceAnnotated),
+                        inherited.contains(name),
+                        Optional.empty(),
+                        byName.get(name)))
+                .toList();
+    }
+
+    @Override
+    public List<StoredReport> reports(String in) {
+        return List.copyOf(reports.values());
+    }
+
+    @Override
+    public StoredReport create(String in, String name) throws KubernetesException {
+        if (reports.putIfAbsent(name, new StoredReport(name, "new", Optional.empty())) != null) {
+            throw KubernetesException.ofConflict("the report exists", null);
+        }
+        return reports.get(name);
+    }
+
+    @Override
+    public void write(String in, StoredReport report, ProtectedClusterStatus status) throws KubernetesException {
+        if (!reports.replace(
+                report.name(),
+                report,
+                new StoredReport(report.name(), String.valueOf(++writes), Optional.of(status)))) {
+            throw KubernetesException.ofConflict("the report has changed", null);
+        }
+    }
+
+    @Override
+    public void delete(String in, StoredReport report) {
+        reports.remove(report.name());
+    }
+
+    @Override
+    public EvictionProbe probe(String in, String pod) {
+        probed.add(pod);
+        return new EvictionProbe(answer, "the sentence of the API server");
+    }
+
+    @Override
+    public WebhookScope webhookScope(String in) {
+        return scope;
+    }
+}
