@@ -8,12 +8,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 
 /** The network between an operator and the API server: bytes go through as they are, until it is cut. */
 public final class Wire implements AutoCloseable {
     private final ServerSocket door;
     private final int target;
     private final List<Socket> open = new CopyOnWriteArrayList<>();
+    private final List<Socket> silent = new CopyOnWriteArrayList<>();
     private volatile boolean down;
 
     /** @param target port of the API server on this machine */
@@ -37,6 +39,11 @@ public final class Wire implements AutoCloseable {
     public void down() {
         down = true;
         cut();
+    }
+
+    /** The open connections carry nothing any more, and neither end is told. New ones work. */
+    public void silence() {
+        silent.addAll(open);
     }
 
     public void up() {
@@ -72,7 +79,12 @@ public final class Wire implements AutoCloseable {
             OutputStream out = to.getOutputStream();
             byte[] some = new byte[16384];
             for (int n = in.read(some); n >= 0; n = in.read(some)) {
-                out.write(some, 0, n);
+                if (!silent.contains(from)) {
+                    out.write(some, 0, n);
+                }
+            }
+            while (silent.contains(from) && !door.isClosed()) {
+                LockSupport.parkNanos(100_000_000); // the other end must not learn of the close either
             }
         } catch (IOException e) {
             // one end is gone, and so is the other now
