@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param resource  the watched resource, as a Role names it
  * @param namespace empty for an informer of the whole Kubernetes cluster
- * @param optional  whether the operator works without the permission to watch it
+ * @param optional  whether the operator works without the permission to watch it, and without the resource
  */
 public record InformerState(String resource, Optional<String> namespace, boolean optional, Phase phase) {
     public enum Phase {
@@ -15,7 +15,7 @@ public record InformerState(String resource, Optional<String> namespace, boolean
         WATCHING,
         /** The informer is listing, or has lost its connection and is trying again. */
         CONNECTING,
-        /** The API server refuses the informer. It tries again. */
+        /** The API server refuses the informer, or lacks the resource of an optional one. It tries again. */
         FORBIDDEN,
         /** The informer has ended, and only a restart of the process brings it back. */
         STOPPED

@@ -18,30 +18,56 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** One informer that lists in pages, and that is replaced by a new one whenever it fails, before or after its first list. */
 final class RetryingInformer<T extends HasMetadata> {
     private static final Logger LOG = LoggerFactory.getLogger(RetryingInformer.class);
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
-    /** A missing permission is often intended, and each attempt is a line in the audit log. */
-    private static final Duration LONGEST_FORBIDDEN_PAUSE = Duration.ofMinutes(2);
 
-    private static final Duration CHECK_EVERY = Duration.ofSeconds(5);
-    /** The client opens each watch again every few minutes, and continues where it was. That gap is no outage. */
-    private static final Duration RECONNECTION = Duration.ofSeconds(10);
-    /** The client retries a watch for ever, also after its permission was withdrawn. Only a new list shows the cause. */
-    private static final Duration GIVE_UP = Duration.ofSeconds(45);
+    /**
+     * @param firstPause   the pause after the first failure; each further one doubles it
+     * @param checkEvery   how often the watch is checked
+     * @param reconnection the client opens each watch again every few minutes, and continues where it was. A gap this short is no outage
+     * @param giveUp       the client retries a watch for ever, also after its permission was withdrawn. Only a new list shows the cause
+     */
+    record Timing(Duration firstPause, Duration checkEvery, Duration reconnection, Duration giveUp) {
+        static final Timing DEFAULT = new Timing(
+                Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(45));
+    }
+
+    /** The kinds of failure, each with its longest pause as a multiple of the first. */
+    private enum Failure {
+        /** The list of one object has failed. It costs little, and the cache should be back soon after the API server. */
+        UNREACHABLE(4, InformerState.Phase.CONNECTING),
+        /** The whole list or the watch has failed. Frequent lists would add to the load that may be the cause. */
+        BROKEN(30, InformerState.Phase.CONNECTING),
+        /** A missing permission is often intended, and each attempt is a line in the audit log. */
+        FORBIDDEN(120, InformerState.Phase.FORBIDDEN),
+        /** The resource of an optional informer does not exist. Helm does not install a new CRD in an upgrade. */
+        MISSING(120, InformerState.Phase.FORBIDDEN);
+
+        private final int longestPause;
+        private final InformerState.Phase phase;
+
+        Failure(int longestPause, InformerState.Phase phase) {
+            this.longestPause = longestPause;
+            this.phase = phase;
+        }
+    }
 
     private final InformerState initial;
     private final FilterWatchListDeletable<T, ?, ?> source;
     private final ReducedCache<T, ?> cache;
     private final ScheduledExecutorService executor;
+    private final Timing timing;
     private final CountDownLatch attempted = new CountDownLatch(1);
     private Optional<SharedIndexInformer<T>> informer = Optional.empty();
     private InformerState.Phase phase = InformerState.Phase.CONNECTING;
     private Optional<Long> disconnectedAt = Optional.empty();
-    private Duration pause = FIRST_PAUSE;
+    private Duration pause;
+    /** The failure that the log has named since the informer last worked. */
+    private Optional<Failure> logged = Optional.empty();
+
     private boolean stopped;
     /** Counts the discarded informers, to distinguish the current one from them. */
     private final AtomicInteger generation = new AtomicInteger();
@@ -54,6 +80,17 @@ final class RetryingInformer<T extends HasMetadata> {
             FilterWatchListDeletable<T, ?, ?> source,
             ReducedCache<T, ?> cache,
             ScheduledExecutorService executor) {
+        this(initial, source, cache, executor, Timing.DEFAULT);
+    }
+
+    RetryingInformer(
+            InformerState initial,
+            FilterWatchListDeletable<T, ?, ?> source,
+            ReducedCache<T, ?> cache,
+            ScheduledExecutorService executor,
+            Timing timing) {
+        this.timing = timing;
+        this.pause = timing.firstPause();
         this.initial = initial;
         this.source = source;
         this.cache = cache;
@@ -75,7 +112,7 @@ final class RetryingInformer<T extends HasMetadata> {
     }
 
     synchronized InformerState state() {
-        boolean lost = phase == InformerState.Phase.WATCHING && disconnectedFor(RECONNECTION);
+        boolean lost = phase == InformerState.Phase.WATCHING && disconnectedFor(timing.reconnection());
         return new InformerState(
                 initial.resource(),
                 initial.namespace(),
@@ -84,9 +121,11 @@ final class RetryingInformer<T extends HasMetadata> {
     }
 
     private void connect() {
+        Failure otherwise = Failure.UNREACHABLE;
         try {
             // a small list tests the permission, because the client logs a failed informer with a stack trace
             source.list(new ListOptionsBuilder().withLimit(1L).build());
+            otherwise = Failure.BROKEN;
             int own = generation.get();
             ItemStore<T> store = cache.store(initial.namespace(), () -> accepts(own));
             // with a limit, the informer does not send resourceVersion=0, which would turn paging off
@@ -100,13 +139,18 @@ final class RetryingInformer<T extends HasMetadata> {
                 connected();
             }
         } catch (RuntimeException e) {
-            failed(
-                    e instanceof KubernetesClientException refusal
-                            && refusal.getCode() == HttpURLConnection.HTTP_FORBIDDEN,
-                    String.valueOf(e.getMessage()));
+            failed(refusal(e).orElse(otherwise), String.valueOf(e.getMessage()));
         } finally {
             attempted.countDown();
         }
+    }
+
+    private Optional<Failure> refusal(RuntimeException failure) {
+        int code = failure instanceof KubernetesClientException answer ? answer.getCode() : 0;
+        if (code == HttpURLConnection.HTTP_NOT_FOUND && initial.optional()) {
+            return Optional.of(Failure.MISSING);
+        }
+        return code == HttpURLConnection.HTTP_FORBIDDEN ? Optional.of(Failure.FORBIDDEN) : Optional.empty();
     }
 
     private boolean accepts(int from) {
@@ -128,17 +172,24 @@ final class RetryingInformer<T extends HasMetadata> {
         }
         LOG.info("watching {}", initial.name());
         phase = InformerState.Phase.WATCHING;
-        pause = FIRST_PAUSE;
+        pause = timing.firstPause();
+        logged = Optional.empty();
         disconnectedAt = Optional.empty();
-        schedule(this::check, CHECK_EVERY);
+        schedule(this::check, timing.checkEvery());
     }
 
     private synchronized void check() {
-        boolean stuck = disconnectedFor(GIVE_UP) && System.nanoTime() - deliveredAt > GIVE_UP.toNanos();
+        if (stopped) {
+            return;
+        }
+        boolean stuck = disconnectedFor(timing.giveUp())
+                && System.nanoTime() - deliveredAt > timing.giveUp().toNanos();
         if (stuck || informer.filter(SharedIndexInformer::isRunning).isEmpty()) {
-            failed(false, "the watch has ended");
+            // The next attempt names the cause. A deleted CRD of an optional informer deserves no warning.
+            LOG.atLevel(initial.optional() ? Level.DEBUG : Level.WARN).log("the watch of {} has ended", initial.name());
+            retry(Failure.BROKEN);
         } else {
-            schedule(this::check, CHECK_EVERY);
+            schedule(this::check, timing.checkEvery());
         }
     }
 
@@ -149,19 +200,33 @@ final class RetryingInformer<T extends HasMetadata> {
         return disconnectedAt.filter(since -> now - since > time.toNanos()).isPresent();
     }
 
-    private synchronized void failed(boolean forbidden, String why) {
+    private synchronized void failed(Failure failure, String why) {
         if (stopped) {
             return;
         }
-        if (!forbidden) {
-            LOG.warn("cannot watch {}; trying again in {} s: {}", initial.name(), pause.toSeconds(), why);
-        } else if (phase != InformerState.Phase.FORBIDDEN) {
-            LOG.atLevel(initial.optional() ? org.slf4j.event.Level.INFO : org.slf4j.event.Level.WARN)
-                    .log("the operator may not list or watch {}; it keeps trying: {}", initial.name(), why);
+        if (!logged.equals(Optional.of(failure))) {
+            logged = Optional.of(failure);
+            log(failure, why);
         }
-        discard(forbidden ? InformerState.Phase.FORBIDDEN : InformerState.Phase.CONNECTING);
-        schedule(this::connect, pause);
-        pause = Collections.min(List.of(pause.multipliedBy(2), forbidden ? LONGEST_FORBIDDEN_PAUSE : LONGEST_PAUSE));
+        retry(failure);
+    }
+
+    private void log(Failure failure, String why) {
+        switch (failure) {
+            case MISSING ->
+                LOG.info("the resource {} is missing; the operator works without it, and keeps trying", initial.name());
+            case FORBIDDEN ->
+                LOG.atLevel(initial.optional() ? Level.INFO : Level.WARN)
+                        .log("the operator may not list or watch {}; it keeps trying: {}", initial.name(), why);
+            case UNREACHABLE, BROKEN -> LOG.warn("cannot watch {}; the operator keeps trying: {}", initial.name(), why);
+        }
+    }
+
+    private void retry(Failure failure) {
+        discard(failure.phase);
+        Duration next = Collections.min(List.of(pause, timing.firstPause().multipliedBy(failure.longestPause)));
+        schedule(this::connect, next);
+        pause = next.multipliedBy(2);
     }
 
     private void discard(InformerState.Phase next) {
