@@ -19,6 +19,7 @@ import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
 import dev.redismaintenance.operator.sdk.InformerHealth;
 import dev.redismaintenance.operator.sdk.InformerSource;
+import dev.redismaintenance.operator.sdk.LastingReadiness;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
 import dev.redismaintenance.operator.sdk.SdkMetrics;
@@ -96,7 +97,7 @@ final class OperatorBeans {
     @Singleton
     @Readiness
     HealthCheck readiness(Informers informers) {
-        return () -> InformerHealth.readiness(informers.states());
+        return new LastingReadiness(informers::states, System::nanoTime);
     }
 
     @Produces

@@ -16,20 +16,19 @@ public final class InformerHealth {
     private InformerHealth() {}
 
     /**
-     * The operator is ready when every informer is watching, or is refused and not needed. A deleted namespace takes its Role with it, so
-     * a namespace whose pods are forbidden is left out: it must not keep the operator from serving the others.
+     * Returns the informers that are not watching, except those that are refused and not needed. A deleted namespace takes its Role with
+     * it, so a namespace whose pods are forbidden is left out: it must not keep the operator from serving the others.
      */
-    public static HealthCheckResponse readiness(List<InformerState> states) {
+    static List<InformerState> lacking(List<InformerState> states) {
         Set<String> lost = states.stream()
                 .filter(state -> state.resource().equals("pods") && forbidden(state))
                 .flatMap(state -> state.namespace().stream())
                 .collect(Collectors.toSet());
-        return response(
-                states,
-                states.stream()
-                        .allMatch(state -> state.phase() == InformerState.Phase.WATCHING
-                                || (forbidden(state) && state.optional())
-                                || state.namespace().filter(lost::contains).isPresent()));
+        return states.stream()
+                .filter(state -> state.phase() != InformerState.Phase.WATCHING)
+                .filter(state -> !(forbidden(state) && state.optional()))
+                .filter(state -> state.namespace().filter(lost::contains).isEmpty())
+                .toList();
     }
 
     /** The operator is alive unless an informer has stopped for good. A restart would not help one that is still trying. */
@@ -41,7 +40,7 @@ public final class InformerHealth {
         return state.phase() == InformerState.Phase.FORBIDDEN;
     }
 
-    private static HealthCheckResponse response(List<InformerState> states, boolean up) {
+    static HealthCheckResponse response(List<InformerState> states, boolean up) {
         Map<String, Object> data = new TreeMap<>();
         states.forEach(state -> data.put(state.name(), state.phase().name()));
         return new HealthCheckResponse(

@@ -6,8 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.kubernetes.watch.InformerState;
 import dev.redismaintenance.kubernetes.watch.InformerState.Phase;
+import dev.redismaintenance.operator.support.LogTape;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +25,10 @@ class InformerHealthTest {
 
     private static InformerState in(String namespace, String resource, Phase phase) {
         return new InformerState(resource, Optional.of(namespace), false, phase);
+    }
+
+    private static HealthCheckResponse firstReadiness(List<InformerState> states) {
+        return new LastingReadiness(() -> states, () -> 0).call();
     }
 
     private static boolean up(HealthCheckResponse response) {
@@ -39,13 +48,48 @@ class InformerHealthTest {
             boolean optional, Phase phase, boolean ready, boolean alive) {
         List<InformerState> states =
                 List.of(clusterWide("pods", false, Phase.WATCHING), clusterWide("nodes", optional, phase));
-        assertEquals(ready, up(InformerHealth.readiness(states)));
+        assertEquals(ready, up(firstReadiness(states)));
         assertEquals(alive, up(InformerHealth.liveness(states)));
     }
 
     @Test
+    void a_pod_that_once_had_complete_caches_stays_ready_and_still_names_each_state() {
+        AtomicReference<Phase> phase = new AtomicReference<>(Phase.CONNECTING);
+        LastingReadiness readiness = new LastingReadiness(() -> List.of(in("cache", "pods", phase.get())), () -> 0);
+        assertFalse(up(readiness.call()));
+        phase.set(Phase.WATCHING);
+        assertTrue(up(readiness.call()));
+
+        phase.set(Phase.CONNECTING);
+
+        assertTrue(up(readiness.call()));
+        assertEquals("CONNECTING", readiness.call().getData().orElseThrow().get("pods in cache"));
+    }
+
+    @Test
+    void the_log_reports_an_outage_once_a_minute_and_its_end_but_no_short_gap() {
+        AtomicLong seconds = new AtomicLong();
+        LongPredicate away = second -> second == 10 || (second > 100 && second < 250);
+        LastingReadiness readiness = new LastingReadiness(
+                () -> List.of(in("outage", "pods", away.test(seconds.get()) ? Phase.CONNECTING : Phase.WATCHING)),
+                () -> TimeUnit.SECONDS.toNanos(seconds.get()));
+        try (LogTape log = new LogTape()) {
+            for (; seconds.get() < 400; seconds.addAndGet(5)) {
+                readiness.call();
+            }
+
+            assertEquals(
+                    List.of(
+                            "watches have been failing for 60 s, so this pod may miss changes: pods in outage (CONNECTING)",
+                            "watches have been failing for 120 s, so this pod may miss changes: pods in outage (CONNECTING)",
+                            "the watches work again"),
+                    log.with("watches ").stream().map(LogTape.Line::text).toList());
+        }
+    }
+
+    @Test
     void a_deleted_namespace_is_named_and_leaves_the_operator_ready() {
-        HealthCheckResponse response = InformerHealth.readiness(List.of(
+        HealthCheckResponse response = firstReadiness(List.of(
                 in("cache", "pods", Phase.WATCHING),
                 in("gone", "pods", Phase.FORBIDDEN),
                 in("gone", "nodemaintenances", Phase.CONNECTING)));
@@ -55,12 +99,12 @@ class InformerHealthTest {
 
     @Test
     void a_deleted_namespace_does_not_hide_a_failure_in_another_one() {
-        assertFalse(up(InformerHealth.readiness(
+        assertFalse(up(firstReadiness(
                 List.of(in("cache", "nodemaintenances", Phase.CONNECTING), in("gone", "pods", Phase.FORBIDDEN)))));
     }
 
     @Test
     void an_operator_for_all_namespaces_that_may_not_list_pods_is_not_ready() {
-        assertFalse(up(InformerHealth.readiness(List.of(clusterWide("pods", false, Phase.FORBIDDEN)))));
+        assertFalse(up(firstReadiness(List.of(clusterWide("pods", false, Phase.FORBIDDEN)))));
     }
 }
