@@ -11,7 +11,7 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [{{ include "rmo.webhook" . }}]
-    verbs: [get, update]
+    verbs: [get, watch, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -39,7 +39,7 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
     resourceNames: [{{ include "rmo.webhookConfiguration" . }}]
-    verbs: [get, patch]
+    verbs: [get, watch, patch]
   {{- if not .Values.watchNamespaces }}
   - apiGroups: [""]
     resources: [namespaces]

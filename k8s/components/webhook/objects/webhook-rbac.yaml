@@ -6,7 +6,7 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
     resourceNames: [redis-maintenance-operator-webhook]
-    verbs: [get, patch]
+    verbs: [get, watch, patch]
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list, watch]
@@ -31,7 +31,7 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [redis-maintenance-operator-webhook]
-    verbs: [get, update]
+    verbs: [get, watch, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

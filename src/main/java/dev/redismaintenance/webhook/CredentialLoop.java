@@ -24,6 +24,8 @@ final class CredentialLoop {
     private final CredentialPlanner planner;
     private final Optional<MountedCertificate> mounted;
     private Credentials served = Credentials.NONE;
+    /** The configuration that agreed with {@link #served} at the last read. It is empty after a problem and during a renewal. */
+    private Optional<List<Registration>> agreed = Optional.empty();
 
     /** The part of the HTTPS server that the loop controls. */
     interface Server {
@@ -41,8 +43,23 @@ final class CredentialLoop {
         this.mounted = settings.certificate().map(folder -> new MountedCertificate(folder, settings.dnsName()));
     }
 
-    /** Returns when the API server can call this pod. */
+    /**
+     * Returns when the API server can call this pod. It reads the objects only if they may have changed or a write is due, so every write
+     * follows a new read. The token's period limits how long a change can be missed.
+     */
     void run() throws WebhookProblem {
+        Instant now = clock.instant();
+        if (objects.takeChange()
+                || agreed.isEmpty()
+                || planner.next(served, served, agreed.get(), now).isPresent()) {
+            reconcile();
+        } else {
+            serveMounted(agreed.get(), now);
+        }
+    }
+
+    private void reconcile() throws WebhookProblem {
+        agreed = Optional.empty();
         for (int writes = 0; writes < MAX_WRITES; writes++) {
             // The configuration is read first. So a write from an outdated Secret conflicts with the write from the
             // newer one.
@@ -54,6 +71,8 @@ final class CredentialLoop {
             }
             Optional<Step> step = planner.next(stored, served, registered, now);
             if (step.isEmpty()) {
+                // A renewal allows each pod only the settling time, so it does not rely on the watches.
+                agreed = stored.renewing() ? Optional.empty() : Optional.of(registered);
                 serveMounted(registered, now);
                 return;
             }

@@ -6,11 +6,13 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import java.net.HttpURLConnection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,14 +20,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Reads and writes the two objects by name. One thread uses an instance. */
-final class Fabric8WebhookObjects implements WebhookObjects {
+/** Reads, writes and watches the two objects by name. One thread uses an instance. */
+final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
     private static final String REINSTALL = "Install the chart or the manifests again.";
 
     private final KubernetesClient client;
     private final WebhookSettings settings;
     private final String secretName;
     private final String configurationName;
+    private final List<ObjectWatch<?>> watches;
     private Secret secret = new Secret();
     private Credentials credentials = Credentials.NONE;
     private String configurationVersion = "";
@@ -36,12 +39,43 @@ final class Fabric8WebhookObjects implements WebhookObjects {
         this.settings = settings;
         this.secretName = "The Secret " + settings.namespace() + "/" + settings.secret();
         this.configurationName = "The ValidatingWebhookConfiguration " + settings.configuration();
+        KubernetesClient once = client.newClient(
+                        new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                                .withWatchReconnectLimit(0)
+                                .withRequestRetryBackoffLimit(0)
+                                .build())
+                .adapt(KubernetesClient.class);
+        // A role of an earlier version lacks the verb, and each refused attempt is a line in the audit log.
+        Duration pause = settings.timing().tokenPeriod();
+        this.watches = List.of(
+                new ObjectWatch<>(secretName, secret(once), pause),
+                new ObjectWatch<>(configurationName, configuration(once), pause));
+    }
+
+    /** Opens the watches that are not open. */
+    void watch() {
+        watches.forEach(ObjectWatch::keepOpen);
+    }
+
+    @Override
+    public boolean takeChange() {
+        boolean changed = false;
+        for (ObjectWatch<?> watch : watches) {
+            changed |= watch.takeChange();
+        }
+        return changed;
+    }
+
+    /** Any thread may call this. */
+    @Override
+    public void close() {
+        watches.forEach(ObjectWatch::close);
     }
 
     @Override
     public List<Registration> registrations() throws WebhookProblem {
         GenericKubernetesResource read =
-                get(configurationName, () -> configuration().get());
+                get(configurationName, () -> configuration(client).get());
         JsonNode webhooks = client.getKubernetesSerialization()
                 .convertValue(read.getAdditionalProperties(), JsonNode.class)
                 .path("webhooks");
@@ -70,12 +104,7 @@ final class Fabric8WebhookObjects implements WebhookObjects {
 
     @Override
     public Credentials credentials() throws WebhookProblem {
-        Secret read = get(
-                secretName,
-                () -> client.secrets()
-                        .inNamespace(settings.namespace())
-                        .withName(settings.secret())
-                        .get());
+        Secret read = get(secretName, () -> secret(client).get());
         if (!data(read).equals(data(secret))) {
             credentials = SecretData.read(data(read), credentials);
         }
@@ -104,7 +133,8 @@ final class Fabric8WebhookObjects implements WebhookObjects {
             step.bundle().ifPresent(bundle -> patch.add(set(target + "/caBundle", SecretData.encode(bundle))));
         }
         String json = client.getKubernetesSerialization().asJson(patch);
-        return write(configurationName, "patch", () -> configuration().patch(PatchContext.of(PatchType.JSON), json));
+        return write(
+                configurationName, "patch", () -> configuration(client).patch(PatchContext.of(PatchType.JSON), json));
     }
 
     private static Map<String, String> set(String path, String value) {
@@ -115,9 +145,13 @@ final class Fabric8WebhookObjects implements WebhookObjects {
         return Objects.requireNonNullElse(of.getData(), Map.of());
     }
 
+    private Resource<Secret> secret(KubernetesClient through) {
+        return through.secrets().inNamespace(settings.namespace()).withName(settings.secret());
+    }
+
     /** The resource is generic, because the classes of its API group are left out of the build. */
-    private Resource<GenericKubernetesResource> configuration() {
-        return client.genericKubernetesResources(new ResourceDefinitionContext.Builder()
+    private Resource<GenericKubernetesResource> configuration(KubernetesClient through) {
+        return through.genericKubernetesResources(new ResourceDefinitionContext.Builder()
                         .withGroup("admissionregistration.k8s.io")
                         .withVersion("v1")
                         .withKind("ValidatingWebhookConfiguration")

@@ -19,6 +19,7 @@ public final class Webhook implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
 
     private final WebhookServer server;
+    private final Fabric8WebhookObjects objects;
     private final CredentialLoop loop;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("webhook-credentials"));
@@ -36,7 +37,8 @@ public final class Webhook implements AutoCloseable {
             KubernetesClient client, WebhookSettings settings, DisruptionPolicy policy, Consumer<Outcome> answered) {
         Clock clock = Clock.systemUTC();
         this.server = new WebhookServer(settings, new Reviewer(policy, settings.namespace()), answered, clock);
-        this.loop = new CredentialLoop(settings, new Fabric8WebhookObjects(client, settings), server, clock);
+        this.objects = new Fabric8WebhookObjects(client, settings);
+        this.loop = new CredentialLoop(settings, objects, server, clock);
     }
 
     /** Returns at once. {@link #health} tells when the webhook serves. */
@@ -51,6 +53,7 @@ public final class Webhook implements AutoCloseable {
     private void update() {
         try {
             loop.run();
+            objects.watch();
             if (!health.ready()) {
                 server.warmUp();
             }
@@ -91,6 +94,7 @@ public final class Webhook implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
+        objects.close();
         server.close();
     }
 }

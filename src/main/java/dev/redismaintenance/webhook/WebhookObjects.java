@@ -12,6 +12,9 @@ interface WebhookObjects {
 
     Credentials credentials() throws WebhookProblem;
 
+    /** Returns whether one of the two may have changed since the last call. */
+    boolean takeChange();
+
     boolean store(Credentials credentials) throws WebhookProblem;
 
     boolean register(CredentialPlanner.Register step) throws WebhookProblem;

@@ -21,7 +21,7 @@ public record WebhookSettings(
         Timing timing) {
 
     /**
-     * @param poll        the pause between two reads of the Secret and the configuration
+     * @param poll        the pause between two checks. A check reads the Secret and the configuration only if they may have changed
      * @param settle      how long each stage of a renewal lasts, so that every operator pod and API server learns of it
      * @param tokenPeriod how often the token is replaced
      * @param lifetime    how long a certificate is valid

@@ -4,6 +4,7 @@ import dev.redismaintenance.chart.Chart;
 import dev.redismaintenance.ground.ApiServer;
 import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
+import dev.redismaintenance.operator.support.WriteCounter;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -14,6 +15,9 @@ import io.fabric8.kubernetes.api.model.ServiceSpecBuilder;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhookConfiguration;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.WebhookClientConfig;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
+import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
+import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -45,6 +49,8 @@ public final class InstalledWebhook implements AutoCloseable {
     public final String home;
 
     final List<Outcome> answers = new CopyOnWriteArrayList<>();
+    /** The requests of all webhooks that {@link #launch} has started. */
+    final WriteCounter requests = new WriteCounter();
 
     private final String namespace;
     private final KubernetesClient admin;
@@ -65,11 +71,9 @@ public final class InstalledWebhook implements AutoCloseable {
                         .withRequestRetryBackoffLimit(0)
                         .build())
                 .build();
-        this.account = new KubernetesClientBuilder()
-                .withConfig(new ConfigBuilder(api.config())
-                        .withImpersonateUsername("system:serviceaccount:" + home + ":" + Chart.NAME)
-                        .build())
-                .build();
+        this.account = requests.client(new ConfigBuilder(api.config())
+                .withImpersonateUsername("system:serviceaccount:" + home + ":" + Chart.NAME)
+                .build());
         String values = """
                 watchNamespaces: [%s]
                 userRoles: { create: false }
@@ -191,6 +195,17 @@ public final class InstalledWebhook implements AutoCloseable {
         removeEndpoint(webhook);
         ports.remove(webhook);
         webhook.close();
+    }
+
+    /** Takes the verb {@code watch} out of the roles, as an earlier version installed them. */
+    void forbidWatches() {
+        Chart.of(Role.class, objects).forEach(role -> forbidWatches(role, role.getRules()));
+        Chart.of(ClusterRole.class, objects).forEach(role -> forbidWatches(role, role.getRules()));
+    }
+
+    private void forbidWatches(HasMetadata role, List<PolicyRule> rules) {
+        rules.forEach(rule -> rule.getVerbs().remove("watch"));
+        admin.resource(role).update();
     }
 
     Resource<Secret> secret() {

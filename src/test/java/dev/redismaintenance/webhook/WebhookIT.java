@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -50,6 +51,9 @@ class WebhookIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Timing QUICK =
             new Timing(Duration.ofMillis(200), Duration.ofSeconds(6), Duration.ofSeconds(8), Duration.ofDays(1));
+    /** No new token is due during a test, so only a watch or polling can lead to a repair. */
+    private static final Timing LASTING_TOKEN =
+            new Timing(QUICK.poll(), QUICK.settle(), Duration.ofDays(10_000), QUICK.lifetime());
 
     private final Ground ground = new Ground(1);
     private final List<Disruption> asked = new CopyOnWriteArrayList<>();
@@ -231,6 +235,65 @@ class WebhookIT {
         installed.replace(ValidatingWebhookConfiguration.class);
         Awaitility.await().atMost(PATIENCE).until(() -> installed.clientConfig().getCaBundle() != null);
         installed.awaitCalled();
+    }
+
+    @Test
+    void a_pod_at_rest_sends_no_request_and_still_repairs_each_object() {
+        install("Fail");
+        installed.ready(launch(LASTING_TOKEN));
+
+        awaitRest();
+        assertConfigurationIsRepaired();
+        awaitRest();
+        assertSecretIsRepaired();
+    }
+
+    @Test
+    void a_pod_that_may_not_watch_says_so_once_and_repairs_each_object_by_polling() {
+        install("Fail");
+        installed.forbidWatches();
+        try (LogTape log = new LogTape()) {
+            Webhook webhook = installed.ready(launch(LASTING_TOKEN));
+
+            assertConfigurationIsRepaired();
+            assertSecretIsRepaired();
+
+            assertEquals(Optional.empty(), webhook.health().problem());
+            assertEquals(
+                    1,
+                    log.with(installed.home + "/" + installed.name(Secret.class) + " cannot be watched")
+                            .size());
+            assertEquals(
+                    1,
+                    installed.requests.questions().stream()
+                            .filter(path -> path.endsWith("/secrets"))
+                            .count());
+        }
+    }
+
+    private void awaitRest() {
+        AtomicInteger before = new AtomicInteger();
+        Awaitility.await("ten checks without a request")
+                .atMost(PATIENCE)
+                .during(QUICK.poll().multipliedBy(10))
+                .until(() -> before.getAndSet(installed.requests.reads()) == installed.requests.reads());
+    }
+
+    private void assertConfigurationIsRepaired() {
+        String path = installed.clientConfig().getService().getPath();
+        editClientConfig(config -> config.getService().setPath("/damaged"));
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertEquals(path, installed.clientConfig().getService().getPath()));
+    }
+
+    private void assertSecretIsRepaired() {
+        installed.replace(Secret.class);
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertTrue(installed.secret().get().getData().containsKey("current.crt")));
     }
 
     @Test
