@@ -61,7 +61,7 @@ bench: servers ## measures moves and handovers on every server into docs/benchma
 	@exec java -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
 	  -cp target/test-classes:target/classes:$$(cat target/bench.classpath) dev.redismaintenance.tools.bench.Bench
 
-bench-operator: servers kube-binaries ## what the operator itself costs (the image where it was made, else the jar), into docs/benchmarks/operator.md; BENCH_PARTS="resources worker planners unrelated webhook", BENCH_SERVERS, BENCH_WORKER_PODS, BENCH_CLUSTERS, BENCH_NODES, BENCH_PODS, BENCH_ROUNDS, BENCH_RESOURCES, BENCH_WINDOW, BENCH_BEFORE=IMAGE.tar, BENCH_CHECK=true
+bench-operator: servers kube-binaries ## what the operator itself costs (the image where it was made, else the jar), into docs/benchmarks/operator.md; BENCH_PARTS="resources worker planners unrelated webhook protection", BENCH_PROTECTED, BENCH_SERVERS, BENCH_WORKER_PODS, BENCH_CLUSTERS, BENCH_NODES, BENCH_PODS, BENCH_ROUNDS, BENCH_RESOURCES, BENCH_WINDOW, BENCH_BEFORE=IMAGE.tar, BENCH_CHECK=true
 	@$(MVN) -q -DskipTests package dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=test
 	@exec java -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
 	  -cp target/test-classes:target/classes:$$(cat target/bench.classpath) dev.redismaintenance.tools.bench.operator.OperatorBench

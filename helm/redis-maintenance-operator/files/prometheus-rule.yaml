@@ -50,6 +50,28 @@ spec:
           annotations:
             summary: "Since a maintenance, a cluster in namespace {{ $labels.namespace }} would not survive the loss of {{ $labels.target }}."
             runbook: docs/troubleshooting.md#placementatrisk
+        - alert: ClusterNotProtected
+          # a cluster without running pods has nothing to lose
+          expr: min by (namespace, protected_cluster) (redis_maintenance_cluster_protected{reason!="NoRunningPod"}) == 0
+          for: 10m
+          labels: { severity: warning }
+          annotations:
+            summary: "Cluster {{ $labels.namespace }}/{{ $labels.protected_cluster }} has the annotation, but a drain would stop it without a handover."
+            runbook: docs/troubleshooting.md#clusternotprotected
+        - alert: ClusterNotDrainable
+          # a maintenance has alerts of its own
+          expr: min by (namespace, protected_cluster) (redis_maintenance_cluster_drainable{reason!="MaintenanceRunning"}) == 0
+          for: 30m
+          labels: { severity: warning }
+          annotations:
+            summary: "Cluster {{ $labels.namespace }}/{{ $labels.protected_cluster }} would hold the drain of one of its workers."
+            runbook: docs/troubleshooting.md#clusternotdrainable
+        - alert: HandoverMissed
+          expr: max(increase(redis_maintenance_missed_handovers_total[30m])) > 0
+          labels: { severity: warning }
+          annotations:
+            summary: "A protected pod has stopped without a handover in the last half hour."
+            runbook: docs/troubleshooting.md#handovermissed
         - alert: ReconcileErrors
           # still failing: nobody has to be told of an outage that is over
           expr: sum(increase(redis_maintenance_reconciliations_total{outcome="Failed"}[10m])) > 5 and sum(increase(redis_maintenance_reconciliations_total{outcome="Failed"}[2m])) > 0

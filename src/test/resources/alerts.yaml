@@ -151,3 +151,52 @@ tests:
               summary: "Since a maintenance, a cluster in namespace cache would not survive the loss of node/worker-1."
               runbook: docs/troubleshooting.md#placementatrisk
       - { eval_time: 22m, alertname: PlacementAtRisk, exp_alerts: [] }
+
+  - name: an unprotected cluster is told after ten minutes, also if the reason changes, but not one without pods
+    interval: 1m
+    input_series:
+      - { series: 'redis_maintenance_cluster_protected{namespace="shop", protected_cluster="cache", reason="WebhookMissing"}', values: '0x5 stale' }
+      - { series: 'redis_maintenance_cluster_protected{namespace="shop", protected_cluster="cache", reason="WebhookUnreachable"}', values: '_x6 0x9 stale' }
+      - { series: 'redis_maintenance_cluster_protected{namespace="shop", protected_cluster="paused", reason="NoRunningPod"}', values: '0x20' }
+      - { series: 'redis_maintenance_cluster_protected{namespace="shop", protected_cluster="queue", reason="HeldByWebhook"}', values: '1x20' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: ClusterNotProtected, exp_alerts: [] }
+      - eval_time: 11m
+        alertname: ClusterNotProtected
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop, protected_cluster: cache }
+            exp_annotations:
+              summary: "Cluster shop/cache has the annotation, but a drain would stop it without a handover."
+              runbook: docs/troubleshooting.md#clusternotprotected
+      - { eval_time: 18m, alertname: ClusterNotProtected, exp_alerts: [] }
+
+  - name: a cluster that would hold a drain is told after half an hour, but not one in maintenance
+    interval: 1m
+    input_series:
+      - { series: 'redis_maintenance_cluster_drainable{namespace="shop", protected_cluster="cache", reason="InsufficientCapacity"}', values: '0x40' }
+      - { series: 'redis_maintenance_cluster_drainable{namespace="shop", protected_cluster="queue", reason="MaintenanceRunning"}', values: '0x40' }
+    alert_rule_test:
+      - { eval_time: 29m, alertname: ClusterNotDrainable, exp_alerts: [] }
+      - eval_time: 31m
+        alertname: ClusterNotDrainable
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop, protected_cluster: cache }
+            exp_annotations:
+              summary: "Cluster shop/cache would hold the drain of one of its workers."
+              runbook: docs/troubleshooting.md#clusternotdrainable
+
+  - name: a missed handover is told at once, one time for two processes, and for half an hour
+    interval: 1m
+    input_series:
+      - { series: 'redis_maintenance_missed_handovers_total{pod="a"}', values: '0x4 1x40' }
+      - { series: 'redis_maintenance_missed_handovers_total{pod="b"}', values: '0x4 1x40' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: HandoverMissed, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: HandoverMissed
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: "A protected pod has stopped without a handover in the last half hour."
+              runbook: docs/troubleshooting.md#handovermissed
+      - { eval_time: 40m, alertname: HandoverMissed, exp_alerts: [] }

@@ -38,6 +38,12 @@ final class ApiReference {
                 + "\n### Where a snapshot came from\n\n" + GeneratedDocs.table("origin", "meaning", EnumSentences.of(SnapshotOrigin.class));
     }
 
+    static String ofProtectedCluster(JSONSchemaProps schema) {
+        return HEAD.replace("# NodeMaintenance", "# ProtectedCluster") + schema.getDescription() + "\n\n"
+                + "`apiVersion: redis-maintenance.dev/v1alpha1`, `kind: ProtectedCluster`, namespaced. It has no spec. "
+                + "The [manual](../protection.md) explains the verdicts.\n\n## status\n\n" + fields(schema.getProperties().get("status"));
+    }
+
     private static String fields(JSONSchemaProps schema) {
         List<String> rows = new ArrayList<>();
         collect("", schema, rows);

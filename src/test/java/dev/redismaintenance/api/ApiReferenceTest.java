@@ -21,6 +21,12 @@ class ApiReferenceTest {
     }
 
     @Test
+    void the_checked_in_reference_of_protected_clusters_is_what_their_schema_says() {
+        GeneratedDocs.check(Path.of("docs", "reference", "protected-cluster.md"),
+                ApiReference.ofProtectedCluster(Crd.schema(Crd.ofProtectedClusters(directory))));
+    }
+
+    @Test
     void every_field_is_described_by_a_sentence() {
         List<String> silent = new ArrayList<>();
         collectSilent("", schema(), silent);

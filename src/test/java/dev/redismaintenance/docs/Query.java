@@ -4,6 +4,7 @@ import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.metrics.Label;
 import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Outcome;
+import dev.redismaintenance.operator.protection.ProtectionReason;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
@@ -34,7 +35,7 @@ record Query(Map<String, Map<String, String>> selectors, Set<String> grouping) {
     private static final Pattern SHOWN = Pattern.compile("\\{\\{\\s*(?:\\$labels\\.)?(\\w+)\\s*}}");
     private static final Map<Label, Set<String>> WORDS = Map.of(
             Label.GATE, names(GateName.values()),
-            Label.REASON, names(Reason.values()),
+            Label.REASON, Stream.concat(names(Reason.values()).stream(), names(ProtectionReason.values()).stream()).collect(Collectors.toSet()),
             Label.STEP, names(Step.Kind.values()),
             Label.OUTCOME, Stream.concat(names(Outcome.values()).stream(), Arrays.stream(Decision.class.getPermittedSubclasses()).map(Class::getSimpleName))
                     .collect(Collectors.toSet()));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.gate.GateName;
+import dev.redismaintenance.operator.protection.ProtectionReason;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.plan.Reason;
@@ -47,6 +48,10 @@ class ReasonsDocTest {
                 "## Reasons of the other conditions",
                 "",
                 table("reason", "meaning", Finding.values(), Finding::sentence, Finding::fix),
+                "## Reasons of a ProtectedCluster",
+                "A [cluster](../protection.md) whose drain would be held has the [reason of that maintenance](#reasons-of-ready) instead.",
+                "",
+                table("reason", "meaning", ProtectionReason.values(), r -> "`" + r.status() + "`: " + r.sentence(), ProtectionReason::fix),
                 "## Events",
                 "Each new phase is an event with the name of its reason: `Warning` if manual action is required (`Stalled=True`),",
                 "otherwise `Normal`.",

@@ -4,11 +4,13 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.kubernetes.Machines;
+import dev.redismaintenance.kubernetes.OptedInWorkload;
 import dev.redismaintenance.kubernetes.ProtectedPods;
 import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.node.RemovalTaints;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.kubernetes.watch.OptIns;
 import io.fabric8.kubernetes.api.model.Node;
 import java.util.HashMap;
 import java.util.List;
@@ -88,15 +90,27 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
                 .filter(pod -> informers.optIns().covers(namespace, pod));
     }
 
+    /** A recreated StatefulSet adopts a pod and deletes it within milliseconds, so the caches may still lack the owner or the set. */
     @Override
     public boolean isKept(String namespace, PodFacts pod) {
-        return statefulSet(namespace, pod).filter(set -> set.keeps(pod.name())).isPresent();
+        String name = OptedInWorkload.nameOf(pod);
+        return informers
+                .statefulSet(namespace, name)
+                .map(set -> set.keeps(pod.name()))
+                .orElseGet(() -> informers.optIns().inherits(namespace, name));
     }
 
     @Override
     public boolean wouldHold(String namespace, PodFacts pod) {
-        return informers.optIns().covers(namespace, pod)
-                && (pod.reach().statefulSet().isEmpty() || isKept(namespace, pod));
+        boolean wanted = pod.reach().statefulSet().isEmpty()
+                || statefulSet(namespace, pod)
+                        .filter(set -> set.keeps(pod.name()))
+                        .isPresent();
+        OptIns optIns = informers.optIns();
+        // Sentinel and single servers in an annotated namespace have no report, and nothing to hand over
+        boolean ofCluster =
+                optIns.isReported(namespace, pod) || !informers.watching(Informers.Kind.PROTECTED_CLUSTERS, namespace);
+        return wanted && (optIns.byWorkload(namespace, pod) || (ofCluster && optIns.byNamespace(namespace, pod)));
     }
 
     /** Returns whether a scale-down has removed the pod of this name. A StatefulSet without pods counts as paused. */

@@ -308,7 +308,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     public List<PodFacts> asking(String namespace, List<PodFacts> pods) throws KubernetesException {
         List<PodFacts> own = super.asking(namespace, pods);
         return pods.stream()
-                .filter(p -> own.contains(p) || informers.filter(all -> all.optIns().byNamespace(namespace, p.name())).isPresent())
+                .filter(p -> own.contains(p) || informers.filter(all -> all.optIns().byNamespace(namespace, p)).isPresent())
                 .toList();
     }
 

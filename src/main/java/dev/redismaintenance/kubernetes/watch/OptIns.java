@@ -39,7 +39,7 @@ public final class OptIns {
     }
 
     public boolean covers(String namespace, PodFacts pod) {
-        return byWorkload(namespace, pod) || byNamespace(namespace, pod.name());
+        return byWorkload(namespace, pod) || byNamespace(namespace, pod);
     }
 
     /** Returns whether the pod or its StatefulSet has opted in. */
@@ -53,17 +53,19 @@ public final class OptIns {
     }
 
     /** The annotation of a namespace counts only for pods that look like servers. Its applications must not be held. */
-    public boolean byNamespace(String namespace, String pod) {
-        return namespaces.get("", namespace).isPresent()
-                && pods.cache()
-                        .get(namespace, pod)
-                        .filter(PodCache.Entry::looksLikeServer)
-                        .isPresent();
+    public boolean byNamespace(String namespace, PodFacts pod) {
+        return namespaces.get("", namespace).isPresent() && pods.looksLikeServer(namespace, pod);
+    }
+
+    /** Returns whether a ProtectedCluster lists the pod's workload. */
+    public boolean isReported(String namespace, PodFacts pod) {
+        return reports.in(namespace).values().stream()
+                .flatMap(report -> report.workloads().stream())
+                .anyMatch(workload -> workload.name().equals(OptedInWorkload.nameOf(pod)));
     }
 
     private boolean asks(String namespace, String set) {
-        return sets.get(namespace, set).filter(StatefulSetFacts::automatic).isPresent()
-                || inheritance(namespace, set).isPresent();
+        return sets.get(namespace, set).filter(StatefulSetFacts::automatic).isPresent() || inherits(namespace, set);
     }
 
     private Stream<ProtectedClusterStatus.Workload> records(String namespace) {
@@ -88,6 +90,11 @@ public final class OptIns {
                 .filter(earlier -> !present.map(StatefulSetFacts::uid).equals(Optional.of(earlier.annotatedUid())));
     }
 
+    /** Returns whether a StatefulSet of this name has the opt-in of an earlier one, or would have it. */
+    public boolean inherits(String namespace, String set) {
+        return inheritance(namespace, set).isPresent();
+    }
+
     /** Returns the names of the StatefulSets that have opted in, by namespace. */
     public Map<String, Set<String>> askingSets() {
         Map<String, Set<String>> asking = new HashMap<>(sets.names(StatefulSetFacts::automatic));
@@ -102,7 +109,7 @@ public final class OptIns {
     private List<String> heirs(String namespace) {
         return records(namespace)
                 .map(ProtectedClusterStatus.Workload::name)
-                .filter(set -> inheritance(namespace, set).isPresent())
+                .filter(set -> inherits(namespace, set))
                 .toList();
     }
 
@@ -119,8 +126,8 @@ public final class OptIns {
                                 .add(name)));
         for (String namespace : namespaces.in("").keySet()) {
             pods.in(namespace).stream()
+                    .filter(pod -> byNamespace(namespace, pod))
                     .map(PodFacts::name)
-                    .filter(name -> byNamespace(namespace, name))
                     .forEach(asking.computeIfAbsent(namespace, none -> new HashSet<>())::add);
         }
         return asking;

@@ -92,6 +92,13 @@ public final class PodCache {
         return cache.get(namespace, name).filter(Entry::server).map(Entry::facts);
     }
 
+    /** Returns whether the pod has the command or the port of a server. Of one that is gone, only the command is still known. */
+    boolean looksLikeServer(String namespace, PodFacts pod) {
+        return cache.get(namespace, pod.name())
+                .map(Entry::looksLikeServer)
+                .orElse(pod.reach().listening().server());
+    }
+
     /** Returns the names of the matching pods by namespace, without namespaces that have none. */
     public Map<String, Set<String>> names(Predicate<PodFacts> which) {
         return cache.names(entry -> entry.server() && which.test(entry.facts()));

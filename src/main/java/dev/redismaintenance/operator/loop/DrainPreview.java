@@ -23,13 +23,10 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -61,32 +58,32 @@ public final class DrainPreview {
     public List<DrainForecast> of(String namespace, List<PodFacts> pods, boolean webhook, ServerAnswers answers)
             throws KubernetesException {
         DrainSurvey survey = new DrainSurvey(sources, emptyMemory.get(), answers);
-        Map<String, List<PodFacts>> byWorker = pods.stream()
-                .filter(pod -> pod.kubernetesNode().isPresent() && !pod.terminating())
-                .collect(Collectors.groupingBy(
-                        pod -> pod.kubernetesNode().orElseThrow(), TreeMap::new, Collectors.toList()));
+        List<String> workers = pods.stream()
+                .filter(pod -> !pod.terminating())
+                .flatMap(pod -> pod.kubernetesNode().stream())
+                .distinct()
+                .toList();
         List<DrainForecast> forecasts = new ArrayList<>();
-        Optional<Optional<Trouble>> refusedWrite = Optional.empty();
-        // the worker with most pods needs most of a quota, and its writes are tried for all
-        for (String worker : byWorker.keySet().stream()
-                .sorted(Comparator.comparing(name -> -byWorker.get(name).size()))
-                .toList()) {
+        Optional<WorkerObservation> largest = Optional.empty();
+        for (String worker : workers) {
             NodeMaintenance drain = drain(namespace, worker, webhook);
             WorkerObservation seen = survey.look(drain, pods, Set.of(), clock.instant());
             DrainForecast forecast = DrainForecast.of(seen.situation());
-            if (forecast.isHeld() && webhook) {
-                forecast = afterReleases(survey, drain, seen, pods).orElse(forecast);
-            } else if (!forecast.isHeld() && !seen.ahead().isEmpty()) {
-                refusedWrite = refusedWrite.isPresent() ? refusedWrite : Optional.of(refusedWrite(drain, seen));
-                forecast = refusedWrite
-                        .get()
-                        .map(why ->
-                                new DrainForecast(worker, DrainForecast.Outcome.REFUSED, why.reason(), why.message()))
-                        .orElse(forecast);
+            forecasts.add(
+                    forecast.isHeld() && webhook
+                            ? afterReleases(survey, drain, seen, pods).orElse(forecast)
+                            : forecast);
+            if (!forecast.isHeld()
+                    && seen.ahead().size()
+                            > largest.map(other -> other.ahead().size()).orElse(0)) {
+                largest = Optional.of(seen);
             }
-            forecasts.add(forecast);
         }
-        return forecasts;
+        // the worker with most pods needs most of a quota, so its writes are tried for all
+        Optional<Trouble> refused = largest.isPresent() ? refusedWrite(largest.get()) : Optional.empty();
+        return forecasts.stream()
+                .map(forecast -> refused.map(forecast::refusedBy).orElse(forecast))
+                .toList();
     }
 
     private NodeMaintenance drain(String namespace, String worker, boolean webhook) {
@@ -143,11 +140,12 @@ public final class DrainPreview {
                         .filter(then -> !then.isHeld());
     }
 
-    private Optional<Trouble> refusedWrite(NodeMaintenance drain, WorkerObservation seen) throws KubernetesException {
-        NodeMaintenance dryRun = Serialization.clone(drain);
+    private Optional<Trouble> refusedWrite(WorkerObservation seen) throws KubernetesException {
+        NodeMaintenance dryRun = Serialization.clone(seen.all().get(0));
         dryRun.getSpec().setDryRun(true);
         NeededWrites needed =
                 NeededWrites.ofMachine(dryRun, seen, clock.instant()).sample();
-        return new WriteCheck(sources.kubernetes()).obstacle(drain.getMetadata().getNamespace(), needed);
+        return new WriteCheck(sources.kubernetes())
+                .obstacle(dryRun.getMetadata().getNamespace(), needed);
     }
 }

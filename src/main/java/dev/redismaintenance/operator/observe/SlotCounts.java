@@ -8,9 +8,9 @@ import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.SlotWork;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +28,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class SlotCounts {
     private static final int KEPT_FACTOR = 100;
+    /** A count has an entry for each of its slots, so their number bounds the memory. */
+    private static final int MOST_KEPT = 64;
+
     private static final Duration LONGEST_KEPT = Duration.ofHours(1);
 
     /** A slow count has to last until the next check, which is at most this far away. */
@@ -47,7 +50,7 @@ public final class SlotCounts {
 
     private final SlotWork work;
     private final Executor executor;
-    private final Clock clock;
+    private final InstantSource clock;
     private final Duration patience;
     private final Map<Key, Count> counts = new ConcurrentHashMap<>();
 
@@ -64,7 +67,7 @@ public final class SlotCounts {
     }
 
     /** @param patience how long a preview waits for a count */
-    public SlotCounts(SlotWork work, Executor executor, Clock clock, Duration patience) {
+    public SlotCounts(SlotWork work, Executor executor, InstantSource clock, Duration patience) {
         this.work = work;
         this.executor = executor;
         this.clock = clock;
@@ -74,7 +77,10 @@ public final class SlotCounts {
     /** Returns what the situation knows of slots, with these counts added. It says so if one is still running, or has failed. */
     SlotsSeen add(Step.CountSlots step, Observation seen) {
         Instant now = clock.instant();
-        counts.values().removeIf(count -> count.isOver(now));
+        boolean crowded = counts.size() > MOST_KEPT;
+        counts.values()
+                .removeIf(count ->
+                        count.isOver(now) || (crowded && count.claimed().get()));
         Map<NodeId, Inventory> counted = new HashMap<>(seen.situation().slots().counted());
         for (Map.Entry<NodeId, SlotRanges> wanted : step.slots().entrySet()) {
             Key key = new Key(

@@ -140,22 +140,21 @@ public record ClusterCheck(
         return unused.isPresent() ? unused.get() : api.create(namespace, name);
     }
 
-    /** The warnings come first, so that an interruption does not lose them. */
+    /** The warnings follow the write, so that only the operator pod whose write has succeeded publishes them. */
     private void store(String namespace, StoredReport report, ProtectionStatus.Findings found)
             throws KubernetesException {
         ProtectionStatus next = new ProtectionStatus(report.status(), clock.instant());
         ProtectedClusterStatus status = next.of(found);
+        if (!report.status().equals(Optional.of(status))) {
+            api.write(namespace, report, status);
+        }
         for (Kubernetes.Event warning : next.warnings(status)) {
             LOG.warn("ProtectedCluster {}/{}: {}", namespace, report.name(), warning.message());
             publish(namespace, found.workloads(), warning);
         }
-        if (!report.status().equals(Optional.of(status))) {
-            api.write(namespace, report, status);
-        }
     }
 
-    private void publish(String namespace, List<OptedInWorkload> workloads, Kubernetes.Event warning)
-            throws KubernetesException {
+    private void publish(String namespace, List<OptedInWorkload> workloads, Kubernetes.Event warning) {
         boolean onlyHeirs = warning.reason().equals(EventReason.AnnotationMissing.name());
         try {
             for (OptedInWorkload workload : workloads) {
@@ -164,7 +163,6 @@ public record ClusterCheck(
                 }
             }
         } catch (KubernetesException e) {
-            e.unlessForbidden();
             LOG.warn("nor can an event say so: {}", e.getMessage());
         }
     }

@@ -36,7 +36,7 @@ public enum ProtectionReason {
             ConditionStatus.False,
             "The API server cannot reach the webhook.",
             "Open the webhook's port from the control plane to the operator's pods, and check that its Service has endpoints. "
-                    + "If the control plane has no route to pod addresses, set hostNetwork in the operator's chart."),
+                    + "If the control plane has no route to pod addresses, set hostNetwork=true in the operator's chart."),
     OutsideWebhookSelectors(
             ConditionStatus.False,
             "The webhook does not select the namespace.",

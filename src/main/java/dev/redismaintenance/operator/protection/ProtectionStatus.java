@@ -208,7 +208,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .findFirst();
     }
 
-    /** Returns a warning for each change for the worse. Both operator pods make the same ones, which Kubernetes stores once. */
+    /** Returns a warning for each change for the worse. */
     List<Kubernetes.Event> warnings(ProtectedClusterStatus after) {
         List<Kubernetes.Event> warnings = new ArrayList<>();
         for (ClusterCondition condition : after.conditions()) {

@@ -82,6 +82,13 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
                         Reason.MovingReplicaDuty, "the shard of " + pod + " would be copied to " + spare + " first"));
     }
 
+    /** Returns the forecast if no maintenance can begin. A cause that holds the drain already stays. */
+    public DrainForecast refusedBy(Trouble trouble) {
+        return isHeld() || outcome == Outcome.NO_CLUSTER_NODE
+                ? this
+                : new DrainForecast(worker, Outcome.REFUSED, trouble.reason(), trouble.message());
+    }
+
     public boolean isHeld() {
         return outcome == Outcome.REFUSED || outcome == Outcome.WAITS;
     }

@@ -196,7 +196,10 @@ class ProtectionApiIT {
                                 .reach()
                                 .controller()
                                 .isEmpty());
-        assertTrue(isProtected(informers), "the orphan");
+        DrainSource source = new DrainSource(informers);
+        assertTrue(
+                source.isKept(namespace, source.find(namespace, "cache-0").orElseThrow()),
+                "an update of the orphan is held");
         assertEquals(Set.of("cache-0"), informers.optIns().askingPods().get(namespace));
         pod().patch(
                         PatchContext.of(PatchType.JSON_MERGE),

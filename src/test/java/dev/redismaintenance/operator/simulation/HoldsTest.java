@@ -163,6 +163,18 @@ class HoldsTest {
     }
 
     @Test
+    void the_deletion_of_a_pod_with_the_last_copy_is_advised_only_if_its_data_is_on_its_claim() {
+        Workloads.StatefulSet set = sample(primariesLast(PRIMARIES_FIRST));
+        List.of("cache-0", "cache-3", "cache-1", "cache-4").forEach(pod -> workloads.crash(pod, Crash.CONTAINER_ENDS));
+        set.apply(CURE);
+
+        String refusal = refusalAfter(60, "cache-5");
+
+        assertSays(refusal, "keeps only what is on data-cache-3", "not in an emptyDir", "kubectl delete pod cache-3");
+        assertFalse(refusal.contains("loses no data"), refusal);
+    }
+
+    @Test
     void a_drain_names_the_crashed_replica_too_but_not_its_deletion_which_would_cure_nothing() {
         sample(PRIMARIES_FIRST);
         fill();

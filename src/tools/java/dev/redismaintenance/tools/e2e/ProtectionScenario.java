@@ -103,8 +103,13 @@ final class ProtectionScenario {
         await(whole, LATER, GOOD);
     }
 
+    /** The API server keeps using an open connection, so the operator's pods are replaced too. */
     private void unreachable() {
         selectForService("nobody");
+        Kube.typed("--namespace", Installation.NAMESPACE, "rollout", "restart", "deployment/" + Chart.NAME);
+        Installation.awaitReady();
+        await(whole, LATER, "False WebhookUnreachable, True AllWorkersDrainable");
+        LockSupport.parkNanos(FIRST_VERDICT.toNanos());
         split.protect();
         await(split, FIRST_VERDICT, "False WebhookUnreachable, True AllWorkersDrainable");
         awaitEvent("split-follower", "NotProtected", "WebhookUnreachable");
