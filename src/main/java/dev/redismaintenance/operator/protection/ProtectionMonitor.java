@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Keeps a ProtectedCluster for each cluster that has opted in, by a {@link ClusterCheck} whenever one is due. One thread calls it. */
 public final class ProtectionMonitor {
@@ -81,9 +82,7 @@ public final class ProtectionMonitor {
             schedule.ended(result, check.clock().instant());
         } catch (KubernetesException e) {
             boolean first = schedule.failed(check.clock().instant());
-            boolean usual = e.conflict() || e.namespaceEnds();
-            boolean news = e.forbidden() && !e.refused() && !usual ? !forbiddenLogged.getAndSet(true) : first && !usual;
-            LOG.atLevel(news ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.DEBUG)
+            LOG.atLevel(isNews(e, first) ? Level.WARN : Level.DEBUG)
                     .log(
                             "the ProtectedCluster of {}/{} is not up to date: {}",
                             key.namespace(),
@@ -93,6 +92,14 @@ public final class ProtectionMonitor {
             schedule.failed(check.clock().instant());
             LOG.error("the check of the cluster of {}/{} has failed, and is repeated", key.namespace(), key.group(), e);
         }
+    }
+
+    private boolean isNews(KubernetesException failure, boolean firstInARow) {
+        if (failure.conflict() || failure.namespaceEnds()) {
+            return false;
+        }
+        boolean lacksPermission = failure.forbidden() && !failure.refused();
+        return lacksPermission ? !forbiddenLogged.getAndSet(true) : firstInARow;
     }
 
     private static List<Sample> samples(String namespace, StoredReport report) {

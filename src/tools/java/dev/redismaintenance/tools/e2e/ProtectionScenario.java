@@ -106,7 +106,8 @@ final class ProtectionScenario {
     /** The API server keeps using an open connection, so the operator's pods are replaced too. */
     private void unreachable() {
         selectForService("nobody");
-        Kube.typed("--namespace", Installation.NAMESPACE, "rollout", "restart", "deployment/" + Chart.NAME);
+        OperatorPods.stop();
+        OperatorPods.scale(2);
         Installation.awaitReady();
         await(whole, LATER, "False WebhookUnreachable, True AllWorkersDrainable");
         LockSupport.parkNanos(FIRST_VERDICT.toNanos());
