@@ -60,10 +60,15 @@ record WorkloadGroup(Optional<StoredReport> report, List<OptedInWorkload> worklo
         return report.flatMap(StoredReport::status);
     }
 
-    /** Returns the pods at which the search begins. They are of one workload, because the others may have left the cluster. */
+    /**
+     * Returns the pods at which the search begins. They are of one workload, because the others may have left the cluster. A seed may get
+     * its password, which the annotation ignore forbids unless the workload itself has opted in.
+     */
     List<PodFacts> seeds() {
         return workloads.stream()
-                .map(OptedInWorkload::pods)
+                .map(workload -> workload.pods().stream()
+                        .filter(pod -> !(pod.reach().ignored() && workload.onlyByNamespace()))
+                        .toList())
                 .max(Comparator.comparing(pods -> pods.stream().anyMatch(PodFacts::ready)))
                 .orElse(List.of());
     }
