@@ -53,6 +53,8 @@ final class ProtectionBench {
             Each cluster has six servers on three workers, and there are five namespaces. The operator has the webhook. It runs first without
             the CRD of [ProtectedClusters](../protection.md), for one minute, and then with it, for five. Each window begins %d seconds after
             the start or the last verdict. The run fails if a server gets a command that changes it, or if a maintenance starts.
+            The five minutes hold one check of each cluster. Checks come every 3.5 to 4.25 minutes, so over
+            hours there are about 30 %% more.
 
             | ProtectedClusters | CPU, %% of a core | peak resident, MiB | requests a minute | of these, status writes |
             |---|---|---|---|---|
