@@ -14,7 +14,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -61,13 +60,6 @@ class LostConnectionIT {
                 new HashMap<>(PodAccess.admin(ground.api).elsewhere(directory));
         environment.put("KUBERNETES_SERVICE_PORT", String.valueOf(wire.port()));
         environment.put("QUARKUS_OPERATOR_SDK_NAMESPACES", ground.namespace);
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = List.of(
-                java,
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-jar",
-                JAR.toAbsolutePath().toString());
-        return OperatorRun.start(command, directory, environment);
+        return OperatorRun.startJar(JAR, directory, environment);
     }
 }

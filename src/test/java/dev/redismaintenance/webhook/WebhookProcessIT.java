@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -82,13 +81,6 @@ class WebhookProcessIT {
                 PREFIX + "SECRET", installed.name(Secret.class),
                 PREFIX + "HOST", ServiceProxy.HOST,
                 PREFIX + "PORT", String.valueOf(port)));
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = List.of(
-                java,
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-jar",
-                JAR.toAbsolutePath().toString());
-        return OperatorRun.start(command, directory, environment);
+        return OperatorRun.startJar(JAR, directory, environment);
     }
 }

@@ -43,7 +43,7 @@ final class RetryingInformer<T extends HasMetadata> {
         BROKEN(30, InformerState.Phase.CONNECTING),
         /** A missing permission is often intended, and each attempt is a line in the audit log. */
         FORBIDDEN(120, InformerState.Phase.FORBIDDEN),
-        /** The resource of an optional informer does not exist. Helm does not install a new CRD in an upgrade. */
+        /** The resource of an optional informer does not exist, as when only the image was upgraded. */
         MISSING(120, InformerState.Phase.FORBIDDEN);
 
         private final int longestPause;

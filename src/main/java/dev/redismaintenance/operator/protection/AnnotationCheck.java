@@ -48,7 +48,7 @@ public final class AnnotationCheck {
     }
 
     /**
-     * Reads at most one StatefulSet from the API server.
+     * A tick reads at most one StatefulSet from the API server. In automatic mode, it checks every workload in the cache.
      *
      * @param servers the cached pods, by namespace
      */

@@ -11,8 +11,4 @@ record Judgement(ConditionStatus status, String reason, String message) {
     static Judgement ofFailure(String cause) {
         return of(ProtectionReason.CheckFailed, "Cause: " + cause + ".");
     }
-
-    boolean is(ProtectionReason other) {
-        return reason.equals(other.name());
-    }
 }

@@ -50,7 +50,7 @@ public enum EventReason {
     PlacementAtRisk(Type.Warning, "Pods have returned to other workers, and the cluster can no longer lose every single worker. Failovers "
             + "cannot change that. The event is on the pod's StatefulSet or other controller, and names the pods to move."),
     NotProtected(Type.Warning, "A cluster has the annotation, but nothing holds its pods. The message has the cause and the fix. This "
-            + "event and the next four are on the StatefulSet."),
+            + "event is on the StatefulSet, as are NotDrainable, AnnotationMissing, StoppedWithoutHandover and UpdateHeld."),
     NotDrainable(Type.Warning, "The drain of one of the cluster's workers would be held. The message has the cause and the fix."),
     AnnotationMissing(Type.Warning, "The StatefulSet was recreated without the annotation. It stays protected until that says true or "
             + "false."),

@@ -188,14 +188,7 @@ class ProtectionApiIT {
         pod().patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":{\"ownerReferences\":null}}");
         admin.apps().statefulSets().inNamespace(namespace).withName("cache").delete();
         await().atMost(PATIENCE)
-                .until(() -> informers.statefulSet(namespace, "cache").isEmpty()
-                        && informers
-                                .pods()
-                                .get(namespace, "cache-0")
-                                .orElseThrow()
-                                .reach()
-                                .controller()
-                                .isEmpty());
+                .until(() -> informers.statefulSet(namespace, "cache").isEmpty() && !podHasController());
         DrainSource source = new DrainSource(informers);
         assertTrue(
                 source.isKept(namespace, source.find(namespace, "cache-0").orElseThrow()),
@@ -204,15 +197,17 @@ class ProtectionApiIT {
         pod().patch(
                         PatchContext.of(PatchType.JSON_MERGE),
                         "{\"metadata\":{\"ownerReferences\":" + owner(createSet("")) + "}}");
-        await().atMost(PATIENCE)
-                .until(() -> api.workloads(namespace).get(0).inherited()
-                        && informers
-                                .pods()
-                                .get(namespace, "cache-0")
-                                .orElseThrow()
-                                .reach()
-                                .controller()
-                                .isPresent());
+        await().atMost(PATIENCE).until(() -> api.workloads(namespace).get(0).inherited() && podHasController());
+    }
+
+    private boolean podHasController() {
+        return informers
+                .pods()
+                .get(namespace, "cache-0")
+                .orElseThrow()
+                .reach()
+                .controller()
+                .isPresent();
     }
 
     private boolean isProtected(Informers by) {

@@ -36,6 +36,13 @@ public final class OperatorRun implements AutoCloseable {
         return new OperatorRun(builder);
     }
 
+    /** The jar runs on this Java, with the options that start it soonest. */
+    public static OperatorRun startJar(Path jar, Path directory, Map<String, String> environment) throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command = List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", jar.toAbsolutePath().toString());
+        return start(command, directory, environment);
+    }
+
     /** How long it took until Kubernetes would have called the pod ready. */
     public Duration awaitReady() throws IOException, InterruptedException {
         return awaitReady(Duration.ofSeconds(60));

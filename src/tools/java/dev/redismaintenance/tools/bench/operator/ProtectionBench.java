@@ -54,7 +54,7 @@ final class ProtectionBench {
             the CRD of [ProtectedClusters](../protection.md), for one minute, and then with it, for five. Each window begins %d seconds after
             the start or the last verdict. The run fails if a server gets a command that changes it, or if a maintenance starts.
             The five minutes hold one check of each cluster. Checks come every 3.5 to 4.25 minutes, so over
-            hours there are about 30 %% more.
+            hours there should be about 30 %% more. That figure is computed, not measured.
 
             | ProtectedClusters | CPU, %% of a core | peak resident, MiB | requests a minute | of these, status writes |
             |---|---|---|---|---|
