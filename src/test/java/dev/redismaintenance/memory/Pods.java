@@ -1,9 +1,9 @@
 package dev.redismaintenance.memory;
 
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
-import dev.redismaintenance.cluster.pod.LeaveState;
 import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -125,7 +125,7 @@ public final class Pods {
                 terminating.contains(pod), List.of("data-" + pod), Optional.ofNullable(marks.get(pod)),
                 cluster(pod).containerLimit(pod), Optional.empty(),
                 gated.contains(pod) ? gates.getOrDefault(pod, InServiceGate.NOT_SET) : InServiceGate.NOT_DECLARED,
-                reach(pod), revision(pod), List.of(), new LeaveState(Optional.ofNullable(requests.get(pod)),
+                reach(pod), revision(pod), List.of(), new DisruptionApproval(Optional.ofNullable(requests.get(pod)),
                         labelled.contains(pod) || Optional.ofNullable(marks.get(pod)).filter(Mark::drainable).isPresent(),
                         unneeded.containsKey(pod), unneeded.getOrDefault(pod, false)));
         return Optional.of(astray.contains(pod) ? facts.astray(pod + ".cache.example") : facts);

@@ -25,7 +25,7 @@ import java.util.Optional;
 public record PodFacts(String name, String uid, Optional<String> ip, Optional<String> kubernetesNode, Optional<String> zone,
                        boolean nodeClosed, boolean running, boolean ready, boolean terminating, List<String> volumes,
                        Optional<Mark> mark, long memoryLimit, Optional<String> connection, InServiceGate inService, Reach reach,
-                       Optional<Revision> revision, List<String> sideCars, LeaveState leave) {
+                       Optional<Revision> revision, List<String> sideCars, DisruptionApproval leave) {
     public PodFacts {
         volumes = List.copyOf(volumes);
         sideCars = List.copyOf(sideCars);
@@ -36,7 +36,7 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
                     Optional<Mark> mark, long memoryLimit, Optional<String> connection, InServiceGate inService, Reach reach,
                     Optional<Revision> revision, List<String> sideCars) {
         this(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, memoryLimit, connection,
-                inService, reach, revision, sideCars, LeaveState.NONE);
+                inService, reach, revision, sideCars, DisruptionApproval.NONE);
     }
 
     public PodFacts(String name, String uid, Optional<String> ip, Optional<String> kubernetesNode, Optional<String> zone,

@@ -1,7 +1,7 @@
 package dev.redismaintenance.kubernetes.pod;
 
+import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.InServiceGate;
-import dev.redismaintenance.cluster.pod.LeaveState;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.Revision;
@@ -51,12 +51,12 @@ public final class PodReader {
                 server.sideCars(), leave(pod));
     }
 
-    private static LeaveState leave(Pod pod) {
+    private static DisruptionApproval leave(Pod pod) {
         Optional<String> request = Optional.ofNullable(orEmpty(pod.getMetadata().getAnnotations()).get(LeaveRequestText.ANNOTATION));
         boolean drainable = label(pod, MarkText.DRAINABLE).filter("true"::equals).isPresent();
         Optional<String> unneeded = Optional.ofNullable(orEmpty(pod.getMetadata().getAnnotations()).get(MarkText.UNNEEDED))
                 .filter(value -> drainable);
-        return new LeaveState(request.flatMap(LeaveRequestText::read), drainable, unneeded.isPresent(),
+        return new DisruptionApproval(request.flatMap(LeaveRequestText::read), drainable, unneeded.isPresent(),
                 unneeded.filter(MarkText.WHILE_UNREADY::equals).isPresent());
     }
 

@@ -206,8 +206,8 @@ public final class Observer {
             Situation situation = new AutomaticSurvey(self, all, members, chosen)
                     .addTo(PasswordSurvey.addTo(plain, endpoints), pods.values(), preview ? new Absences(FOR_LONG) : cluster.absences(), now);
             Situation withClients = new ClientSurvey(servers, memory.listedClients(), self, now).addTo(situation, endpoints);
-            return new Observation(UsageSurvey.addTo(withClients, servers, endpoints, preflight), endpoints, ofOtherPods(), going(),
-                    guests(view), requested.look(self, all), members.copies(),
+            return new Observation(UsersAndModulesInUse.addTo(withClients, servers, endpoints, preflight), endpoints, ofOtherPods(),
+                    going(), guests(view), requested.look(self, all), members.copies(),
                     found.invalid().or(choice::trouble).or(() -> MissedSnapshot.trouble(self, pod, choice)), cluster);
         }
 

@@ -156,7 +156,7 @@ public final class JedisServers implements Servers {
     @Override
     public Usage usage(Endpoint server, Usage asked) throws ServerException {
         try (Line line = exchange.open(server)) {
-            return UsageReader.read(line, asked);
+            return UserAndModuleReader.read(line, asked);
         }
     }
 

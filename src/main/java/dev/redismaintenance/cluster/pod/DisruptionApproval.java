@@ -9,10 +9,11 @@ import java.util.Optional;
  * @param unneeded the operator has set that label without a maintenance, because the pod has nothing to hand over
  * @param whileUnready it has done so while the pod was not ready
  */
-public record LeaveState(Optional<LeaveRequest> request, boolean drainable, boolean unneeded, boolean whileUnready) {
-    public static final LeaveState NONE = new LeaveState(Optional.empty(), false);
+public record DisruptionApproval(
+        Optional<LeaveRequest> request, boolean drainable, boolean unneeded, boolean whileUnready) {
+    public static final DisruptionApproval NONE = new DisruptionApproval(Optional.empty(), false);
 
-    public LeaveState(Optional<LeaveRequest> request, boolean drainable) {
+    public DisruptionApproval(Optional<LeaveRequest> request, boolean drainable) {
         this(request, drainable, false, false);
     }
 }

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * Adds to a situation which users and modules are in use. A list of clients can have megabytes. So only a primary that may have to give up
  * slots is asked, and only about what another node lacks.
  */
-final class UsageSurvey {
-    private UsageSurvey() {}
+final class UsersAndModulesInUse {
+    private UsersAndModulesInUse() {}
 
     /** @param unsettled false while the resource has what it asks for; then only a target that was promoted gives up slots */
     static Situation addTo(Situation s, Servers servers, Map<NodeId, Endpoint> endpoints, boolean unsettled) {

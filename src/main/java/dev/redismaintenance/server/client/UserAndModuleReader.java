@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Finds out which users and modules the clients of a server use. */
-final class UsageReader {
+final class UserAndModuleReader {
     /** No value in a line of {@code CLIENT LIST} can contain a space. */
     private static final Pattern USER = Pattern.compile(" user=([^ \\r\\n]+)");
 
     /** The connections of replicas and to the primary are not the application's. */
     private static final List<String> CLIENT_TYPES = List.of("normal", "pubsub");
 
-    private UsageReader() {}
+    private UserAndModuleReader() {}
 
     static Usage read(Line line, Usage asked) throws ServerException {
         return new Usage(
