@@ -4,13 +4,9 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 mvn=${MVN:-mvn -B}
-others=$(hack/newer-files.sh ':!*.java')
+listed=$(hack/newer-files.sh ':!*.java')
+mapfile -t scripts <<<"$listed"
 
-# A script is recognised by its first line, since the kubectl plugin has no suffix.
-scripts=(.ci/run)
-while IFS= read -r file; do
-  if [ -f "$file" ] && grep -qE '^#!.*[/ ](ba)?sh$|^# shellcheck shell=' <(head -1 "$file"); then scripts+=("$file"); fi
-done <<<"$others"
 hack/shellcheck.sh "${scripts[@]}"
 hack/actionlint.sh
 

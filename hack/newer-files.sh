@@ -1,23 +1,20 @@
 #!/usr/bin/env bash
-# Lists the files that match these git pathspecs and are newer than the first release. Files that were only moved since are not.
+# Lists the Java files and shell scripts that match these git pathspecs and are not in older-files.txt.
+# The list is committed because a shallow clone has no history to compute it from.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-first=6dd4899
-if ! git cat-file -e "$first^{commit}" 2>/dev/null; then
-  echo "This clone has no commit $first, by which newer files are known: fetch the whole history." >&2
-  exit 1
-fi
+. hack/common.sh
+list=hack/older-files.txt
 
-# Renames are followed commit by commit, because git no longer recognises a file that was moved and later rewritten.
-older_files() {
-  {
-    git ls-tree -r --name-only "$first"
-    git log --reverse --format= --find-renames -l0 --diff-filter=R --name-status "$first..HEAD"
-  } | awk -F '\t' 'NF == 1 { older[$1] } NF == 3 && ($2 in older) { delete older[$2]; older[$3] } END { for (file in older) print file }'
-}
+# A moved file would otherwise count as new, and make format would rewrite all of it.
+gone=$(grep -v '^#' "$list" | while IFS= read -r file; do [ -f "$file" ] || echo "  $file"; done)
+[ -z "$gone" ] || die "$list names files that do not exist. Correct the line of a moved file, and remove that of a deleted one:
+$gone"
 
-older=$(older_files)
-{
-  git diff --find-renames=40% -l0 --diff-filter=A --name-only "$first" -- "$@"
-  git ls-files --others --exclude-standard -- "$@"
-} | awk 'NR == FNR { older[$0]; next } !($0 in older)' <(echo "$older") -
+# A script is recognised by its first line, since the kubectl plugin has no suffix.
+is_script() { grep -qE '^#!.*[/ ](ba)?sh$|^# shellcheck shell=' <(head -1 "$1"); }
+
+files=$(git ls-files --cached --others --exclude-standard -- "$@" | awk 'NR == FNR { skip[$0]; next } !($0 in skip)' "$list" -)
+while IFS= read -r file; do
+  if [ -f "$file" ] && { [[ $file == *.java ]] || is_script "$file"; }; then echo "$file"; fi
+done <<<"$files"
