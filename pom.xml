@@ -85,7 +85,7 @@
       <artifactId>vertx-web</artifactId>
     </dependency>
     <dependency>
-      <!-- encodes the certificate of the webhook, which the JDK has no API for -->
+      <!-- encodes the certificate of the webhook and reads PKCS#1 and SEC 1 keys, which the JDK has no API for -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>

@@ -8,13 +8,11 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.ECPublicKey;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Which certificates and keys does a PEM text hold? Text around the blocks is passed over, as OpenSSL does. Errors are
@@ -23,9 +21,7 @@ import java.util.stream.Stream;
 final class PemFiles {
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
     private static final String PRIVATE_KEY = "PRIVATE KEY";
-    private static final String PKCS1 = "RSA " + PRIVATE_KEY;
-    private static final String SEC1 = "EC " + PRIVATE_KEY;
-    private static final Set<String> PLAIN_KEYS = Set.of(PRIVATE_KEY, PKCS1, SEC1);
+    private static final Set<String> PLAIN_KEYS = Set.of(PRIVATE_KEY, "RSA " + PRIVATE_KEY, "EC " + PRIVATE_KEY);
     /** The same that the servers' OpenSSL takes for one. */
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE");
     /** How {@code -----BEGIN} begins then. */
@@ -50,18 +46,11 @@ final class PemFiles {
      * @param owner its certificate, which knows the curve where the key does not say it
      */
     static PrivateKey privateKey(String pem, X509Certificate owner) {
-        List<Block> blocks = blocks(pem);
-        List<Block> keys = blocks.stream().filter(b -> b.type().endsWith(PRIVATE_KEY)).toList();
+        List<Block> keys = blocks(pem).stream().filter(b -> b.type().endsWith(PRIVATE_KEY)).toList();
         Optional<Block> plain = keys.stream().filter(b -> PLAIN_KEYS.contains(b.type()) && !b.encrypted()).findFirst();
         Block key = plain.orElseThrow(() -> new IllegalArgumentException(keys.stream().findFirst().map(Block::wayOut)
                 .orElseGet(() -> "holds no PEM private key (-----BEGIN PRIVATE KEY-----)" + encodedTwice(pem))));
-        return switch (key.type()) {
-            case PKCS1 -> PrivateKeys.ofPkcs1(key.decoded());
-            case SEC1 -> PrivateKeys.ofSec1(key.decoded(), Stream.concat(
-                    blocks.stream().filter(b -> b.type().equals("EC PARAMETERS")).flatMap(b -> PrivateKeys.curve(b.decoded()).stream()),
-                    owner.getPublicKey() instanceof ECPublicKey its ? Stream.of(its.getParams()) : Stream.empty()).toList());
-            default -> PrivateKeys.ofPkcs8(key.decoded());
-        };
+        return PrivateKeys.parse(key.type(), key.decoded(), owner);
     }
 
     static void checkInForce(X509Certificate certificate) {

@@ -1,140 +1,82 @@
 package dev.redismaintenance.server.wire;
 
+import java.io.EOFException;
 import java.io.IOException;
-import java.math.BigInteger;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.security.AlgorithmParameters;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
+import java.io.StringReader;
 import java.security.PrivateKey;
-import java.security.spec.ECParameterSpec;
-import java.security.spec.ECPrivateKeySpec;
-import java.security.spec.KeySpec;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.security.spec.RSAPrivateCrtKeySpec;
-import java.util.ArrayList;
-import java.util.List;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.util.Base64;
 import java.util.Optional;
+import java.util.Set;
+import org.bouncycastle.asn1.ASN1InputStream;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
 /**
  * Parses private keys. Java reads only PKCS#8, but cert-manager, Helm and {@code openssl} write older formats by default: PKCS#1 for RSA
  * (RFC 8017, A.1.2) and SEC 1 for EC (RFC 5915). Errors are thrown as in {@link PemFiles}.
  */
 final class PrivateKeys {
-    private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
-    private static final String GARBLED = "is garbled: its PEM block holds no private key";
-
-    /** A PKCS#1 key has one version field, followed by eight numbers. */
-    private static final int VERSION_FIELDS = 1;
-
-    private static final int RSA_NUMBERS = 8;
-
-    private static final int OCTETS = 0x04;
-    private static final int CURVE = 0xA0;
-    private static final int LONG_FORM = 0x80;
+    private static final Set<String> ALGORITHMS = Set.of("RSA", "EC", "EdDSA");
+    private static final String UNREADABLE =
+            "is garbled, or a key of a kind other than RSA, EC (P-256, P-384, P-521) or Ed25519";
 
     private PrivateKeys() {}
 
-    static PrivateKey ofPkcs8(byte[] der) {
-        for (String algorithm : ALGORITHMS) {
-            try {
-                return key(algorithm, new PKCS8EncodedKeySpec(der));
-            } catch (GeneralSecurityException otherAlgorithm) {
-                // each factory accepts only keys of its own algorithm, so try the next one
-            }
+    /**
+     * @param type the label of the PEM block, such as {@code EC PRIVATE KEY}
+     * @param owner the key's certificate
+     */
+    static PrivateKey parse(String type, byte[] der, X509Certificate owner) {
+        PrivateKey key;
+        try (PEMParser parser = new PEMParser(new StringReader(strictPem(type, der)))) {
+            Object parsed = parser.readObject();
+            PrivateKeyInfo info = parsed instanceof PEMKeyPair pair
+                    ? withCurve(pair.getPrivateKeyInfo(), owner)
+                    : (PrivateKeyInfo) parsed;
+            key = new JcaPEMKeyConverter().getPrivateKey(info);
+        } catch (IOException e) {
+            // The cause is left out, because it can quote parts of the key.
+            throw new IllegalArgumentException(UNREADABLE);
         }
-        throw new IllegalArgumentException(
-                "is garbled, or a key of a kind other than RSA, EC (P-256, P-384, P-521) or Ed25519");
+        if (!ALGORITHMS.contains(key.getAlgorithm())) {
+            throw new IllegalArgumentException(UNREADABLE);
+        }
+        return key;
     }
 
-    static PrivateKey ofPkcs1(byte[] der) {
-        try {
-            List<BigInteger> n = parts(der).stream()
-                    .skip(VERSION_FIELDS)
-                    .limit(RSA_NUMBERS)
-                    .map(part -> new BigInteger(part.content()))
-                    .toList();
-            return key(
-                    "RSA",
-                    new RSAPrivateCrtKeySpec(
-                            n.get(0), n.get(1), n.get(2), n.get(3), n.get(4), n.get(5), n.get(6), n.get(7)));
-        } catch (GeneralSecurityException | IndexOutOfBoundsException | NumberFormatException e) {
-            throw new IllegalArgumentException(GARBLED);
-        }
-    }
-
-    /** @param curves the curves to use if the key names none, the likeliest first */
-    static PrivateKey ofSec1(byte[] der, List<ECParameterSpec> curves) {
-        List<Part> parts = parts(der);
-        byte[] number = content(parts, OCTETS).orElseThrow(() -> new IllegalArgumentException(GARBLED));
-        ECParameterSpec curve = content(parts, CURVE)
-                .flatMap(PrivateKeys::curve)
-                .or(() -> curves.stream().findFirst())
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "is an EC key that names none of the curves P-256, P-384 and P-521:"
-                                + " make one with openssl ecparam -name prime256v1 -genkey, and a certificate for it"));
-        try {
-            return key("EC", new ECPrivateKeySpec(new BigInteger(1, number), curve));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException(GARBLED);
+    /** {@link PEMParser} refuses a block that is indented, has lost its line ends, or has bytes after the key. */
+    private static String strictPem(String type, byte[] der) throws IOException {
+        try (ASN1InputStream elements = new ASN1InputStream(der)) {
+            byte[] key = Optional.ofNullable(elements.readObject())
+                    .orElseThrow(EOFException::new)
+                    .getEncoded();
+            return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
+                    .formatted(type, Base64.getEncoder().encodeToString(key));
+        } catch (IllegalArgumentException | IllegalStateException malformed) {
+            throw new IOException(malformed);
         }
     }
 
-    /** Returns the curve that {@code EC PARAMETERS} names, or empty if it has explicit parameters or Java does not know it. */
-    static Optional<ECParameterSpec> curve(byte[] der) {
-        try {
-            AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
-            parameters.init(der);
-            return Optional.of(parameters.getParameterSpec(ECParameterSpec.class));
-        } catch (GeneralSecurityException | IOException e) {
-            return Optional.empty();
+    /** Java needs the name of the curve. A SEC 1 key may omit it or give its numbers, and then the certificate has the name. */
+    private static PrivateKeyInfo withCurve(PrivateKeyInfo key, X509Certificate owner) throws IOException {
+        AlgorithmIdentifier algorithm = key.getPrivateKeyAlgorithm();
+        if (!algorithm.getAlgorithm().equals(X9ObjectIdentifiers.id_ecPublicKey)
+                || algorithm.getParameters() instanceof ASN1ObjectIdentifier) {
+            return key;
         }
-    }
-
-    private static PrivateKey key(String algorithm, KeySpec spec) throws GeneralSecurityException {
-        return KeyFactory.getInstance(algorithm).generatePrivate(spec);
-    }
-
-    /** One element of DER. */
-    private record Part(int tag, byte[] content) {
-        static Part next(ByteBuffer der) {
-            int tag = der.get() & 0xFF;
-            int length = der.get() & 0xFF;
-            if (length >= LONG_FORM) {
-                int bytes = length - LONG_FORM;
-                length = 0;
-                for (int i = 0; i < bytes; i++) {
-                    length = length << Byte.SIZE | (der.get() & 0xFF);
-                }
-            }
-            if (length < 0 || length > der.remaining()) {
-                throw new BufferUnderflowException();
-            }
-            byte[] content = new byte[length];
-            der.get(content);
-            return new Part(tag, content);
+        if (!(owner.getPublicKey() instanceof ECPublicKey ownerKey)) {
+            throw new IllegalArgumentException("is an EC key that names none of the curves P-256, P-384 and P-521:"
+                    + " make one with openssl ecparam -name prime256v1 -genkey, and a certificate for it");
         }
-    }
-
-    /** Returns the elements of the outer DER sequence. */
-    private static List<Part> parts(byte[] der) {
-        try {
-            ByteBuffer inside = ByteBuffer.wrap(Part.next(ByteBuffer.wrap(der)).content());
-            List<Part> parts = new ArrayList<>();
-            while (inside.hasRemaining()) {
-                parts.add(Part.next(inside));
-            }
-            return parts;
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException(GARBLED);
-        }
-    }
-
-    private static Optional<byte[]> content(List<Part> parts, int tag) {
-        return parts.stream()
-                .filter(part -> part.tag() == tag)
-                .map(Part::content)
-                .findFirst();
+        return new PrivateKeyInfo(
+                SubjectPublicKeyInfo.getInstance(ownerKey.getEncoded()).getAlgorithm(), key.parsePrivateKey());
     }
 }

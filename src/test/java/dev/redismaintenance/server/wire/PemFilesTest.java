@@ -1,6 +1,7 @@
 package dev.redismaintenance.server.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
@@ -104,6 +106,7 @@ class PemFilesTest {
                     e.getMessage().startsWith("is garbled")
                             || e.getMessage().startsWith("is an EC key that names none of the curves"),
                     e::getMessage);
+            assertNull(e.getCause());
         }
     }
 
@@ -114,6 +117,37 @@ class PemFilesTest {
                 owner, PemFiles.privateKey(file("ec-sec1.key").replace("\n", "\\n"), owner)));
         assertTrue(PemFiles.belongTogether(
                 owner, PemFiles.privateKey(file("ec-sec1.key").replace("\n", "\\r\\n"), owner)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " ", "\r\n", "\n    "})
+    void a_key_is_read_on_one_line_or_indented(String lineEnd) throws IOException {
+        X509Certificate owner = certificate("rsa.crt");
+        assertTrue(PemFiles.belongTogether(
+                owner, PemFiles.privateKey(file("rsa-pkcs1.key").replace("\n", lineEnd), owner)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DSA", "X25519", "RSASSA-PSS"})
+    void a_key_of_another_algorithm_is_refused_with_those_that_work(String algorithm) throws Exception {
+        byte[] der = KeyPairGenerator.getInstance(algorithm)
+                .generateKeyPair()
+                .getPrivate()
+                .getEncoded();
+        X509Certificate owner = certificate("ec.crt");
+        String message = assertThrows(
+                        IllegalArgumentException.class,
+                        () -> PemFiles.privateKey(Certificates.pem("PRIVATE KEY", der), owner))
+                .getMessage();
+        assertTrue(message.contains("RSA, EC (P-256, P-384, P-521) or Ed25519"), message);
+    }
+
+    @Test
+    void bytes_after_a_key_are_ignored() throws IOException {
+        byte[] der = Base64.getMimeDecoder().decode(file("ec-sec1.key").replaceAll("-----.*-----", ""));
+        String padded = Certificates.pem("EC PRIVATE KEY", Arrays.copyOf(der, der.length + 2));
+        X509Certificate owner = certificate("ec.crt");
+        assertTrue(PemFiles.belongTogether(owner, PemFiles.privateKey(padded, owner)));
     }
 
     @Test
