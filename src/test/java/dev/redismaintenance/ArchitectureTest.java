@@ -40,7 +40,7 @@ class ArchitectureTest {
     /** The packages that each package may use. A name that ends in ".." includes the packages below it. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
             entry("api"), entry("cluster"), entry("threads"), entry("log"), entry("metrics", "api"), entry("snapshot", "cluster.."),
-            entry("cluster.text"), entry("cluster.slots", "cluster"), entry("cluster.client"),
+            entry("https"), entry("cluster.text"), entry("cluster.slots", "cluster"), entry("cluster.client"),
             entry("cluster.node", "cluster", "cluster.slots", "cluster.client"),
             entry("cluster.pod", "cluster.text"), entry("cluster.view", "cluster", "cluster.slots", "cluster.node", "cluster.pod"),
             entry("kubernetes", "api", "cluster..", "snapshot"),
@@ -89,8 +89,8 @@ class ArchitectureTest {
             entry("operator.sdk", "api", "cluster..", "gate", "kubernetes..", "metrics", "snapshot", "plan", "plan.pod",
                     "operator.resource", "operator.memory", "operator.report", "operator.loop", "operator.drains", "threads"),
             entry("rest", "api", "cluster..", "kubernetes", "kubernetes.pod", "snapshot", "plan", "operator.resource",
-                    "operator.observe", "threads"),
-            entry("webhook", "kubernetes.pod", "metrics", "operator.drains", "threads"),
+                    "operator.observe", "https", "threads"),
+            entry("webhook", "https", "kubernetes.pod", "metrics", "operator.drains", "threads"),
             entry("app", "kubernetes..", "server.client", "operator..", "rest", "webhook", "threads"));
 
     private static Map.Entry<String, List<String>> entry(String room, String... others) {

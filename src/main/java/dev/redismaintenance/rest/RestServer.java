@@ -1,24 +1,23 @@
 package dev.redismaintenance.rest;
 
+import dev.redismaintenance.https.ServerCertificate;
+import dev.redismaintenance.https.ServerKeys;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.client.Config;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.SSLOptions;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
@@ -45,8 +44,6 @@ public final class RestServer implements AutoCloseable {
     private static final int MAX_QUEUED_REQUESTS = 16;
     private static final int IDLE_SECONDS = 60;
     private static final long CERTIFICATE_CHECK_MILLIS = 60_000;
-    private static final String CERTIFICATE = "tls.crt";
-    private static final String KEY = "tls.key";
 
     private final Vertx vertx;
     private final Path directory;
@@ -54,7 +51,8 @@ public final class RestServer implements AutoCloseable {
     private final long certificateTimer;
     private final Map<HttpConnection, RequestDeadline> connections = new ConcurrentHashMap<>();
     private final ExecutorService workers = workers();
-    private volatile Optional<Buffer> servedCertificate;
+    private final ServerKeys keys = new ServerKeys();
+    private volatile Optional<ServerCertificate> served = Optional.empty();
 
     /**
      * The address of the server and the clusters that it serves.
@@ -88,12 +86,13 @@ public final class RestServer implements AutoCloseable {
     RestServer(Vertx vertx, Api api, Settings settings) {
         this.vertx = vertx;
         this.directory = settings.certificate();
-        this.servedCertificate = readCertificate();
-        HttpServerOptions options = new HttpServerOptions()
-                .setHost(settings.host())
-                .setPort(settings.port())
-                .setSsl(true)
-                .setKeyCertOptions(keyPair())
+        try {
+            loadCertificate();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalStateException(
+                    "The certificate of the REST API in " + directory + " cannot be used: " + e, e);
+        }
+        HttpServerOptions options = keys.serverOptions(settings.host(), settings.port())
                 .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
                 .setMaxHeaderSize(MAX_HEADER_BYTES)
                 .setIdleTimeout(IDLE_SECONDS)
@@ -124,31 +123,20 @@ public final class RestServer implements AutoCloseable {
         return server.actualPort();
     }
 
-    private PemKeyCertOptions keyPair() {
-        return new PemKeyCertOptions()
-                .setCertPath(directory.resolve(CERTIFICATE).toString())
-                .setKeyPath(directory.resolve(KEY).toString());
-    }
-
-    /** Reads only the certificate, because a new key always comes with a new certificate. */
-    private Optional<Buffer> readCertificate() {
-        try {
-            return Optional.of(Buffer.buffer(Files.readAllBytes(directory.resolve(CERTIFICATE))));
-        } catch (IOException e) {
-            return Optional.empty();
+    private void loadCertificate() throws IOException, GeneralSecurityException {
+        ServerCertificate onDisk = ServerCertificate.read(directory, served);
+        if (!served.equals(Optional.of(onDisk))) {
+            keys.replace(onDisk);
+            served = Optional.of(onDisk);
         }
     }
 
-    /** Loads a changed certificate, because certificates expire while the process runs. Open connections stay open. */
+    /** Loads a changed certificate, because certificates expire while the process runs. */
     void renewCertificate() {
-        Optional<Buffer> onDisk = readCertificate();
-        if (onDisk.isPresent() && !onDisk.equals(servedCertificate)) {
-            // Forces the update, because Vert.x takes equal file names for no change.
-            server.updateSSLOptions(new SSLOptions().setKeyCertOptions(keyPair()), true)
-                    .onSuccess(done -> servedCertificate = onDisk)
-                    .onFailure(e -> LOG.warn(
-                            "the new certificate of the REST API cannot be used, so the one before stays: {}",
-                            e.toString()));
+        try {
+            loadCertificate();
+        } catch (IOException | GeneralSecurityException e) {
+            LOG.warn("the new certificate of the REST API cannot be used, so the one before stays: {}", e.toString());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.redismaintenance.webhook;
 
+import dev.redismaintenance.https.ServerCertificate;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package dev.redismaintenance.webhook;
 
+import dev.redismaintenance.https.ServerCertificate;
 import dev.redismaintenance.webhook.CredentialPlanner.Issue;
 import dev.redismaintenance.webhook.CredentialPlanner.Register;
 import dev.redismaintenance.webhook.CredentialPlanner.Step;

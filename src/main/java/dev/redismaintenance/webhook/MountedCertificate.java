@@ -1,7 +1,7 @@
 package dev.redismaintenance.webhook;
 
+import dev.redismaintenance.https.ServerCertificate;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -20,11 +20,7 @@ final class MountedCertificate {
 
     ServerCertificate read(Instant now) throws WebhookProblem {
         try {
-            String pem = Files.readString(folder.resolve("tls.crt"));
-            String key = Files.readString(folder.resolve("tls.key"));
-            if (last.filter(known -> known.consistsOf(pem, key)).isEmpty()) {
-                last = Optional.of(ServerCertificate.parse(pem, key));
-            }
+            last = Optional.of(ServerCertificate.read(folder, last));
         } catch (IOException e) {
             throw problem(e.toString());
         } catch (GeneralSecurityException e) {

@@ -1,5 +1,6 @@
 package dev.redismaintenance.webhook;
 
+import dev.redismaintenance.https.ServerCertificate;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Instant;

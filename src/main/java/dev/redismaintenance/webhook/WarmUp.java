@@ -1,5 +1,6 @@
 package dev.redismaintenance.webhook;
 
+import dev.redismaintenance.https.ServerCertificate;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -1,5 +1,7 @@
 package dev.redismaintenance.webhook;
 
+import dev.redismaintenance.https.ServerCertificate;
+import dev.redismaintenance.https.ServerKeys;
 import dev.redismaintenance.metrics.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -11,7 +13,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.KeyCertOptions;
 import java.net.HttpURLConnection;
 import java.security.GeneralSecurityException;
 import java.time.Clock;
@@ -78,7 +79,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             return;
         }
         try {
-            keys.replace(certificate.entry());
+            keys.replace(certificate);
             if (server.isEmpty()) {
                 server = Optional.of(await(listen()));
             }
@@ -94,12 +95,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     }
 
     private Future<HttpServer> listen() {
-        HttpServerOptions options = new HttpServerOptions()
-                .setHost(settings.host())
-                .setPort(settings.port())
-                .setSsl(true)
-                .setKeyCertOptions(KeyCertOptions.wrap(keys))
-                .setIdleTimeout(IDLE_SECONDS);
+        HttpServerOptions options =
+                keys.serverOptions(settings.host(), settings.port()).setIdleTimeout(IDLE_SECONDS);
         return vertx.createHttpServer(options)
                 .connectionHandler(connections::opened)
                 .exceptionHandler(e -> warn("a connection to the webhook failed before its first request: "

@@ -10,6 +10,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Calls the API over HTTPS on a loopback address, mostly with curl. Kubernetes and the cluster are in memory. */
 class RestServerIT {
     private static final String LOGIN = "Authorization: Bearer " + FakeApiServer.ADMIN;
+    private static final int RENEWALS = 100;
 
     private final Path directory;
     private final Curl curl;
@@ -105,6 +108,39 @@ class RestServerIT {
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptionsInstanceOf(SSLException.class)
                 .until(() -> !servedCertificate().equals(before));
+    }
+
+    @Test
+    void no_new_connection_fails_while_the_certificate_is_renewed(@TempDir Path one, @TempDir Path other)
+            throws Exception {
+        List<Path> pairs = List.of(KeyPairFiles.in(one), KeyPairFiles.in(other));
+        FutureTask<Void> renewing = new FutureTask<>(() -> {
+            for (int i = 0; i < RENEWALS; i++) {
+                renewFrom(pairs.get(i % pairs.size()), "tls.key", "tls.crt");
+            }
+            return null;
+        });
+
+        new Thread(renewing).start();
+        try {
+            do {
+                assertEquals(200, rest.call("GET", "/v1/nodes", "").status());
+            } while (!renewing.isDone());
+        } finally {
+            renewing.get();
+        }
+    }
+
+    @Test
+    void a_certificate_is_served_only_once_its_key_has_arrived(@TempDir Path next) throws IOException {
+        Certificate before = servedCertificate();
+        KeyPairFiles.in(next);
+
+        renewFrom(next, "tls.crt");
+        assertEquals(before, servedCertificate());
+
+        renewFrom(next, "tls.key");
+        assertNotEquals(before, servedCertificate());
     }
 
     @Test
@@ -240,6 +276,13 @@ class RestServerIT {
         } finally {
             clients.shutdownNow();
         }
+    }
+
+    private void renewFrom(Path source, String... files) throws IOException {
+        for (String file : files) {
+            Files.copy(source.resolve(file), directory.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+        }
+        rest.server.renewCertificate();
     }
 
     private Certificate servedCertificate() throws IOException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.https.ServerCertificate;
 import dev.redismaintenance.tier.Seeds;
 import dev.redismaintenance.webhook.CredentialPlanner.Issue;
 import dev.redismaintenance.webhook.CredentialPlanner.Register;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.https.ServerCertificate;
 import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.support.LogTape;

@@ -1,6 +1,9 @@
-package dev.redismaintenance.webhook;
+package dev.redismaintenance.https;
 
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.KeyCertOptions;
 import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.security.KeyStore.PrivateKeyEntry;
 import java.security.Principal;
 import java.security.PrivateKey;
@@ -14,7 +17,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * Gives TLS a certificate that can be replaced at any moment. {@code updateSSLOptions} of Vert.x 4.5 cannot do that: it drops the
  * connections that arrive while it loads the new certificate.
  */
-final class ServerKeys extends X509ExtendedKeyManager {
+public final class ServerKeys extends X509ExtendedKeyManager {
     /** The newest comes first. The one before stays, because a handshake asks for alias, key and chain in separate calls. */
     private volatile List<Named> entries = List.of();
 
@@ -22,8 +25,18 @@ final class ServerKeys extends X509ExtendedKeyManager {
 
     private record Named(String alias, PrivateKeyEntry entry) {}
 
-    synchronized void replace(PrivateKeyEntry entry) {
-        Named named = new Named("certificate-" + ++replacements, entry);
+    /** Returns the options of an HTTPS server with these keys. It may listen once {@link #replace} has given it a certificate. */
+    public HttpServerOptions serverOptions(String host, int port) {
+        return new HttpServerOptions()
+                .setHost(host)
+                .setPort(port)
+                .setSsl(true)
+                .setKeyCertOptions(KeyCertOptions.wrap(this));
+    }
+
+    /** New connections get this certificate, and open ones stay open. */
+    public synchronized void replace(ServerCertificate certificate) throws GeneralSecurityException {
+        Named named = new Named("certificate-" + ++replacements, certificate.entry());
         entries = Stream.concat(Stream.of(named), entries.stream().limit(1)).toList();
     }
 

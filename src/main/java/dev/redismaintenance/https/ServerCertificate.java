@@ -1,7 +1,11 @@
-package dev.redismaintenance.webhook;
+package dev.redismaintenance.https;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore.PrivateKeyEntry;
 import java.security.PrivateKey;
@@ -23,12 +27,12 @@ import javax.net.ssl.X509KeyManager;
  * @param pem    the certificate, followed by its chain
  * @param keyPem the private key
  */
-record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instant notBefore, Instant notAfter) {
+public record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instant notBefore, Instant notAfter) {
     /** The tag of a dNSName in a GeneralName (RFC 5280, section 4.2.1.6). */
     private static final Integer DNS_NAME = 2;
 
     /** Reads an RSA or EC key in any of the encodings that cert-manager writes, and checks that it belongs to the certificate. */
-    static ServerCertificate parse(String pem, String keyPem) throws GeneralSecurityException {
+    public static ServerCertificate parse(String pem, String keyPem) throws GeneralSecurityException {
         PrivateKeyEntry entry = entry(pem, keyPem);
         X509Certificate certificate = (X509Certificate) entry.getCertificate();
         requirePair(certificate, entry.getPrivateKey());
@@ -42,6 +46,19 @@ record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instan
                         .collect(Collectors.toUnmodifiableSet()),
                 certificate.getNotBefore().toInstant(),
                 certificate.getNotAfter().toInstant());
+    }
+
+    /**
+     * Reads a mounted Secret of the type {@code kubernetes.io/tls}.
+     *
+     * @param known is returned if the files have not changed, which saves parsing them
+     */
+    public static ServerCertificate read(Path folder, Optional<ServerCertificate> known)
+            throws IOException, GeneralSecurityException {
+        // Latin-1 decodes any comment around the PEM blocks.
+        String pem = Files.readString(folder.resolve("tls.crt"), StandardCharsets.ISO_8859_1);
+        String keyPem = Files.readString(folder.resolve("tls.key"), StandardCharsets.ISO_8859_1);
+        return known.isPresent() && known.get().consistsOf(pem, keyPem) ? known.get() : parse(pem, keyPem);
     }
 
     private static X509KeyManager keyManager(PemKeyCertOptions options) throws GeneralSecurityException {
@@ -65,7 +82,7 @@ record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instan
     }
 
     /** Returns why the API server would reject this certificate, even if it trusts the issuer. */
-    Optional<String> defect(String dnsName, Instant now) {
+    public Optional<String> defect(String dnsName, Instant now) {
         if (!dnsNames.contains(dnsName)) {
             return Optional.of("it lacks the DNS name " + dnsName);
         }
@@ -75,7 +92,7 @@ record ServerCertificate(String pem, String keyPem, Set<String> dnsNames, Instan
         return Optional.empty();
     }
 
-    boolean consistsOf(String otherPem, String otherKeyPem) {
+    public boolean consistsOf(String otherPem, String otherKeyPem) {
         return pem.equals(otherPem) && keyPem.equals(otherKeyPem);
     }
 
