@@ -79,7 +79,9 @@ public final class ApiCalls {
                             + advice,
                     e);
         }
-        if (e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
+        // another operator pod can remove the finalizer at any moment, and the cache learns of that later
+        boolean gone = e.getCode() == HttpURLConnection.HTTP_NOT_FOUND && call.startsWith("patch nodemaintenances");
+        if (e.getCode() == HttpURLConnection.HTTP_CONFLICT || gone) {
             return KubernetesException.ofConflict("could not " + call + ": " + sentence, e);
         }
         Optional<String> forbidden = ForbiddenText.of(e, verb, resource);

@@ -67,4 +67,15 @@ class RefusalTest {
         assertTrue(message.contains("denied the request: [31mlabel \ud83d\ude00"), message);
         assertTrue(message.contains("\ud83d\ude00... Ask the owner") && message.length() < 1000, message);
     }
+
+    @ParameterizedTest
+    @CsvSource({"nodemaintenances, true", "nodemaintenances/status, true", "configmaps, false"})
+    void a_maintenance_that_is_gone_before_its_patch_is_observed_again_without_an_error(
+            String resource, boolean conflict) {
+        var status = new StatusBuilder().withCode(404).withMessage("not found").build();
+        assertEquals(
+                conflict,
+                ApiCalls.failure("patch", resource, new KubernetesClientException("gone", 404, status))
+                        .conflict());
+    }
 }
