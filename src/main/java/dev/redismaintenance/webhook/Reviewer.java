@@ -35,7 +35,9 @@ final class Reviewer {
         try {
             return Answer.review(request.uid(), disruption.flatMap(policy::refusal));
         } catch (RuntimeException e) {
-            LOG.error("the webhook cannot judge {}, so the failure policy decides", disruption.orElseThrow(), e);
+            String pod =
+                    disruption.map(one -> one.namespace() + "/" + one.pod()).orElseThrow();
+            LOG.error("the webhook cannot judge the request for pod {}, so the failure policy decides", pod, e);
             String message = "The operator met an error of its own. Its log has more.";
             return Answer.error(Outcome.Failed, HttpURLConnection.HTTP_INTERNAL_ERROR, message);
         }

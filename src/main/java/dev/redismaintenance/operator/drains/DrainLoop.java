@@ -133,13 +133,22 @@ public final class DrainLoop {
             kubernetes.pods(name, asking.query());
             namespace.drains().follow(asking.statefulSets());
         }
-        if (next(namespace, asking, machines).isEmpty() || namespace.drains().pausedAt(clock.instant())) {
+        if (next(namespace, asking, machines).isEmpty()) {
+            namespace.drains().setObstacle(Optional.empty());
+            return;
+        }
+        if (namespace.drains().pausedAt(clock.instant())) {
             return;
         }
         try {
             actUnderLease(namespace, asking, machines);
         } catch (KubernetesException e) {
             namespace.drains().pauseUntil(clock.instant().plus(PAUSE_AFTER_FAILURE));
+            namespace
+                    .drains()
+                    .setObstacle(Optional.of(e)
+                            .filter(KubernetesException::forbidden)
+                            .map(Exception::getMessage));
             if (e.refused()) {
                 List<String> pods = kubernetes.pods(name, asking.query()).stream()
                         .filter(asking::asks)
@@ -177,6 +186,9 @@ public final class DrainLoop {
         String name = namespace.name();
         NamespaceLease lease = namespace.lease();
         Optional<NamespaceLease.Holder> other = lease.take(NamespaceLease.DRAINS);
+        namespace
+                .drains()
+                .setObstacle(other.filter(holder -> !holder.operator()).map(NamespaceLease.Holder::message));
         if (namespace.drains().waitsForNew(other.map(NamespaceLease.Holder::name))
                 && !other.get().operator()) {
             LOG.warn(
@@ -333,8 +345,8 @@ public final class DrainLoop {
         for (DrainAction action : actions) {
             try {
                 if (known.lease().holdsFor(NamespaceLease.DRAINS)) {
-                    LOG.info("{}: {}", known.name(), action);
                     runner.run(action);
+                    LOG.info("{}: {}", known.name(), action.text());
                 }
             } catch (KubernetesException e) {
                 failures.add(e);

@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.ProtectedPods;
+import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import java.time.Clock;
 import java.time.Duration;
@@ -129,9 +130,12 @@ public final class PodProtection implements DisruptionPolicy {
     private String message(Disruption disruption) {
         String pod = disruption.pod();
         if (disruption.dryRun()) {
-            return "pod " + pod + " has to hand over its data first. A dry run starts no maintenance";
+            return "pod " + pod + " would have to wait for the operator. A dry run starts no maintenance";
         }
-        String cause = memory.of(disruption.namespace()).drains().causes().getOrDefault(pod, "its maintenance starts");
-        return "pod " + pod + " has to hand over its data first; " + cause;
+        DrainMemory known = memory.of(disruption.namespace()).drains();
+        String cause = Optional.ofNullable(known.causes().get(pod))
+                .or(() -> known.obstacle().map(why -> "its maintenance cannot start: " + why))
+                .orElseGet(() -> HoldCause.starting(disruption.namespace()));
+        return "pod " + pod + " waits because " + cause;
     }
 }

@@ -1,14 +1,11 @@
 package dev.redismaintenance.operator.drains;
 
-import dev.redismaintenance.api.Condition;
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
@@ -224,13 +221,16 @@ final class RequestedDrains {
     Map<String, String> causes(Set<String> declined) {
         Map<String, String> causes = new HashMap<>();
         for (Asked one : held()) {
-            Optional<String> cause =
-                    maintenanceOf(one).map(m -> mostTelling(m, one.pod())).map(m -> text(m) + awaited(m, one.pod()));
+            Optional<String> cause = maintenanceOf(one)
+                    .map(m -> mostTelling(m, one.pod()))
+                    .map(m -> awaited(m, one.pod())
+                            .map(other -> HoldCause.behind(other, m))
+                            .orElseGet(() -> HoldCause.of(m)));
             if (one.target() instanceof DrainTarget.Worker worker
                     && declined.contains(worker.name())
                     && cause.isEmpty()) {
                 cause = Optional.of("someone has deleted the automatic maintenance of " + worker.text()
-                        + ". Uncordon the Node, or create a NodeMaintenance for it");
+                        + ". Uncordon the worker, or create a NodeMaintenance for it");
             }
             cause.ifPresent(text -> causes.put(one.pod().name(), text));
         }
@@ -238,7 +238,7 @@ final class RequestedDrains {
     }
 
     /** A pod that waits for its turn cannot tell what ends the wait. The maintenance that it waits for can. */
-    private String awaited(NodeMaintenance m, PodFacts pod) {
+    private Optional<NodeMaintenance> awaited(NodeMaintenance m, PodFacts pod) {
         Set<ClusterId> own = running.clustersOf(new DrainTarget.Pod(pod.name()));
         return all.stream()
                 .filter(other ->
@@ -249,9 +249,7 @@ final class RequestedDrains {
                         .isPresent())
                 .filter(other -> StageReader.of(other).stalled()
                         || StageReader.reason(other).equals(Optional.of(Reason.WaitingForReplica)))
-                .findFirst()
-                .map(other -> ". " + text(other))
-                .orElse("");
+                .findFirst();
     }
 
     /** The status of a worker quotes one of its pods, which may be of another cluster. */
@@ -266,13 +264,5 @@ final class RequestedDrains {
 
     List<Asked> held() {
         return asked.stream().filter(one -> !one.pod().leave().drainable()).toList();
-    }
-
-    private static String text(NodeMaintenance m) {
-        Optional<Condition> stalled = ConditionList.find(m, ConditionType.Stalled);
-        String state = stalled.map(c -> " is stalled (" + c.getReason() + "): " + c.getMessage())
-                .or(() -> ConditionList.find(m, ConditionType.Ready).map(c -> ": " + c.getMessage()))
-                .orElse(" starts");
-        return "NodeMaintenance " + m.getMetadata().getName() + state;
     }
 }

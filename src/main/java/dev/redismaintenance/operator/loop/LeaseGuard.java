@@ -101,7 +101,7 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
             } else {
                 LOG.warn(
                         "slots are still moving for {} in namespace {}; the next process goes on with what is left half-way",
-                        busy,
+                        String.join(", ", busy),
                         namespace.name());
             }
         }

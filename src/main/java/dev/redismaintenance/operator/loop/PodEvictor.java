@@ -93,8 +93,11 @@ final class PodEvictor implements AutoCloseable {
             return Decisions.wait(
                     Reason.EvictingPods, "pod " + step.pod() + " is evicted after the present step in its cluster");
         }
-        LOG.info("{}: {} ({})", act.reason(), act.message(), step);
-        return confirmAndEvict(r, step, child, worker).orElse(act);
+        Optional<Decision> instead = confirmAndEvict(r, step, child, worker);
+        if (instead.isEmpty()) {
+            r.memory().log().step(act);
+        }
+        return instead.orElse(act);
     }
 
     private boolean lock(Reconciliation r, ClusterMemory cluster) {

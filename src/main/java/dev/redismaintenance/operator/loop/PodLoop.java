@@ -23,8 +23,6 @@ import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reconciles the maintenance of one pod, in the order that {@link MaintenanceLoop} describes. */
 record PodLoop(
@@ -38,7 +36,6 @@ record PodLoop(
         LoopListener listener,
         Pace pace,
         OperatorSettings settings) {
-    private static final Logger LOG = LoggerFactory.getLogger(PodLoop.class);
 
     /** Other maintenances do not wait for one that waits for these reasons. */
     private static final Set<Reason> MAKES_WAY = Set.of(Reason.WaitingForRelease, Reason.WaitingForUpdate);
@@ -165,7 +162,7 @@ record PodLoop(
         }
         r.memory().forcedOpening().progress(act.step(), r.now());
         r.memory().reverted().expect(act.step());
-        LOG.info("{}: {} ({})", act.reason(), act.message(), act.step());
+        r.memory().log().step(act);
         Observation seen = plan.seen().orElseThrow();
         seen.cluster().answers().forgetAfter(act.step());
         Failure failure;
@@ -179,7 +176,7 @@ record PodLoop(
             failure = new Failure(
                     e.getMessage(), Optional.of(ErrorReporter.forbidden(e).reason()));
         }
-        LOG.warn("{} did not succeed: {}", act.step(), failure.message());
+        r.memory().log().failure(act, failure.message());
         r.memory().phases().failed(failure);
         Decision wait = new Decision.Wait(act.reason(), act.message(), act.gates());
         return ReconcileResult.after(pace.next(wait, phase.waited(r.now()), false));

@@ -11,6 +11,7 @@ import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.LostKeysReport;
 import dev.redismaintenance.operator.report.StatusReport;
 import dev.redismaintenance.operator.report.StatusWriter;
+import dev.redismaintenance.operator.report.Transitions;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -52,6 +53,10 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         PlacementWarning.publish(kubernetes, r, plan.situation(), plan.decision());
         StatusWriter writer = new StatusWriter(kubernetes);
         writer.store(r.resource(), LostKeysReport.ofPod(r.resource(), plan.situation(), plan.decision()));
+        if (!(report.phase().told(plan.decision()) instanceof Decision.Act)) {
+            Transitions.ofReady(r.resource(), report.status())
+                    .ifPresent(r.memory().log()::state);
+        }
         boolean written = writer.write(r.resource(), report.status(), r.memory().errors());
         listener.seen(r.resource(), report.status());
         listener.decided(r.resource(), plan.decision());

@@ -14,6 +14,7 @@ import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.report.StatusWriter;
+import dev.redismaintenance.operator.report.Transitions;
 import dev.redismaintenance.operator.report.WorkerReport;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PodFindings;
@@ -144,6 +145,9 @@ record WorkerLoop(
             return deferred.get();
         }
         new StatusWriter(kubernetes).store(resource, findings);
+        if (isOwnState(decision)) {
+            Transitions.ofReady(resource, status).ifPresent(r.memory().log()::state);
+        }
         new StatusWriter(kubernetes).write(resource, status, r.memory().errors());
         listener.seen(resource, status);
         listener.decided(resource, decision);
@@ -165,6 +169,12 @@ record WorkerLoop(
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
         return new ReconcileResult(rest.orElseGet(() -> pace.next(decision, waited, false)), released);
+    }
+
+    /** A step is in the log already, and so is what the status quotes from a pod that is on its way. */
+    private static boolean isOwnState(Decision decision) {
+        boolean quotesPod = decision.reason() == Reason.EnteringNodes || decision.reason() == Reason.LeavingNodes;
+        return !(decision instanceof Decision.Act) && !quotesPod;
     }
 
     /** Only the pod whose turn has come can stall here. A pod that has begun reports for itself. */

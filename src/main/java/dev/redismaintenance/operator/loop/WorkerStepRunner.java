@@ -80,7 +80,6 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
     }
 
     private Decision act(Reconciliation r, Decision.Act act, WorkerObservation seen) throws KubernetesException {
-        LOG.info("{}: {} ({})", act.reason(), act.message(), act.step());
         NodeMaintenance resource = r.resource();
         Step step = act.step();
         if (step instanceof Step.CordonNode) {
@@ -101,6 +100,7 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
         } else {
             countSlots(r, step, seen);
         }
+        r.memory().log().step(act);
         return act;
     }
 
@@ -138,7 +138,7 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
     void warnOfRemainingCordon(NodeMaintenance resource, KubernetesException why) throws KubernetesException {
         String worker = resource.getSpec().getNodeName();
         // the fix comes first, because the API server's message is long and events are truncated
-        String message = "Kubernetes Node " + worker
+        String message = "worker " + worker
                 + " is not uncordoned. If no one else needs the cordon, run kubectl uncordon " + worker
                 + " and kubectl annotate node " + worker + " " + Kubernetes.CORDONED_FOR + "-; " + why.getMessage();
         LOG.warn("{}", message);

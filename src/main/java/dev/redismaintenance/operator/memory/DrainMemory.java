@@ -19,6 +19,7 @@ public final class DrainMemory {
     private final Map<String, Instant> heldSince = new HashMap<>();
     private volatile Set<String> withoutTurn = Set.of();
     private volatile Map<String, String> causes = Map.of();
+    private volatile Optional<String> obstacle = Optional.empty();
     private Set<String> followedSets = Set.of();
     private Optional<String> awaitedHolder = Optional.empty();
     private Instant pauseEnd = Instant.MIN;
@@ -76,6 +77,15 @@ public final class DrainMemory {
 
     public void explain(Map<String, String> byPod) {
         causes = Map.copyOf(byPod);
+    }
+
+    /** Returns why no automatic maintenance can start until a person acts. The webhook's threads read this. */
+    public Optional<String> obstacle() {
+        return obstacle;
+    }
+
+    public void setObstacle(Optional<String> why) {
+        obstacle = why;
     }
 
     public boolean follows(Set<String> statefulSets) {

@@ -32,7 +32,8 @@ public record ResourceMemory(
         NamespaceDeletion namespaceDeletion,
         IdleState idle,
         ClientMemory clients,
-        ReportedErrors errors) {
+        ReportedErrors errors,
+        MaintenanceLog log) {
 
     ResourceMemory(NodeMaintenance resource) {
         this(
@@ -50,7 +51,8 @@ public record ResourceMemory(
                 new NamespaceDeletion(),
                 new IdleState(),
                 new ClientMemory(),
-                new ReportedErrors());
+                new ReportedErrors(),
+                new MaintenanceLog());
     }
 
     /** Restarts the deadlines, because the maintenance has ended or another process carries it out. */

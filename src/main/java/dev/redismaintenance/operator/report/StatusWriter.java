@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.report;
 
-import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Writes a status, with the events that its change makes, when it differs from the one that stands. */
 public record StatusWriter(Kubernetes kubernetes) {
@@ -93,15 +93,14 @@ public record StatusWriter(Kubernetes kubernetes) {
     }
 
     private void tell(NodeMaintenance resource, NodeMaintenanceStatus before, NodeMaintenanceStatus status) throws KubernetesException {
-        // no event tells that it waits for another replica now; the log does
-        Optional<Condition> then = ConditionList.find(before.getConditions(), ConditionType.Ready);
-        ConditionList.find(status.getConditions(), ConditionType.Ready).filter(now -> then.filter(c -> c.getReason().equals(now.getReason())
-                && c.getStatus() == now.getStatus() && !c.getMessage().equals(now.getMessage())).isPresent())
-                .ifPresent(now -> LOG.info("{}: {}", now.getReason(), now.getMessage()));
+
         boolean refusalInStatus = ConditionList.find(status.getConditions(), ConditionType.Ready)
                 .filter(now -> REFUSALS.contains(now.getReason())).isPresent();
         for (Kubernetes.Event event : Transitions.between(before, status)) {
-            LOG.info("{}: {}", event.reason(), event.message());
+            // the loop logs steps and states, and the other events of a healthy run only repeat those
+            boolean ofReady = ConditionList.find(status.getConditions(), ConditionType.Ready)
+                    .filter(now -> now.getReason().equals(event.reason()) && now.getMessage().equals(event.message())).isPresent();
+            LOG.atLevel(event.warning() && !ofReady ? Level.INFO : Level.DEBUG).log("{}: {}", event.reason(), event.message());
             tell(resource, event, refusalInStatus);
         }
     }

@@ -5,6 +5,9 @@ import dev.redismaintenance.plan.DrainTarget;
 /** One change to the automatic maintenances of a namespace. */
 public sealed interface DrainAction {
 
+    /** Returns what is done, for the log. */
+    String text();
+
     /**
      * Creates a NodeMaintenance for the worker or the pod.
      *
@@ -13,6 +16,11 @@ public sealed interface DrainAction {
     record Begin(DrainTarget target, String why, boolean deadline) implements DrainAction {
         public Begin(DrainTarget target, String why) {
             this(target, why, false);
+        }
+
+        @Override
+        public String text() {
+            return "an automatic maintenance starts, because " + why;
         }
     }
 
@@ -26,17 +34,46 @@ public sealed interface DrainAction {
         public End(String maintenance, String why, boolean stay) {
             this(maintenance, why, stay, false);
         }
+
+        @Override
+        public String text() {
+            return "the automatic maintenance " + maintenance + " ends: " + why;
+        }
     }
 
     /** Deletes an automatic NodeMaintenance, and leaves roles and slots where they are. */
-    record EndWithoutRestore(String maintenance, String why) implements DrainAction {}
+    record EndWithoutRestore(String maintenance, String why) implements DrainAction {
+
+        @Override
+        public String text() {
+            return "the automatic maintenance " + maintenance + " ends without restoring: " + why;
+        }
+    }
 
     /** Removes the pod's request to leave, which does not count any more. */
-    record Withdraw(String pod) implements DrainAction {}
+    record Withdraw(String pod) implements DrainAction {
+
+        @Override
+        public String text() {
+            return "the request that pod " + pod + " should leave no longer counts";
+        }
+    }
 
     /** Lets a pod go that no maintenance will release, because it serves no cluster. */
-    record Release(String pod) implements DrainAction {}
+    record Release(String pod) implements DrainAction {
+
+        @Override
+        public String text() {
+            return "pod " + pod + " may leave, because it is no cluster node";
+        }
+    }
 
     /** Removes the note that a person has declined the maintenance, because the cordon has ended. */
-    record Forget(String machine) implements DrainAction {}
+    record Forget(String machine) implements DrainAction {
+
+        @Override
+        public String text() {
+            return "the cordon of worker " + machine + " has ended, so its next drain starts a maintenance again";
+        }
+    }
 }

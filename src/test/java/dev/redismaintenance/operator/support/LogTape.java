@@ -29,6 +29,7 @@ public final class LogTape implements AutoCloseable {
     /** Held, since levels are lost with a logger that nobody holds. */
     private final List<Logger> kept = kept();
     private final List<String> lines = new CopyOnWriteArrayList<>();
+    private final List<String> shown = new CopyOnWriteArrayList<>();
     private final List<Line> about = new CopyOnWriteArrayList<>();
     private final Handler handler = new Handler() {
         @Override
@@ -39,6 +40,9 @@ public final class LogTape implements AutoCloseable {
                 entry.getThrown().printStackTrace(new PrintWriter(text));
             }
             lines.add(text.toString());
+            if (entry.getLevel().intValue() >= Level.INFO.intValue()) {
+                shown.add(text.toString());
+            }
             about.add(new Line(text.toString(), Optional.ofNullable(MDC.get(LogContext.KEY)).orElse("")));
         }
 
@@ -88,6 +92,11 @@ public final class LogTape implements AutoCloseable {
 
     public List<String> lines() {
         return lines;
+    }
+
+    /** Returns the lines that the default level shows. */
+    public List<String> shown() {
+        return shown;
     }
 
     /** Those with this text in them. */

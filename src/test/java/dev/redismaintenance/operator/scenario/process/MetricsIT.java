@@ -96,7 +96,7 @@ class MetricsIT {
             maintenances.awaitReady("forced", Reason.InMaintenance);
             removeByForce("forced");
             awaitNothingOf(operator, "forced");
-            List<String> ours = Files.readAllLines(operator.log()).stream().filter(line -> line.contains("[MaintenanceLoop]") || line.contains("[StatusWriter]")).toList();
+            List<String> ours = Files.readAllLines(operator.log()).stream().filter(line -> line.contains("[MaintenanceLog]") || line.contains("[StatusWriter]")).toList();
             assertTrue(ours.stream().anyMatch(line -> line.contains("] " + ground.namespace + "/patch MovingSlots: ")), () -> String.join("\n", ours));
             assertTrue(ours.stream().allMatch(line -> line.matches(".*] " + ground.namespace + "/(patch|other|forced) .*")), () -> String.join("\n", ours));
         }
