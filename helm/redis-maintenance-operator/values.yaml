@@ -17,7 +17,8 @@ automatic:
   enabled: false
   # What tells that a worker is about to go: `Cordon`, and `Removal`, which is the taint of an autoscaler or the deletion of its Node.
   triggers: [Cordon, Removal]
-  # For how many seconds a cordon has to last.
+  # For how many seconds a cordon has to last before it starts a maintenance. With the webhook, evictions start it instead, so this
+  # matters only in the namespaces that the webhook does not see: the operator's and `kube-system`.
   cordonSeconds: 5
   # More keys of taints that count as `Removal`, beside those of the well-known autoscalers.
   removalTaints: []
@@ -222,12 +223,13 @@ networkPolicy:
   egress: []
 
 restApi:
-  # Clusters that the REST API of Redis Enterprise is served for, as `{ name: cache-api, namespace: cache, statefulSet: cache }`; each gets a Service
-  # of that name beside the operator. Where a cluster has several StatefulSets, `statefulSets` lists them. Empty: there is no such API, and no port for it.
+  # Redis clusters for which the operator serves the REST API of Redis Enterprise. Empty: the API is off, and opens no port.
+  # `{ name: cache-api, namespace: cache, statefulSet: cache }` creates the Service `cache-api` in the operator's namespace, for the
+  # StatefulSet `cache`. For a cluster of several StatefulSets, list them in `statefulSets`.
   clusters: []
-  # Name of a Secret of type `kubernetes.io/tls` with the certificate that callers are shown. Empty: one is made that nobody has signed.
+  # Name of a Secret of type `kubernetes.io/tls` with the API's certificate. Empty: the operator makes a self-signed one.
   certificateSecret: ""
-  # Who may reach it, as `from` of a NetworkPolicy; empty: everyone, who then needs a token.
+  # Who may reach the API, as `from` in a NetworkPolicy. Empty: everyone. Each request needs a Kubernetes token in any case.
   ingressFrom: []
 
 monitoring:

@@ -1,4 +1,4 @@
-# A cluster for tests, three primaries without replicas on two machines: the machine that goes takes another primary with it, so the gates
+# A cluster for tests, three primaries without replicas on two workers: the worker that goes takes another primary with it, so the gates
 # QuorumSafe and RedundancyKept refuse. Go on all the same, knowing what they find. Only where the operator honours it and you may set it:
 # docs/usage.md
 apiVersion: redis-maintenance.dev/v1alpha1

@@ -1,4 +1,4 @@
-# Take the cluster node in pod cache-2 out of service. Wait until it is safe to work on the machine:
+# Take the cluster node in pod cache-2 out of service. Wait until it is safe to work on the worker:
 #   kubectl wait -n cache rnm/cache-2-kernel-patch --for=condition=Ready --timeout=30m
 apiVersion: redis-maintenance.dev/v1alpha1
 kind: NodeMaintenance

@@ -42,7 +42,7 @@ spec:
         !has(object.spec.nodeName) || (oldObject != null && (!variables.acts || (variables.acted && !variables.retries)))
         || authorizer.group('').resource('nodes').name(object.spec.nodeName).check('patch').allowed()
       reason: Forbidden
-      message: "spec.nodeName cordons the Kubernetes Node: whoever sets it, switches it on, or changes it before it has begun with giveUpWhenRefused, needs the verb patch on that Node; or name single pods with podName"
+      message: "spec.nodeName cordons the worker: whoever sets it, switches it on, or changes it before it has begun with giveUpWhenRefused, needs the verb patch on that Node; or name single pods with podName"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

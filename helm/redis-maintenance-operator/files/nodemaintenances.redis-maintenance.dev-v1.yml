@@ -47,9 +47,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: "Takes the cluster node in one pod, or all cluster nodes on one\
-          \ Kubernetes Node, out of service for maintenance and brings everything\
-          \ back exactly. Apply it, wait for the condition Ready, service the worker,\
-          \ then delete it or set mode to \"Off\"."
+          \ worker, out of service for maintenance and brings everything back exactly.\
+          \ Apply it, wait for the condition Ready, service the worker, then delete\
+          \ it or set mode to \"Off\"."
         properties:
           spec:
             description: "What is asked for. Everything but the target can be changed\
@@ -214,11 +214,11 @@ spec:
                 - "On"
                 type: "string"
               nodeName:
-                description: "Name of a Kubernetes Node. All Redis and Valkey nodes\
+                description: "Name of a worker (a worker). All Redis and Valkey nodes\
                   \ of this namespace that run there go into maintenance, and the\
-                  \ Kubernetes Node is cordoned unless it already is. The operator\
-                  \ creates a NodeMaintenance for each pod. Set either podName or\
-                  \ nodeName. It cannot be changed."
+                  \ worker is cordoned unless it already is. The operator creates\
+                  \ a NodeMaintenance for each pod. Set either podName or nodeName.\
+                  \ It cannot be changed."
                 maxLength: 253
                 minLength: 1
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
@@ -311,8 +311,7 @@ spec:
             type: "object"
             x-kubernetes-validations:
             - message: "set exactly one of podName (the cluster node in one pod) and\
-                \ nodeName (all cluster nodes of this namespace on one Kubernetes\
-                \ Node)"
+                \ nodeName (all cluster nodes of this namespace on one worker)"
               rule: "has(self.podName) != has(self.nodeName)"
             - fieldPath: ".podName"
               message: "the target cannot be changed: delete this NodeMaintenance,\
@@ -341,9 +340,9 @@ spec:
                 \ && self.mode in ['Off', 'Leave'] && !(has(self.dryRun) && self.dryRun)"
             - fieldPath: ".evictPods"
               message: "evictPods WhenNeeded and Always need nodeName: an evicted\
-                \ pod is only recreated on another worker when its Kubernetes Node\
-                \ is cordoned, and a maintenance with podName cordons none; set nodeName\
-                \ instead of podName, or remove evictPods"
+                \ pod is only recreated on another worker when its worker is cordoned,\
+                \ and a maintenance with podName cordons none; set nodeName instead\
+                \ of podName, or remove evictPods"
               rule: "!has(self.evictPods) || self.evictPods == 'Never' || has(self.nodeName)"
             - message: "reportCluster starts no maintenance: it needs podName and\
                 \ mode \"Off\", and no dryRun, takeSnapshot or connection; the annotation\
@@ -555,7 +554,7 @@ spec:
                         \ taken."
                       type: "integer"
                     kubernetesNode:
-                      description: "Kubernetes Node of the pod."
+                      description: "Worker of the pod."
                       type: "string"
                     maintenance:
                       description: "With nodeName: the NodeMaintenance that the operator\

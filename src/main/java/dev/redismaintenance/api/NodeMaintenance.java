@@ -31,7 +31,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
 @AdditionalPrinterColumn(name = "Reason", jsonPath = ".spec.reason", type = Type.STRING, priority = 1)
 public class NodeMaintenance extends CustomResource<NodeMaintenanceSpec, NodeMaintenanceStatus> implements Namespaced {
     public static final String GROUP = "redis-maintenance.dev";
-    static final String DESCRIPTION = "Takes the cluster node in one pod, or all cluster nodes on one Kubernetes Node, out of service for "
+    static final String DESCRIPTION = "Takes the cluster node in one pod, or all cluster nodes on one worker, out of service for "
             + "maintenance and brings everything back exactly. Apply it, wait for the condition Ready, service the worker, then "
             + "delete it or set mode to \"Off\".";
 

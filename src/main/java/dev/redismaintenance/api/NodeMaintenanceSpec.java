@@ -15,7 +15,7 @@ import java.util.List;
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @ValidationRule(value = "has(self.podName) != has(self.nodeName)",
         message = "set exactly one of podName (the cluster node in one pod) and nodeName (all cluster nodes of this namespace "
-                + "on one Kubernetes Node)")
+                + "on one worker)")
 @ValidationRule(value = NodeMaintenanceSpec.SAME_POD, fieldPath = ".podName", message = NodeMaintenanceSpec.NEW_RESOURCE)
 @ValidationRule(value = NodeMaintenanceSpec.SAME_NODE, fieldPath = ".nodeName", message = NodeMaintenanceSpec.NEW_RESOURCE)
 @ValidationRule(
@@ -29,8 +29,8 @@ import java.util.List;
         message = "takeSnapshot records a snapshot ahead, of a pod's node that is not to go into maintenance now: it needs podName and mode \"Off\", and "
                 + "no dryRun; to enter maintenance, remove it")
 @ValidationRule(value = "!has(self.evictPods) || self.evictPods == 'Never' || has(self.nodeName)", fieldPath = ".evictPods",
-        message = "evictPods WhenNeeded and Always need nodeName: an evicted pod is only recreated on another worker when its Kubernetes "
-                + "Node is cordoned, and a maintenance with podName cordons none; set nodeName instead of podName, or remove evictPods")
+        message = "evictPods WhenNeeded and Always need nodeName: an evicted pod is only recreated on another worker when its "
+                + "worker is cordoned, and a maintenance with podName cordons none; set nodeName instead of podName, or remove evictPods")
 @ValidationRule(
         value = "!has(self.reportCluster) || !self.reportCluster || has(self.podName) && self.mode in ['Off', 'Leave'] "
                 + "&& !(has(self.dryRun) && self.dryRun) && !(has(self.takeSnapshot) && self.takeSnapshot != '') && !has(self.connection)",
@@ -54,8 +54,8 @@ public class NodeMaintenanceSpec {
 
     @Pattern(Patterns.DNS_NAME)
     @Size(min = 1, max = Patterns.DNS_NAME_LENGTH)
-    @JsonPropertyDescription("Name of a Kubernetes Node. All Redis and Valkey nodes of this namespace that run there go into "
-            + "maintenance, and the Kubernetes Node is cordoned unless it already is. The operator creates a "
+    @JsonPropertyDescription("Name of a worker (a worker). All Redis and Valkey nodes of this namespace that run there go into "
+            + "maintenance, and the worker is cordoned unless it already is. The operator creates a "
             + "NodeMaintenance for each pod. Set either podName or nodeName. It cannot be changed.")
     private String nodeName;
 

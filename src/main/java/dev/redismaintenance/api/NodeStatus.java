@@ -20,7 +20,7 @@ public class NodeStatus {
     @JsonPropertyDescription("Node ID in the cluster.")
     private String nodeId;
 
-    @JsonPropertyDescription("Kubernetes Node of the pod.")
+    @JsonPropertyDescription("Worker of the pod.")
     private String kubernetesNode;
 
     @JsonPropertyDescription("primary, replica or unknown.")

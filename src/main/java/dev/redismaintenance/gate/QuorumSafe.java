@@ -28,8 +28,8 @@ final class QuorumSafe implements Gate {
                 .map(m -> m.name() + (question.away().down().contains(m.id()) ? "" : " (down)")).collect(Collectors.joining(", "));
         return Verdict.refused(QuorumSafe, "only " + staying.size() + " of " + voters.size() + " voting primaries would stay, and "
                 + quorum + " are needed. Counted as gone: " + gone
-                + ". A node counts as gone if its Kubernetes Node is released for maintenance, by another NodeMaintenance that is Ready "
-                + "or by this one. End the other maintenance first, or use nodeName: it takes all primaries of a Kubernetes Node out of "
+                + ". A node counts as gone if its worker is released for maintenance, by another NodeMaintenance that is Ready "
+                + "or by this one. End the other maintenance first, or use nodeName: it takes all primaries of a worker out of "
                 + "service one after another");
     }
 

@@ -25,11 +25,11 @@ public enum Metric {
     PHASE("redis_maintenance_phase", Type.GAUGE, Unit.NONE, "1 for the current phase; other phases are absent.", NAMESPACE, NAME, TARGET, REASON),
     GATE_REFUSING("redis_maintenance_gate_refusing", Type.GAUGE, Unit.NONE, "1 for each safety check that fails at present; absent for the others.", NAMESPACE, NAME, GATE),
     DRAIN_WAITING("redis_maintenance_drain_waiting_seconds", Type.GAUGE, Unit.SECONDS,
-            "Automatic maintenance: how long a Kubernetes node has been about to go while a pod there still serves data and cannot be "
-                    + "evicted. Absent for all other Kubernetes nodes.", NAMESPACE, TARGET),
+            "Automatic maintenance: how long a worker has been about to go while a pod there still serves data and cannot be "
+                    + "evicted. Absent for all other workers.", NAMESPACE, TARGET),
     PLACEMENT_AT_RISK("redis_maintenance_placement_at_risk", Type.GAUGE, Unit.NONE,
-            "1 for each Kubernetes node that a cluster can no longer lose since a maintenance. It outlives the "
-                    + "NodeMaintenance and restarts of the operator. Absent for all other Kubernetes nodes.", NAMESPACE, TARGET),
+            "1 for each worker that a cluster can no longer lose since a maintenance. It outlives the "
+                    + "NodeMaintenance and restarts of the operator. Absent for all other workers.", NAMESPACE, TARGET),
     // of each cluster that has opted in
     CLUSTER_PROTECTED("redis_maintenance_cluster_protected", Type.GAUGE, Unit.NONE,
             "1 while a ProtectedCluster has Protected=True; else 0. Also 0 for a StatefulSet whose annotation has no effect.",

@@ -6,7 +6,7 @@ public sealed interface DrainTarget {
 
     /** Returns the name with its kind, for messages. */
     default String text() {
-        return (this instanceof Pod ? "pod " : "Kubernetes Node ") + name();
+        return (this instanceof Pod ? "pod " : "worker ") + name();
     }
 
     record Worker(String name) implements DrainTarget {}

@@ -41,7 +41,7 @@ public final class PlacementRisks {
         if (machine.isEmpty()) {
             return Optional.empty();
         }
-        String prefix = "pod " + own.get().podName() + " now runs on Kubernetes Node " + machine.get()
+        String prefix = "pod " + own.get().podName() + " now runs on worker " + machine.get()
                 + own.get().kubernetesNode().map(m -> " instead of " + m).orElse("") + ", ";
         return check.risk(own.get(), recorded.positions().values(), machines, machine.get())
                 .map(why -> prefix + why);

@@ -34,18 +34,18 @@ public enum Reason {
             + "serviced."),
     // starting and ending with nodeName
     Cordoning(Hold.SHARD,
-            "The Kubernetes node is being cordoned."),
+            "The worker is being cordoned."),
     EnteringNodes(Hold.SHARD,
-            "The cluster nodes on the Kubernetes node go into maintenance. The message names one that is not there yet.",
+            "The cluster nodes on the worker go into maintenance. The message names one that is not there yet.",
             "Wait, or see why that pod is not ready yet: kubectl describe the NodeMaintenance whose name ends with the name of the pod."),
     EvictingPods(Hold.SHARD,
-            "A pod that serves nothing is being evicted, or is starting on another Kubernetes node. The message says why.",
-            "Wait. The reason changes if the pod is not ready after about a minute, or by default after ten if a new Kubernetes node "
+            "A pod that serves nothing is being evicted, or is starting on another worker. The message says why.",
+            "Wait. The reason changes if the pod is not ready after about a minute, or by default after ten if a new worker "
                     + "may come."),
     Uncordoning(Hold.NOTHING,
-            "The Kubernetes node is being uncordoned."),
+            "The worker is being uncordoned."),
     LeavingNodes(Hold.NOTHING,
-            "The cluster nodes on the Kubernetes node return to service. The message names one that is not back yet.",
+            "The cluster nodes on the worker return to service. The message names one that is not back yet.",
             "Wait, or see why a pod is not back yet: kubectl describe the NodeMaintenance whose name ends with the name of the pod."),
     // a snapshot that is created in advance
     RecordingSnapshot(Hold.NOTHING,
@@ -142,9 +142,9 @@ public enum Reason {
             "All pods restarted with new addresses and lost contact. The operator is connecting their servers again.",
             "Wait. If the message names a primary that is missing, bring it back."),
     WaitingForRelease(Hold.TURN,
-            "The pod serves nothing any more, but its Kubernetes node is not released: other pods there are not ready for the "
+            "The pod serves nothing any more, but its worker is not released: other pods there are not ready for the "
                     + "maintenance yet, or only this pod was asked to leave.",
-            "Look at the NodeMaintenance of the Kubernetes node, if there is one."),
+            "Look at the NodeMaintenance of the worker, if there is one."),
     WaitingForUpdate(Hold.NOTHING,
             "The pod was updated and serves as a replica. It gets its primary role back when the rest of its shard is updated too.",
             "Wait. If the update does not continue, look at the events of the StatefulSet."),
@@ -164,26 +164,26 @@ public enum Reason {
             "overrideGates is set, but the operator does not allow overrides.",
             "Remove overrideGates, or set operator.overrideGates: true in the chart."),
     KubernetesNodeNotFound(Hold.NOTHING,
-            "There is no Kubernetes node with the name in nodeName.",
-            "If the name is wrong, delete the NodeMaintenance and create a new one. If the Kubernetes node was removed during the "
+            "There is no worker with the name in nodeName.",
+            "If the name is wrong, delete the NodeMaintenance and create a new one. If the worker was removed during the "
                     + "maintenance and will not return, delete the NodeMaintenance: the pods return to service wherever they run."),
     VolumeBound(Hold.SHARD,
-            "All copies of a shard are on the Kubernetes node, and a volume keeps their pods there.",
+            "All copies of a shard are on the worker, and a volume keeps their pods there.",
             "Add a replica or an empty node on another worker."),
     NoOtherMachine(Hold.SHARD,
-            "All copies of a shard are on the Kubernetes node, and no other Kubernetes node can run their pods.",
-            "Uncordon or add a Kubernetes node, or relax the scheduling rule that the message names, for example maxSkew."),
+            "All copies of a shard are on the worker, and no other worker can run their pods.",
+            "Uncordon or add a worker, or relax the scheduling rule that the message names, for example maxSkew."),
     BudgetRefuses(Hold.SHARD,
             "A PodDisruptionBudget blocks the eviction of a pod that serves nothing.",
             "Wait: after 10 seconds the operator deletes the pod. In an automatic maintenance, or if deleting is switched off, it does "
                     + "not: bring back the other pods that the budget counts, or delete the pod yourself."),
     NotReadyElsewhere(Hold.SHARD,
-            "A pod was evicted and did not become ready on another Kubernetes node in time. All pods serve again, unless the "
+            "A pod was evicted and did not become ready on another worker in time. All pods serve again, unless the "
                     + "maintenance is automatic.",
             "Fix what the events of the pod report, such as its image or missing resources. Then delete the NodeMaintenance and create "
                     + "it again. An automatic maintenance continues when the pod is ready."),
     SwitchedOff(Hold.TURN,
-            "The NodeMaintenance of one of the pods on the Kubernetes node was set to mode Off or dryRun by hand.",
+            "The NodeMaintenance of one of the pods on the worker was set to mode Off or dryRun by hand.",
             "Set it back, or delete it: the operator creates it again."),
     LastCopy(Hold.SHARD,
             "The server in the pod is down, and no other copy of its shard is alive. Its volume may hold the last copy of the data.",

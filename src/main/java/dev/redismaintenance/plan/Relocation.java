@@ -66,7 +66,7 @@ public final class Relocation {
                                 .limit(NAMED)
                                 .map(WorkerLoss.Risk::message)
                                 .collect(Collectors.joining(". ")) + more
-                        + ". Move one of these pods to another Kubernetes Node");
+                        + ". Move one of these pods to another worker");
     }
 
     /** Returns whether a majority of the primaries survives the loss of any worker, if this node is the primary of its shard. */
@@ -135,7 +135,7 @@ public final class Relocation {
 
     private String message(Position was) {
         Member is = nodes.member(was.id()).orElseThrow();
-        return "pod " + is.name() + " now runs on Kubernetes Node "
+        return "pod " + is.name() + " now runs on worker "
                 + is.machine().orElseThrow() + " instead of "
                 + was.kubernetesNode().orElseThrow();
     }

@@ -37,16 +37,16 @@ public sealed interface Step {
         Forget("CLUSTER FORGET of an ID that no server uses any more, on every node that still knows it."),
         RemoveMark("Removes the maintenance label and annotation from the pod."),
         DeleteSnapshot("Deletes the snapshot. This is the last step, because nothing can be restored without it."),
-        CordonNode("nodeName only: cordons the Kubernetes Node, unless someone else has done so, and records on it for which maintenance."),
-        UncordonNode("nodeName only: uncordons the Kubernetes Node, if it was cordoned for this maintenance and no other one needs the "
+        CordonNode("nodeName only: cordons the worker, unless someone else has done so, and records on it for which maintenance."),
+        UncordonNode("nodeName only: uncordons the worker, if it was cordoned for this maintenance and no other one needs the "
                 + "cordon."),
-        DisownCordon("nodeName only: someone else has uncordoned the Kubernetes Node, so the operator no longer manages its cordon."),
+        DisownCordon("nodeName only: someone else has uncordoned the worker, so the operator no longer manages its cordon."),
         BeginPod("nodeName only: creates a NodeMaintenance for one of the pods."),
         TellPod("nodeName only: applies a changed spec to the NodeMaintenance of a pod."),
         EndPod("nodeName only: deletes the NodeMaintenance of a pod, which returns its node to service."),
-        EvictPod("nodeName only: evicts a pod that serves nothing, so that it is recreated on another Kubernetes Node, or can return to "
+        EvictPod("nodeName only: evicts a pod that serves nothing, so that it is recreated on another worker, or can return to "
                 + "this one."),
-        GiveUp("nodeName only: records that a pod does not become ready on another Kubernetes Node. The maintenance is then undone.");
+        GiveUp("nodeName only: records that a pod does not become ready on another worker. The maintenance is then undone.");
 
         private final String sentence;
 

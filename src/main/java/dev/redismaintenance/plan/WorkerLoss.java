@@ -91,7 +91,7 @@ public final class WorkerLoss {
         return new Risk(
                 machine,
                 pods,
-                "Kubernetes Node " + machine + " has " + what + " (" + String.join(", ", pods) + more
+                "worker " + machine + " has " + what + " (" + String.join(", ", pods) + more
                         + "): if that worker fails, " + consequence);
     }
 }

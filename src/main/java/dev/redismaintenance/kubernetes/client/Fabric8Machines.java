@@ -79,7 +79,7 @@ class Fabric8Machines implements Machines {
             return;
         }
         if (!cordon(node.get()).equals(seen)) {
-            throw new KubernetesException("Kubernetes Node " + kubernetesNode + " has changed meanwhile", false, null);
+            throw new KubernetesException("worker " + kubernetesNode + " has changed meanwhile", false, null);
         }
         Node patch = new Node();
         if (wanted.unschedulable() != seen.unschedulable()) {

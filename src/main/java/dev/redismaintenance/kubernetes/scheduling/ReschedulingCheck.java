@@ -89,14 +89,14 @@ public final class ReschedulingCheck {
     private String explain(Map<SchedulingObstacle, List<String>> excluded) {
         Optional<List<String>> cordoned = Optional.ofNullable(excluded.get(SchedulingObstacle.CORDONED));
         if (excluded.isEmpty()) {
-            return "there is no other Kubernetes Node that pod " + name(pod) + " could run on; add one";
+            return "there is no other worker that pod " + name(pod) + " could run on; add one";
         }
         if (cordoned.isPresent() && excluded.size() == 1) {
             return "pod " + name(pod)
-                    + " can run on no other worker, because every other Kubernetes Node is cordoned: "
+                    + " can run on no other worker, because every other worker is cordoned: "
                     + abbreviated(cordoned.get()) + "; uncordon one of them";
         }
-        return "no other Kubernetes Node can take pod " + name(pod) + ": "
+        return "no other worker can take pod " + name(pod) + ": "
                 + excluded.entrySet().stream()
                         .map(e -> abbreviated(e.getValue()) + " (" + e.getKey().text + ")")
                         .collect(Collectors.joining(", "))

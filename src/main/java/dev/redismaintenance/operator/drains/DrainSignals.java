@@ -42,7 +42,7 @@ final class DrainSignals {
     Optional<String> removal(Machine m) {
         return m.removal()
                 .filter(r -> triggers.contains(DrainSettings.Trigger.Removal))
-                .map(r -> "Kubernetes Node " + m.name() + " " + r);
+                .map(r -> "worker " + m.name() + " " + r);
     }
 
     /** Returns why the namespace has to leave the Node, or empty. */
@@ -51,7 +51,7 @@ final class DrainSignals {
             return removal(m);
         }
         return triggers.contains(DrainSettings.Trigger.Cordon) && m.cordoned() && cordonedByOthers(m, namespace)
-                ? Optional.of("Kubernetes Node " + m.name() + " was cordoned")
+                ? Optional.of("worker " + m.name() + " was cordoned")
                 : Optional.empty();
     }
 

@@ -44,7 +44,7 @@ final class PlacementWarning {
             return;
         }
         String message = "NodeMaintenance " + r.name()
-                + " has ended, and the cluster can no longer lose every single Kubernetes Node: "
+                + " has ended, and the cluster can no longer lose every single worker: "
                 + relocation.get().warning().orElseThrow();
         LOG.warn("{}", message);
         attempt(() -> labels.label(s.view(), relocation.get().risks()));

@@ -84,8 +84,8 @@ final class EvictionCandidates {
             if (missing == 0) {
                 return;
             }
-            String shard = "the shard of " + need.primary() + " has no copy outside Kubernetes Node " + machine
-                    + ", and pod " + pod;
+            String shard =
+                    "the shard of " + need.primary() + " has no copy outside worker " + machine + ", and pod " + pod;
             if (asked.stream().anyMatch(e -> e.pod().equals(pod) && e.purpose() == EvictionRecord.Purpose.MOVE)) {
                 troubles.put(
                         pod,

@@ -186,7 +186,7 @@ public final class WorkerObserver {
                 StageReader.reason(child),
                 ConditionList.find(child, ConditionType.Ready)
                         .map(Condition::getMessage)
-                        .orElse("it has just been created"),
+                        .orElse("its maintenance starts"),
                 Children.scope(child) == Scope.MOVE,
                 Optional.ofNullable(located.get(pod)));
         WorkerPod known = part.apply(Children.knows(child, owner));

@@ -58,9 +58,9 @@ public enum EventReason {
             + "did not answer."),
     UpdateHeld(Type.Normal, "The webhook has held a rolling update for about a minute or longer. The message says what it waits for."),
     MissingPermission(Type.Warning, "The operator lacks a permission that it needs to start, to write the status, or to uncordon a "
-            + "Kubernetes Node. The message has the verb and the resource. Other missing permissions are a reason of Ready."),
+            + "worker. The message has the verb and the resource. Other missing permissions are a reason of Ready."),
     ApiServerRefuses(Type.Warning, "The API server refuses a write that no status can report: the finalizer, the uncordoning of a "
-            + "Kubernetes Node, a readiness gate, or an automatic NodeMaintenance. The message has its sentence. For the last two, the "
+            + "worker, a readiness gate, or an automatic NodeMaintenance. The message has its sentence. For the last two, the "
             + "event is on the StatefulSet."),
     StatusRefused(Type.Warning, "The API server refuses the new status, so the status is out of date. The message has the cause. Ending a "
             + "maintenance continues anyway.");

@@ -325,7 +325,7 @@ public final class StatusReport {
     private Optional<String> movedAway() {
         Optional<String> was = s.began();
         Optional<String> is = s.pod().flatMap(PodFacts::kubernetesNode);
-        return was.isPresent() && is.isPresent() && !was.equals(is) ? Optional.of(". It now runs on Kubernetes Node " + is.get()
+        return was.isPresent() && is.isPresent() && !was.equals(is) ? Optional.of(". It now runs on worker " + is.get()
                 + ", but its maintenance started on "
                 + was.get() + ". It stays in maintenance, and Ready refers to " + was.get()
                 + ". To have it serve where it is, delete this NodeMaintenance")

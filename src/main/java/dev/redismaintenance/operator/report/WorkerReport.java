@@ -126,7 +126,7 @@ public final class WorkerReport {
     /** As its first pod says; without any, by its own time. */
     private Optional<String> overdue() {
         return children().flatMap(c -> ConditionList.find(c, ConditionType.Overdue).stream()).map(Condition::getMessage).findFirst()
-                .or(() -> seen.children().isEmpty() ? since().flatMap(at -> Overdue.told("Kubernetes Node " + s.kubernetesNode(), at,
+                .or(() -> seen.children().isEmpty() ? since().flatMap(at -> Overdue.told("worker " + s.kubernetesNode(), at,
                 Intent.why(resource), overdueAfter, Instant.parse(now)))
                         : Optional.empty());
     }
@@ -185,7 +185,7 @@ public final class WorkerReport {
         Finding finding = cordon.unschedulable() ? cordoned : Finding.Uncordoned;
         String moved = String.join("; ", movedAway());
         conditions.add(ConditionType.Closed, cordon.unschedulable() ? True : False, moved.isEmpty() || !cordon.unschedulable() ? finding : Finding.MovedAway,
-                (marked ? Plural.of(seen.children().size(), "pod") + " labelled as in maintenance; " : "") + "Kubernetes Node "
+                (marked ? Plural.of(seen.children().size(), "pod") + " labelled as in maintenance; " : "") + "worker "
                         + s.kubernetesNode() + ": " + finding.sentence()
                         + since().map(at -> " Put into maintenance " + StatusReport.who(resource, at)).orElse("")
                         + (moved.isEmpty() ? "" : "; " + moved));
@@ -195,7 +195,7 @@ public final class WorkerReport {
     private List<String> movedAway() {
         return children().flatMap(c -> c.getStatus().getNodes().stream().findFirst().stream()
                 .filter(n -> n.getKubernetesNode() != null && !n.getKubernetesNode().equals(s.kubernetesNode()))
-                .map(n -> "pod " + n.getPodName() + " now runs on Kubernetes Node " + n.getKubernetesNode()
+                .map(n -> "pod " + n.getPodName() + " now runs on worker " + n.getKubernetesNode()
                         + " and stays in maintenance there. To have it serve there, delete its NodeMaintenance "
                         + c.getMetadata().getName())).toList();
     }

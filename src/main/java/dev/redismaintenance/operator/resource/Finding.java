@@ -24,7 +24,7 @@ public enum Finding {
     // Closed
     MarkedClosed("The pod is labelled as in maintenance; nothing is moved onto the node."),
     MovedAway(
-            "The pod is in maintenance and runs on another Kubernetes node than when its maintenance started.",
+            "The pod is in maintenance and runs on another worker than when its maintenance started.",
             "Nothing: the pod returns to service where it runs. To have it serve there at once, delete its NodeMaintenance."),
     NotClosed(
             "The server refuses the operator, which can neither keep it in its shard nor restore it.",
@@ -82,7 +82,7 @@ public enum Finding {
             "A primary without slots does not vote, so the cluster survives fewer failures until the slots have returned.",
             "To keep the vote, add a replica or an empty node on another worker before the maintenance, and do not set demoteNode: "
                     + "false."),
-    PrimariesTogether("So many primaries run on one Kubernetes node that no replica can be promoted if it fails."),
+    PrimariesTogether("So many primaries run on one worker that no replica can be promoted if it fails."),
     SlotsOnOthers("Other primaries hold the slots of the node, so their failure affects these slots too."),
     TemporaryReplica("A shard without replicas has one during the maintenance. Its promotion after a failure can lose the last writes."),
     FewerReplicas("A shard has fewer replicas than before: one is lent to another shard, or its worker may go down."),

@@ -164,7 +164,7 @@ public final class DrainPlanner {
     }
 
     public static String schedulable(String machine) {
-        return "Kubernetes Node " + machine + " is schedulable again, or gone";
+        return "worker " + machine + " is schedulable again, or gone";
     }
 
     private Stream<DrainAction> forgetDeclined() {
@@ -192,7 +192,7 @@ public final class DrainPlanner {
         if (r.pods() == Pods.ELSEWHERE && (target.get().certain() || r.away().compareTo(AWAY) >= 0)) {
             String why = r.target() instanceof DrainTarget.Pod
                     ? "the pod was replaced"
-                    : "all its pods run on other Kubernetes Nodes";
+                    : "all its pods run on other workers";
             return Stream.of(new DrainAction.End(r.maintenance(), why, true));
         }
         List<DrainAction> moved = endMovedPods(r);
@@ -207,14 +207,14 @@ public final class DrainPlanner {
                 .forEach(turn ->
                         waitingIn(turn.cluster(), r.target()).findFirst().ifPresent(other -> awaited.put(turn, other)));
         if (!awaited.isEmpty() && awaited.size() == r.turns().size()) {
-            String why = "all its pods run on other Kubernetes Nodes, and "
+            String why = "all its pods run on other workers, and "
                     + isWaiting(awaited.values().iterator().next());
             return List.of(new DrainAction.End(r.maintenance(), why, true));
         }
         return awaited.entrySet().stream()
                 .<DrainAction>map(e -> new DrainAction.End(
                         e.getKey().maintenance(),
-                        "its pod runs on another Kubernetes Node, and " + isWaiting(e.getValue()),
+                        "its pod runs on another worker, and " + isWaiting(e.getValue()),
                         true))
                 .toList();
     }

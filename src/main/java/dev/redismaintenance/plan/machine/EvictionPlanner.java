@@ -47,7 +47,7 @@ final class EvictionPlanner {
                     ? evict(
                             p,
                             Purpose.MOVE,
-                            "it serves nothing and must move to another Kubernetes Node, because its shard has no copy outside "
+                            "it serves nothing and must move to another worker, because its shard has no copy outside "
                                     + s.kubernetesNode())
                     : Optional.empty();
         }
@@ -56,7 +56,7 @@ final class EvictionPlanner {
                     new Step.EndPod(p.pod()),
                     Reason.EvictingPods,
                     "pod " + p.pod()
-                            + " now runs on Kubernetes Node "
+                            + " now runs on worker "
                             + p.seat().flatMap(PodLocation::machine).orElse("?") + " and returns to service there"));
         }
         return Optional.of(awaitStart(p, asked));
@@ -70,7 +70,7 @@ final class EvictionPlanner {
 
     private Decision awaitStart(WorkerPod p, Optional<EvictionRecord> asked) {
         Optional<String> cause = unreadyCause(p);
-        String message = "pod " + p.pod() + " was evicted and is not ready on another Kubernetes Node yet"
+        String message = "pod " + p.pod() + " was evicted and is not ready on another worker yet"
                 + cause.map(w -> ": " + w).orElse("");
         boolean scheduled = p.seat().flatMap(PodLocation::machine).isPresent();
         Duration newNodeTime = s.evicting().newNodeTime();
@@ -81,8 +81,7 @@ final class EvictionPlanner {
         if (cause.isEmpty()
                 || asked.filter(e -> e.age().compareTo(timeout) >= 0).isEmpty()) {
             boolean needsNode = cause.isPresent() && !scheduled && !newNodeTime.isZero();
-            return Decisions.wait(
-                    Reason.EvictingPods, message + (needsNode ? "; a new Kubernetes Node may still come" : ""));
+            return Decisions.wait(Reason.EvictingPods, message + (needsNode ? "; a new worker may still come" : ""));
         }
         if (!s.automatic()) {
             return Decisions.act(
@@ -91,7 +90,7 @@ final class EvictionPlanner {
                     message + "; the maintenance is given up");
         }
         // giving up would not bring the pod back, because the cordon or taint is the drain's
-        String fix = scheduled ? "Fix that" : "Add or uncordon a Kubernetes Node that can take it";
+        String fix = scheduled ? "Fix that" : "Add or uncordon a worker that can take it";
         return Decisions.refuse(
                 scheduled ? Reason.NotReadyElsewhere : Reason.NoOtherMachine,
                 message + ". " + fix + ", or end the drain of " + s.kubernetesNode()
@@ -107,8 +106,8 @@ final class EvictionPlanner {
         Optional<EvictionRecord> givenUp = s.evicting().asked().stream()
                 .filter(e -> e.purpose() == Purpose.GIVEN_UP)
                 .findFirst();
-        return givenUp.map(e ->
-                rollBack("pod " + e.pod() + " had to move to another Kubernetes Node, because its shard has no copy "
+        return givenUp.map(
+                e -> rollBack("pod " + e.pod() + " had to move to another worker, because its shard has no copy "
                         + "outside "
                         + s.kubernetesNode()
                         + ", but did not become ready there"));
@@ -119,7 +118,7 @@ final class EvictionPlanner {
             return Decisions.act(
                     new Step.UncordonNode(),
                     Reason.NotReadyElsewhere,
-                    why + "; uncordoning Kubernetes Node " + s.kubernetesNode() + ", so that it can return");
+                    why + "; uncordoning worker " + s.kubernetesNode() + ", so that it can return");
         }
         for (WorkerPod p : WorkerReturn.lastFirst(s.parts())) {
             if (!p.ending() && isReady(p)) {
@@ -129,13 +128,13 @@ final class EvictionPlanner {
                         why + "; pod " + p.pod() + " returns to service");
             }
             if (!p.ending() && isElsewhere(p) && !wasEvicted(p, Purpose.RETURN)) {
-                return evict(p, Purpose.RETURN, "it does not become ready on its Kubernetes Node, and may return")
+                return evict(p, Purpose.RETURN, "it does not become ready on its worker, and may return")
                         .orElseThrow();
             }
         }
         List<String> away = s.parts().stream().map(WorkerPod::pod).toList();
         String foreign = s.cordon().filter(Cordon::foreign).isPresent()
-                ? "; uncordon Kubernetes Node " + s.kubernetesNode() + ", so that it can return"
+                ? "; uncordon worker " + s.kubernetesNode() + ", so that it can return"
                 : "";
         return Decisions.refuse(
                 Reason.NotReadyElsewhere,
@@ -156,9 +155,7 @@ final class EvictionPlanner {
         return s.parts().stream()
                 .filter(p -> isHere(p) && s.evicting().empties(p.pod()) && !wasEvicted(p, Purpose.EMPTY))
                 .flatMap(p -> evict(
-                        p,
-                        Purpose.EMPTY,
-                        "it is in maintenance, and all pods must leave Kubernetes Node " + s.kubernetesNode())
+                        p, Purpose.EMPTY, "it is in maintenance, and all pods must leave worker " + s.kubernetesNode())
                         .stream())
                 .toList();
     }
@@ -171,7 +168,7 @@ final class EvictionPlanner {
                     ? Optional.empty()
                     : Optional.of(Decisions.wait(
                             Reason.EvictingPods,
-                            "pod " + p.pod() + " was evicted, so that it can return to Kubernetes Node "
+                            "pod " + p.pod() + " was evicted, so that it can return to worker "
                                     + s.kubernetesNode() + ", and is not ready yet"
                                     + unreadyCause(p).map(w -> ": " + w).orElse("")));
         }
@@ -179,8 +176,7 @@ final class EvictionPlanner {
         // a pod that is not scheduled yet needs no eviction to return
         return Optional.ofNullable(s.evicting().returnReasons().get(p.pod()))
                 .filter(why -> schedulable && s.evicting().whenNeeded() && isElsewhere(p))
-                .flatMap(why -> evict(
-                        p, Purpose.RETURN, "it can return to Kubernetes Node " + s.kubernetesNode() + "; " + why));
+                .flatMap(why -> evict(p, Purpose.RETURN, "it can return to worker " + s.kubernetesNode() + "; " + why));
     }
 
     private Optional<Decision> evict(WorkerPod p, Purpose purpose, String why) {
@@ -188,8 +184,8 @@ final class EvictionPlanner {
                 .map(location -> location.terminating()
                         ? Decisions.wait(
                                 Reason.EvictingPods,
-                                "pod " + p.pod() + " is being deleted. If its Kubernetes Node is down "
-                                        + "for good, delete the Node or give it the taint node.kubernetes.io/out-of-service")
+                                "pod " + p.pod() + " is being deleted. If its worker is down "
+                                        + "for good, delete the worker or give it the taint node.kubernetes.io/out-of-service")
                         : Decisions.act(
                                 new Step.EvictPod(p.pod(), location.uid(), purpose),
                                 Reason.EvictingPods,

@@ -49,7 +49,7 @@ public record EvictionPolicy(
         return Decisions.wait(
                 Reason.EvictingPods,
                 "pod " + pod
-                        + " serves nothing and must move to another Kubernetes Node first. If no drain evicts it within "
+                        + " serves nothing and must move to another worker first. If no drain evicts it within "
                         + DRAIN_TIME.toSeconds() + " s, the operator does");
     }
 

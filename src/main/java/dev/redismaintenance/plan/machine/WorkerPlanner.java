@@ -152,7 +152,7 @@ public final class WorkerPlanner {
                 evicted(
                         pod,
                         EvictionRecord.Purpose.MOVE,
-                        "pod " + pod + " is evicted, and recreated on another Kubernetes Node"),
+                        "pod " + pod + " is evicted, and recreated on another worker"),
                 new WorkerStep(
                         new Step.EndPod(pod),
                         pod,
@@ -175,7 +175,7 @@ public final class WorkerPlanner {
                 ? Optional.empty()
                 : Optional.of(Decisions.refuse(
                         Reason.KubernetesNodeNotFound,
-                        "there is no Kubernetes Node " + s.kubernetesNode()
+                        "there is no worker " + s.kubernetesNode()
                                 + (s.begun()
                                         ? " any more. If it will not return, delete this NodeMaintenance"
                                         : ". Delete this NodeMaintenance, and create one with a name that kubectl get nodes "
@@ -193,7 +193,7 @@ public final class WorkerPlanner {
         return s.automatic()
                 ? Optional.empty()
                 : Optional.of(Decisions.act(
-                        new Step.CordonNode(), Reason.Cordoning, "cordoning Kubernetes Node " + s.kubernetesNode()));
+                        new Step.CordonNode(), Reason.Cordoning, "cordoning worker " + s.kubernetesNode()));
     }
 
     private List<Decision> tell(Reason phase, Predicate<WorkerPod> whom) {
@@ -416,7 +416,7 @@ public final class WorkerPlanner {
             return Optional.of(Decisions.act(
                     new Step.DisownCordon(),
                     Reason.Cordoning,
-                    "someone has uncordoned Kubernetes Node "
+                    "someone has uncordoned worker "
                             + s.kubernetesNode()
                             + " or registered it again; it stays uncordoned"));
         }
@@ -449,7 +449,7 @@ public final class WorkerPlanner {
 
     private Decision in() {
         Cordon cordon = s.cordon().orElseThrow();
-        String cordoned = s.ours()
+        String cordoned = s.ours() || s.automatic()
                 ? "it is cordoned"
                 : "someone else cordoned it, so it stays cordoned when this maintenance ends";
         String schedulable = s.automatic()
@@ -457,8 +457,8 @@ public final class WorkerPlanner {
                 : "someone has uncordoned it or registered it again, so new pods can start there. To prevent that, cordon it by hand";
         String open = cordon.unschedulable() ? cordoned : schedulable;
         String nodes = s.parts().isEmpty()
-                ? "no cluster node of this namespace runs on Kubernetes Node " + s.kubernetesNode()
-                : "Kubernetes Node " + s.kubernetesNode() + " may be serviced: "
+                ? "no cluster node of this namespace runs on worker " + s.kubernetesNode()
+                : "worker " + s.kubernetesNode() + " may be serviced: "
                         + pods(s.parts().stream().map(WorkerPod::pod).toList()) + " in maintenance";
         return new Decision.Done(
                 Reason.InMaintenance,
@@ -501,9 +501,7 @@ public final class WorkerPlanner {
     private Optional<Decision> uncordon() {
         return s.ours()
                 ? Optional.of(Decisions.act(
-                        new Step.UncordonNode(),
-                        Reason.Uncordoning,
-                        "uncordoning Kubernetes Node " + s.kubernetesNode()))
+                        new Step.UncordonNode(), Reason.Uncordoning, "uncordoning worker " + s.kubernetesNode()))
                 : Optional.empty();
     }
 
@@ -511,7 +509,7 @@ public final class WorkerPlanner {
         if (!s.marked().isEmpty()) {
             return new Decision.Done(
                     Reason.HeldByOthers,
-                    "another NodeMaintenance keeps " + counted(s.marked()) + " on Kubernetes Node "
+                    "another NodeMaintenance keeps " + counted(s.marked()) + " on worker "
                             + s.kubernetesNode()
                             + " in maintenance",
                     List.of());
@@ -520,7 +518,7 @@ public final class WorkerPlanner {
     }
 
     private Decision end(boolean restore) {
-        String worker = "Kubernetes Node " + s.kubernetesNode();
+        String worker = "worker " + s.kubernetesNode();
         if (!s.undone()) {
             return new Decision.Done(Reason.NotInMaintenance, worker + " was not in maintenance", List.of());
         }

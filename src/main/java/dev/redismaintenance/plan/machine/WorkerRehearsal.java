@@ -188,9 +188,7 @@ public record WorkerRehearsal(List<One> parts) {
                     .last()
                     .node()
                     .filter(id -> s.view().member(id).isPresent());
-            view = node.isPresent()
-                    ? view.with(node.get(), pod -> pod.on("another Kubernetes Node, for " + pod.name()))
-                    : view;
+            view = node.isPresent() ? view.with(node.get(), pod -> pod.on("another worker, for " + pod.name())) : view;
         }
         return s.leftBy(view, s.peers(), s.lent(), s.guests());
     }

@@ -257,10 +257,10 @@ public final class EnterPlanner {
             case MACHINE -> blocked.orElseGet(() -> released(node, safety, verdicts));
             case PART -> blocked.map(d -> d instanceof Decision.Wait ? d
                     : new Decision.Wait(Reason.WaitingForRelease, "pod " + request.podName()
-                    + " owns no slot, but its Kubernetes Node must not be shut down yet: " + d.message(), verdicts))
+                    + " owns no slot, but its worker must not be shut down yet: " + d.message(), verdicts))
                     .orElseGet(() -> released(node, safety, verdicts));
             case MOVE -> blocked.orElseGet(() -> new Decision.Wait(Reason.WaitingForRelease, "pod " + request.podName()
-                    + " owns no slot and its shard has another copy; it may be stopped, or move to another Kubernetes Node", verdicts));
+                    + " owns no slot and its shard has another copy; it may be stopped, or move to another worker", verdicts));
         };
     }
 
@@ -291,7 +291,7 @@ public final class EnterPlanner {
     private String machine() {
         Optional<String> now = s.pod().flatMap(PodFacts::kubernetesNode);
         return s.began().filter(began -> now.isPresent() && !now.get().equals(began))
-                .map(began -> "it now runs on Kubernetes Node " + now.get() + ", and " + began
+                .map(began -> "it now runs on worker " + now.get() + ", and " + began
                         + ", where it ran before,").orElse("the worker");
     }
 }

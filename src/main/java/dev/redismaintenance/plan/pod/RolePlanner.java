@@ -61,7 +61,7 @@ final class RolePlanner {
     }
 
     private Decision failOver(PrimarySpread.Failover f) {
-        String why = "so that the cluster can still lose any one Kubernetes Node: " + relocation.message();
+        String why = "so that the cluster can still lose any one worker: " + relocation.message();
         if (!f.to().available()) {
             return Decisions.wait(
                     Reason.WaitingForReplica,

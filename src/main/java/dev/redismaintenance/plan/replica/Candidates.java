@@ -124,7 +124,7 @@ public final class Candidates {
         }
         if (gone.contains(m.id())) {
             return Optional.of(m.onMachineOf(primary) ? "shares a worker with " + primary.name()
-                    : "must leave its Kubernetes Node too");
+                    : "must leave its worker too");
         }
         if (overdue.contains(m.id())) {
             return Optional.of("has not become ready and in sync in time");

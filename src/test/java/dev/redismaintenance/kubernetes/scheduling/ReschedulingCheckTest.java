@@ -145,7 +145,7 @@ class ReschedulingCheckTest {
         nodes.set(2, node("worker-3", "unschedulable: true"));
         assertNowhere(
                 "",
-                "pod cache-0 can run on no other worker, because every other Kubernetes Node is cordoned: worker-2, worker-3; "
+                "pod cache-0 can run on no other worker, because every other worker is cordoned: worker-2, worker-3; "
                         + "uncordon one of them");
         assertEquals(
                 Kind.POSSIBLE,
@@ -159,11 +159,11 @@ class ReschedulingCheckTest {
         nodes.set(2, node("worker-3", "unschedulable: true", "Unknown", "zone-3"));
         assertNowhere(
                 "",
-                "no other Kubernetes Node can take pod cache-0: worker-3 (not ready), worker-2 (cordoned); uncordon worker-2");
+                "no other worker can take pod cache-0: worker-3 (not ready), worker-2 (cordoned); uncordon worker-2");
         nodes.remove(1);
-        assertNowhere("", "no other Kubernetes Node can take pod cache-0: worker-3 (not ready); add one that can");
+        assertNowhere("", "no other worker can take pod cache-0: worker-3 (not ready); add one that can");
         nodes.remove(1);
-        assertNowhere("", "there is no other Kubernetes Node that pod cache-0 could run on; add one");
+        assertNowhere("", "there is no other worker that pod cache-0 could run on; add one");
     }
 
     @Test
@@ -198,7 +198,7 @@ class ReschedulingCheckTest {
         assertEquals(
                 possible
                         ? "pod cache-0 can run on worker-2"
-                        : "no other Kubernetes Node can take pod cache-0: worker-2 (with "
+                        : "no other worker can take pod cache-0: worker-2 (with "
                                 + "a taint that the pod does not tolerate); add one that "
                                 + "can",
                 answer.message());
@@ -238,7 +238,7 @@ class ReschedulingCheckTest {
     @Test
     void a_pod_for_one_named_machine_and_one_with_a_node_selector_that_no_other_has_stay() {
         String excluded =
-                "no other Kubernetes Node can take pod cache-0: worker-2, worker-3 (excluded by the pod's nodeSelector or node "
+                "no other worker can take pod cache-0: worker-2, worker-3 (excluded by the pod's nodeSelector or node "
                         + "affinity); add one that can";
         assertNowhere(
                 "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: "
@@ -273,7 +273,7 @@ class ReschedulingCheckTest {
         assertEquals("pod cache-0 can run on worker-2", of("").message());
         assertNowhere(
                 apart,
-                "no other Kubernetes Node can take pod cache-0: worker-2, worker-3 (excluded by required pod anti-affinity); "
+                "no other worker can take pod cache-0: worker-2, worker-3 (excluded by required pod anti-affinity); "
                         + "add one that can");
     }
 
@@ -321,7 +321,7 @@ class ReschedulingCheckTest {
         assertEquals(
                 possible
                         ? "pod cache-0 can run on worker-2, worker-3"
-                        : "no other Kubernetes Node can take pod cache-0: worker-2, worker-3 "
+                        : "no other worker can take pod cache-0: worker-2, worker-3 "
                                 + "(excluded by the pod's topology spread constraints); add one that can",
                 of("topologySpreadConstraints: [{whenUnsatisfiable: DoNotSchedule, " + ON_HOSTS + ", " + constraint
                                 + "}]")

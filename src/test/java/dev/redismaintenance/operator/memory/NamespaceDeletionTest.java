@@ -76,7 +76,7 @@ class NamespaceDeletionTest {
         world.until(operator, "in", () -> world.ready("machine").equals("True " + Reason.InMaintenance));
         world.kubernetes.endNamespace();
         gone();
-        assertFalse(world.pods.cordoned(machine), "a Kubernetes Node outlives the namespace");
+        assertFalse(world.pods.cordoned(machine), "a worker outlives the namespace");
     }
 
     @Test

@@ -86,7 +86,7 @@ class OverdueTest {
     @Test
     void a_kubernetes_node_without_a_cluster_node_is_overdue_by_its_own_time() {
         assertEquals(Optional.empty(), overdueMachine("2026-11-24T11:59:59Z"));
-        assertEquals("Kubernetes Node worker-2 has been in maintenance since 2026-11-24T08:00:00Z (kernel patch), longer than 4h. When the work is done, "
+        assertEquals("worker worker-2 has been in maintenance since 2026-11-24T08:00:00Z (kernel patch), longer than 4h. When the work is done, "
                 + "delete this NodeMaintenance or set mode: Off", overdueMachine("2026-11-24T12:00:00Z").orElseThrow().getMessage());
     }
 }

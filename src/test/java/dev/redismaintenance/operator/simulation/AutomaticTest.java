@@ -355,7 +355,7 @@ class AutomaticTest {
         second();
         assertTrue(world.kubernetes.names().contains("worker-0"));
         assertEquals(
-                "Kubernetes Node worker-0 has the taint of an autoscaler",
+                "worker worker-0 has the taint of an autoscaler",
                 world.kubernetes.get("worker-0").orElseThrow().getSpec().getReason());
         drain("worker-0");
         until("all pods serve elsewhere", () -> world.kubernetes.names().isEmpty());

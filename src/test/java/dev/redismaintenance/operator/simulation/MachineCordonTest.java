@@ -127,7 +127,7 @@ class MachineCordonTest {
         world.cluster.kill("cache-5");
         applyNode(world, "patch", "worker-5", spec -> { });
         world.untilReady(operator, "patch", Reason.InMaintenance);
-        assertTrue(world.message("patch").startsWith("no cluster node of this namespace runs on Kubernetes Node worker-5"), world.message("patch"));
+        assertTrue(world.message("patch").startsWith("no cluster node of this namespace runs on worker worker-5"), world.message("patch"));
         assertTrue(world.pods.cordoned("worker-5"));
         assertEquals("True Cordoned", world.condition("patch", ConditionType.Closed).orElseThrow());
         assertTrue(told(world, ConditionType.Closed).contains(" Put into maintenance by patch at 2026-"), told(world, ConditionType.Closed));

@@ -101,7 +101,7 @@ class MachineDryRunTest {
         assertEquals(in, all());
         assertEquals("False Planned", world.ready("patch"));
         assertEquals(List.of("UncordonNode " + NODE, "EndPod cache-4", "EndPod cache-0"), ofTheWhole());
-        assertEquals("dry run: nothing was changed; status.plan has 12 steps. Result: Kubernetes Node worker-0: the NodeMaintenances of all its pods have ended."
+        assertEquals("dry run: nothing was changed; status.plan has 12 steps. Result: worker worker-0: the NodeMaintenances of all its pods have ended."
                 + " To carry out the plan, set dryRun: false", world.message("patch"));
         assertTrue(world.condition("patch", ConditionType.Restored).isEmpty(), "nothing is on its way out");
         apply(world, spec -> spec.setMode(Mode.Off));

@@ -150,7 +150,7 @@ class MachinePartsTest {
         assertTrue(told(world, ConditionType.Closed).endsWith("Put into maintenance by patch at " + since + ": kernel"), told(world, ConditionType.Closed));
         world.pods.moveTo("cache-0", "worker-5");
         world.until(operator, "told", () -> world.condition("patch", ConditionType.Closed).orElse("").equals("True MovedAway"));
-        assertTrue(told(world, ConditionType.Closed).contains("pod cache-0 now runs on Kubernetes Node worker-5") && !told(world, ConditionType.Closed).contains("pod cache-4 runs"), told(world, ConditionType.Closed));
+        assertTrue(told(world, ConditionType.Closed).contains("pod cache-0 now runs on worker worker-5") && !told(world, ConditionType.Closed).contains("pod cache-4 runs"), told(world, ConditionType.Closed));
         assertTrue(world.kubernetes.events().stream().anyMatch(e -> e.reason().equals("MovedAway") && !e.warning()),
                 world.kubernetes.events()::toString);
         world.untilReady(operator, "patch", Reason.InMaintenance);

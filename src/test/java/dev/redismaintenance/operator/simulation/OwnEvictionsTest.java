@@ -176,7 +176,7 @@ class OwnEvictionsTest {
         turns(world, operator, 10);
         waitFor(Duration.ofMinutes(8));
         assertEquals("False EvictingPods", world.ready(NAME));
-        assertSays("a new Kubernetes Node may still come");
+        assertSays("a new worker may still come");
         assertEquals(List.of("cache-3"), scheduler.evictions());
         scheduler.add("worker-1");
         world.untilReady(operator, NAME, Reason.InMaintenance);
@@ -192,7 +192,7 @@ class OwnEvictionsTest {
         waitFor(Duration.ofMinutes(3));
         assertTrue(world.stalled(NAME));
         assertEquals("False NoOtherMachine", world.ready(NAME));
-        assertSays("Add or uncordon a Kubernetes Node");
+        assertSays("Add or uncordon a worker");
         scheduler.add("worker-1");
         world.untilReady(operator, NAME, Reason.InMaintenance);
     }

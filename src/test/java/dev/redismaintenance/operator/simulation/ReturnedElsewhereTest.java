@@ -124,10 +124,9 @@ class ReturnedElsewhereTest {
         assertEquals(List.of("cache-0", "cache-1", "cache-5"), primaries());
         assertEquals(2, failovers.size(), failovers::toString);
         assertTrue(
-                status.contains(
-                        "the roles differ so that no Kubernetes Node has too many primaries: pod cache-0 now runs on Kubernetes "
-                                + "Node worker-2 instead of worker-0. With the recorded roles, Kubernetes Node "
-                                + "worker-2 has 2 of 3 primaries"),
+                status.contains("the roles differ so that no worker has too many primaries: pod cache-0 now runs on "
+                        + "worker worker-2 instead of worker-0. With the recorded roles, worker "
+                        + "worker-2 has 2 of 3 primaries"),
                 status);
         assertNoWarning();
         int writes = world.kubernetes.writes();
@@ -327,7 +326,7 @@ class ReturnedElsewhereTest {
         assertTrue(event.warning());
         assertEquals("PlacementAtRisk", event.reason());
         assertTrue(
-                event.message().contains("Kubernetes Node worker-2 has all copies of a shard (cache-2, cache-5)"),
+                event.message().contains("worker worker-2 has all copies of a shard (cache-2, cache-5)"),
                 event.message());
         assertEquals(Map.of(NAMESPACE, Set.of("worker-2")), workersAtRisk());
 
@@ -349,7 +348,7 @@ class ReturnedElsewhereTest {
         drainTo("cache-5", "worker-1");
         String status = switchOff();
         assertEquals(RECORDED, primaries());
-        assertTrue(status.contains("Kubernetes Node worker-2 has 2 of 3 primaries (cache-0, cache-2)"), status);
+        assertTrue(status.contains("worker worker-2 has 2 of 3 primaries (cache-0, cache-2)"), status);
         assertFalse(status.contains("the roles differ"), status);
         assertEquals(Map.of(NAMESPACE, Set.of("worker-2")), workersAtRisk());
 

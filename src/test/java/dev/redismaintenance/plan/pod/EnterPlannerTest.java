@@ -383,7 +383,7 @@ class EnterPlannerTest {
         story.enters();
         Decision decision = story.simulation().run(story.maintenance());
         assertEquals(Reason.InMaintenance, decision.reason(), decision.message());
-        assertTrue(decision.message().contains("it now runs on Kubernetes Node c, and a, where it ran before, may be serviced"), decision.message());
+        assertTrue(decision.message().contains("it now runs on worker c, and a, where it ran before, may be serviced"), decision.message());
     }
 
     @Test

@@ -95,7 +95,7 @@ public final class Demo {
         client.namespaces().resource(new NamespaceBuilder().withNewMetadata().withName(namespace).endMetadata().build()).create();
 
         String image = said("IMAGE", "valkey:9.1");
-        System.out.println("Cluster:        " + (3 + 3 * REPLICAS + SPARES) + " pods of " + image + " on " + NODES + " Kubernetes Nodes, 3 primaries with " + REPLICAS + " replica(s) each"
+        System.out.println("Cluster:        " + (3 + 3 * REPLICAS + SPARES) + " pods of " + image + " on " + NODES + " workers, 3 primaries with " + REPLICAS + " replica(s) each"
                 + (SPARES == 0 ? "" : ", " + SPARES + " spare(s)") + PASSWORD.map(p -> ", a password").orElse("") + ", 50 MB of data, live traffic");
         try (TestKubelet kubelet = TestKubelet.on(client).nodes(NODES).start();
                 RedisCluster cluster = spec(client, kubelet, image).namespace(namespace).create()) {

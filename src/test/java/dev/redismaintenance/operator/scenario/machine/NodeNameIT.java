@@ -192,7 +192,7 @@ class NodeNameIT {
             maintenances.await("patch", "moved", m -> Maintenances.has(m, ConditionType.Closed, ConditionStatus.True, Finding.MovedAway));
             NodeMaintenance in = maintenances.awaitReady("patch", Reason.InMaintenance);
             String closed = ConditionList.find(in, ConditionType.Closed).orElseThrow().getMessage();
-            assertTrue(closed.contains("Put into maintenance by patch at " + in.getStatus().getSince() + ": kernel; pod cache-1 now runs on Kubernetes Node worker-4"), closed);
+            assertTrue(closed.contains("Put into maintenance by patch at " + in.getStatus().getSince() + ": kernel; pod cache-1 now runs on worker worker-4"), closed);
             assertEquals(Set.of("worker-2", "worker-4"), Set.copyOf(in.getStatus().getNodes().stream().map(NodeStatus::getKubernetesNode).toList()));
             assertEquals(1, ground.client.v1().events().inNamespace(ground.namespace).list().getItems().stream()
                     .filter(e -> e.getReason().equals(Finding.MovedAway.name()) && e.getInvolvedObject().getName().equals("patch")).count());

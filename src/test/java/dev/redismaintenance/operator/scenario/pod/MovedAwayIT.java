@@ -55,7 +55,7 @@ class MovedAwayIT {
                 .withLabels(pod.getMetadata().getLabels()).removeFromLabels("redis-maintenance.dev/closed").endMetadata()
                 .withSpec(pod.getSpec()).editSpec().withNodeName("worker-1").endSpec().build()).create();
         Condition closed = awaitClosed(ConditionStatus.True, Finding.MovedAway);
-        assertTrue(closed.getMessage().contains("It now runs on Kubernetes Node worker-1, but its maintenance started on worker-2"), closed::getMessage);
+        assertTrue(closed.getMessage().contains("It now runs on worker worker-1, but its maintenance started on worker-2"), closed::getMessage);
         scene.maintenances.awaitReady("patch", Reason.InMaintenance);
         assertEquals("worker-1", scene.maintenances.get("patch").orElseThrow().getStatus().getNodes().get(0).getKubernetesNode());
         assertEquals(1, told(Finding.MovedAway).size());

@@ -447,7 +447,7 @@ public final class InMemoryKubernetes implements Kubernetes {
         return pods.scheduler().elsewhere(pod).map(machine -> new ReschedulingVerdict(ReschedulingVerdict.Kind.POSSIBLE, machine + " could take it"))
                 .orElseGet(() -> pods.scheduler().isBound(pod)
                 ? new ReschedulingVerdict(ReschedulingVerdict.Kind.VOLUME_BOUND, "its volume is on " + pods.machineOf(pod) + " only")
-                        : new ReschedulingVerdict(ReschedulingVerdict.Kind.NO_MACHINE, "no other Kubernetes Node takes it"));
+                        : new ReschedulingVerdict(ReschedulingVerdict.Kind.NO_MACHINE, "no other worker takes it"));
     }
 
     @Override
@@ -473,7 +473,7 @@ public final class InMemoryKubernetes implements Kubernetes {
 
     @Override
     public synchronized Optional<String> standstill(String namespace, String pod) {
-        return Optional.of("no Kubernetes Node takes it, or it does not start").filter(why -> pods.scheduler().stuck(pod));
+        return Optional.of("no worker takes it, or it does not start").filter(why -> pods.scheduler().stuck(pod));
     }
 
     @Override

@@ -186,7 +186,7 @@ public final class Witness implements LoopListener {
             return;
         }
         NodeStatus node = status.getNodes().get(0);
-        require(Objects.equals(node.getKubernetesNode(), facts.flatMap(PodFacts::kubernetesNode).orElse(null)), who + "the Kubernetes Node is " + world.pods.machineOf(pod)
+        require(Objects.equals(node.getKubernetesNode(), facts.flatMap(PodFacts::kubernetesNode).orElse(null)), who + "the worker is " + world.pods.machineOf(pod)
                 + " and not " + node.getKubernetesNode());
         boolean answers = facts.filter(PodFacts::running).isPresent();
         if (answers) {
