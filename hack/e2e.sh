@@ -16,7 +16,11 @@ hack/cluster/cluster.sh check
 export E2E_OPERATOR_IMAGE=${E2E_OPERATOR_IMAGE:-localhost/redis-maintenance-operator:e2e}
 export E2E_SERVER_IMAGES=${E2E_SERVER_IMAGES:-valkey/valkey:8.1 valkey/valkey:9.1}
 export E2E_STORIES=${E2E_STORIES:-machine rolling sick webhook} E2E_POWER=$PWD/hack/cluster/node.sh E2E_DISPOSABLE=true CLUSTER_KEEP=${E2E_KEEP:-false}
-if [ -z "${E2E_IMAGE_TAR:-}" ]; then
+if [[ $E2E_STORIES == *quickstart* || $E2E_STORIES == *spare-node* ]]; then
+  # The quickstart builds and loads the image itself. This process stays in the host's network, which the build needs.
+  export E2E_HOST_NETWORK=/proc/$$/ns/net
+  E2E_IMAGE_TAR='' E2E_SERVER_IMAGES=valkey/valkey:9.1
+elif [ -z "${E2E_IMAGE_TAR:-}" ]; then
   E2E_IMAGE_TAR=target/image.tar
   IMAGE_NAME=$E2E_OPERATOR_IMAGE IMAGE_TAR=$E2E_IMAGE_TAR hack/image.sh
 fi
@@ -26,7 +30,7 @@ read -ra servers <<<"localhost/pause:1 valkey/valkey:9.1 $E2E_SERVER_IMAGES"
 # The cases "upgrade" and "canary" begin with Valkey 8.1.
 if [[ $E2E_STORIES == *webhook* && ${E2E_CASES:-upgrade} == *upgrade* ]]; then servers+=(valkey/valkey:8.1); fi
 if [[ $E2E_STORIES == *holds* ]]; then servers+=(valkey/valkey:8.1); fi
-CLUSTER_IMAGES="$(realpath "$E2E_IMAGE_TAR") $(hack/cluster/images.sh "${servers[@]}" | sort -u | tr '\n' ' ')"
+CLUSTER_IMAGES="${E2E_IMAGE_TAR:+$(realpath "$E2E_IMAGE_TAR")} $(hack/cluster/images.sh "${servers[@]}" | sort -u | tr '\n' ' ')"
 CLASSPATH=target/test-classes:target/classes:$(cat target/e2e.classpath)
 export CLUSTER_IMAGES CLASSPATH
 exec hack/cluster/cluster.sh run "${e2e[@]}"

@@ -24,6 +24,9 @@ public final class E2e {
 
     public static void main(String[] args) throws Exception {
         Options options = Options.fromEnvironment();
+        if (options.stories().stream().anyMatch(ScenarioKind::tutorial)) {
+            System.exit(TutorialScenario.run(options) ? 0 : 1);
+        }
         Results results;
         List<String> failures;
         List<SickResult> sick;

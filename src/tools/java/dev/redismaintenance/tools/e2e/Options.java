@@ -32,12 +32,13 @@ import java.util.Optional;
  * @param power        {@code E2E_POWER}, a program that powers a Node off and on: PROGRAM stop|start|ready NODE
  * @param disposable   {@code E2E_DISPOSABLE}, whether the Kubernetes cluster itself goes at the end, so that nothing has to be removed from
  *                     it
+ * @param shell        {@code E2E_SHELL}, which runs the commands of the quickstart
  */
 record Options(String operator, String java, List<ScenarioKind> stories, List<String> images, List<Shape> shapes, List<Route> routes,
         List<Way> ways, List<PodLayout> layouts, List<DisruptionCase> cases, List<Protection> protections, List<ClientCase> clientCases,
         List<ScaleCase> scaleCases, List<HoldCase> holdCases,
         Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep,
-        boolean write, Optional<String> power, boolean disposable) {
+        boolean write, Optional<String> power, boolean disposable, String shell) {
     static final Path TABLE = Path.of("target", "e2e.md");
 
     static Options fromEnvironment() {
@@ -55,7 +56,7 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
                 Integer.parseInt(text("E2E_OPS", "500")),
                 Integer.parseInt(text("E2E_MB", "50")), Integer.parseInt(text("E2E_UNRELATED_PODS", "0")),
                 Integer.parseInt(text("E2E_PAUSE", "0")), yes("E2E_KEEP"), yes("E2E_WRITE"),
-                maybe("E2E_POWER"), yes("E2E_DISPOSABLE"));
+                maybe("E2E_POWER"), yes("E2E_DISPOSABLE"), text("E2E_SHELL", "bash"));
     }
 
     @SafeVarargs

@@ -19,7 +19,15 @@ enum ScenarioKind {
     /** Runs each {@link HoldCase}: what the webhook holds, and how that ends. */
     HOLDS,
     /** Checks the verdicts of ProtectedClusters in a {@link ProtectionScenario}. */
-    PROTECTION;
+    PROTECTION,
+    /** Runs the commands of the quickstart in a {@link TutorialScenario}. */
+    QUICKSTART,
+    /** Runs the quickstart too, and the commands of the page about spare nodes before its clean-up. */
+    SPARE_NODE;
+
+    boolean tutorial() {
+        return this == QUICKSTART || this == SPARE_NODE;
+    }
 
     boolean usesWebhook() {
         return this == WEBHOOK || this == COMPARISON || this == SCALE || this == HOLDS || this == PROTECTION;
