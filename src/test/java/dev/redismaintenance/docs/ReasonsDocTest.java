@@ -42,7 +42,7 @@ class ReasonsDocTest {
                 GeneratedDocs.table("condition", "True means", EnumSentences.of(ConditionType.class)),
                 "## Reasons of `Ready`",
                 "`kubectl get rnm` prints them as the phase. `Stalled=True` has the same reason when manual action is required.",
-                "The last column says what the webhook [protects](../automatic-drains.md#what-is-held) by holding a pod for this reason.",
+                "The last column says what the webhook [protects](holds.md#what-is-held) by holding a pod for this reason.",
                 "",
                 reasons(),
                 "## Reasons of the other conditions",
