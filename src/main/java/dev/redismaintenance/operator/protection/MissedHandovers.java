@@ -5,6 +5,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.ProtectedPods;
 import dev.redismaintenance.operator.report.EventReason;
+import dev.redismaintenance.operator.resource.EvictionNotes;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +24,9 @@ public final class MissedHandovers {
 
     /** The deletion or scale-down of a StatefulSet can reach its cache later than that of its pods. */
     static final Duration SETTLE = Duration.ofSeconds(2);
+
+    /** An older note is of an eviction that a budget has refused. That pod may serve again. */
+    private static final Duration OWN_EVICTION = Duration.ofMinutes(1);
 
     private final ProtectedPods pods;
     private final Kubernetes kubernetes;
@@ -55,9 +59,26 @@ public final class MissedHandovers {
         Instant limit = clock.instant().minus(SETTLE);
         while (!stops.isEmpty() && !stops.element().at().isAfter(limit)) {
             Stop stop = stops.remove();
-            if (pods.wouldHold(stop.namespace(), stop.pod())) {
+            if (pods.wouldHold(stop.namespace(), stop.pod()) && !isOwnEviction(stop)) {
                 report(stop.namespace(), stop.pod());
             }
+        }
+    }
+
+    /** The operator confirms its own eviction with a fresh look, which can be ahead of the pod's label. It notes the eviction first. */
+    private boolean isOwnEviction(Stop stop) {
+        try {
+            return kubernetes.maintenances(stop.namespace()).stream()
+                    .flatMap(m -> EvictionNotes.read(m, stop.at()).stream())
+                    .anyMatch(eviction -> eviction.uid().equals(stop.pod().uid())
+                            && eviction.age().compareTo(OWN_EVICTION) < 0);
+        } catch (KubernetesException e) {
+            LOG.warn(
+                    "{}: the operator cannot tell whether it has evicted pod {} itself: {}",
+                    stop.namespace(),
+                    stop.pod().name(),
+                    e.getMessage());
+            return false;
         }
     }
 

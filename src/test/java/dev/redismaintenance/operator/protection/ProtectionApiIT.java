@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.chart.Chart;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -25,12 +27,15 @@ import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Sample;
 import dev.redismaintenance.operator.drains.PodProtection;
 import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.resource.EvictionNotes;
+import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.tier.Core;
 import dev.redismaintenance.webhook.InstalledWebhook;
 import dev.redismaintenance.webhook.Webhook;
 import dev.redismaintenance.webhook.WebhookSettings;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -427,8 +432,29 @@ class ProtectionApiIT {
                 .toList();
     }
 
+    private void noteEviction(Instant at) {
+        NodeMaintenance m = new NodeMaintenance();
+        String note = EvictionNotes.with(
+                "", "cache-0", pod().get().getMetadata().getUid(), EvictionRecord.Purpose.RETURN, at);
+        m.setMetadata(new ObjectMetaBuilder()
+                .withNamespace(namespace)
+                .withName("worker-1")
+                .addToAnnotations(EvictionNotes.ANNOTATION, note)
+                .build());
+        m.setSpec(new NodeMaintenanceSpec());
+        m.getSpec().setPodName("cache-0");
+        admin.resource(m).create();
+    }
+
     @ParameterizedTest
-    @CsvSource({"held, 1", "released, 0", "scaled-down, 0", "unannotated, 0"})
+    @CsvSource({
+        "held, 1",
+        "released, 0",
+        "scaled-down, 0",
+        "unannotated, 0",
+        "evicted-by-the-operator, 0",
+        "noted-long-ago, 1"
+    })
     void only_a_pod_that_goes_while_it_is_held_counts_as_a_missed_handover(String state, int expected) {
         createProtectedPod();
         AtomicInteger counted = new AtomicInteger();
@@ -452,6 +478,8 @@ class ProtectionApiIT {
                         .withName("cache")
                         .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"replicas\":0}}");
             case "unannotated" -> annotate("null");
+            case "evicted-by-the-operator" -> noteEviction(Instant.now());
+            case "noted-long-ago" -> noteEviction(Instant.now().minusSeconds(600));
             default -> assertTrue(isProtected(informers));
         }
         pod().delete();
