@@ -11,7 +11,6 @@ import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.LostKeysReport;
 import dev.redismaintenance.operator.report.StatusReport;
 import dev.redismaintenance.operator.report.StatusWriter;
-import dev.redismaintenance.operator.report.Transitions;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -53,10 +52,8 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         PlacementWarning.publish(kubernetes, r, plan.situation(), plan.decision());
         StatusWriter writer = new StatusWriter(kubernetes);
         writer.store(r.resource(), LostKeysReport.ofPod(r.resource(), plan.situation(), plan.decision()));
-        if (!(report.phase().told(plan.decision()) instanceof Decision.Act)) {
-            Transitions.ofReady(r.resource(), report.status())
-                    .ifPresent(r.memory().log()::state);
-        }
+        Phase phase = report.phase();
+        r.memory().log().state(r.resource(), report.status(), phase.told(plan.decision()), phase.waited(r.now()));
         boolean written = writer.write(r.resource(), report.status(), r.memory().errors());
         listener.seen(r.resource(), report.status());
         listener.decided(r.resource(), plan.decision());

@@ -14,7 +14,6 @@ import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.report.StatusWriter;
-import dev.redismaintenance.operator.report.Transitions;
 import dev.redismaintenance.operator.report.WorkerReport;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PodFindings;
@@ -145,8 +144,8 @@ record WorkerLoop(
             return deferred.get();
         }
         new StatusWriter(kubernetes).store(resource, findings);
-        if (isOwnState(decision)) {
-            Transitions.ofReady(resource, status).ifPresent(r.memory().log()::state);
+        if (!quotesPod(decision)) {
+            r.memory().log().state(resource, status, decision, r.memory().phases().waited(r.now()));
         }
         new StatusWriter(kubernetes).write(resource, status, r.memory().errors());
         listener.seen(resource, status);
@@ -171,10 +170,9 @@ record WorkerLoop(
         return new ReconcileResult(rest.orElseGet(() -> pace.next(decision, waited, false)), released);
     }
 
-    /** A step is in the log already, and so is what the status quotes from a pod that is on its way. */
-    private static boolean isOwnState(Decision decision) {
-        boolean quotesPod = decision.reason() == Reason.EnteringNodes || decision.reason() == Reason.LeavingNodes;
-        return !(decision instanceof Decision.Act) && !quotesPod;
+    /** The maintenance of that pod has logged what the status quotes. */
+    private static boolean quotesPod(Decision decision) {
+        return decision.reason() == Reason.EnteringNodes || decision.reason() == Reason.LeavingNodes;
     }
 
     /** Only the pod whose turn has come can stall here. A pod that has begun reports for itself. */

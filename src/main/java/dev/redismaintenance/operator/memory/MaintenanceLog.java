@@ -1,9 +1,15 @@
 package dev.redismaintenance.operator.memory;
 
 import dev.redismaintenance.api.Condition;
-import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -15,6 +21,9 @@ import org.slf4j.event.Level;
 public final class MaintenanceLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceLog.class);
+
+    /** Gossip and the start of a pod cause several shorter waits in each healthy maintenance. The events have those. */
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(5);
 
     private Optional<String> lastStep = Optional.empty();
     private Optional<String> lastFailure = Optional.empty();
@@ -35,14 +44,30 @@ public final class MaintenanceLog {
         lastFailure = Optional.of(line);
     }
 
-    /** Logs a changed condition Ready that names no step. A state that was reached is not logged again when only its details change. */
-    public synchronized void state(Condition ready) {
-        boolean repeated = lastState
-                .filter(last -> last.getReason().equals(ready.getReason()))
-                .filter(last -> ready.getStatus() == ConditionStatus.True
-                        || last.getMessage().equals(ready.getMessage()))
-                .isPresent();
-        LOG.atLevel(repeated ? Level.DEBUG : Level.INFO).log("{}: {}", ready.getReason(), ready.getMessage());
+    /**
+     * Logs the condition Ready of a new status, unless it names a step.
+     *
+     * @param waited how long the reason of the decision has lasted
+     */
+    public synchronized void state(
+            NodeMaintenance resource, NodeMaintenanceStatus status, Decision decision, Duration waited) {
+        boolean reached = decision instanceof Decision.Done || decision.reason() == Reason.WaitingForRelease;
+        boolean waits = decision instanceof Decision.Wait && !reached;
+        if (decision instanceof Decision.Act || (waits && waited.compareTo(SHORT_WAIT) < 0)) {
+            return;
+        }
+        Condition ready =
+                ConditionList.find(status.getConditions(), ConditionType.Ready).orElseThrow();
+        Predicate<Condition> same = known -> known.getReason().equals(ready.getReason())
+                && (decision instanceof Decision.Done || known.getMessage().equals(ready.getMessage()));
+        // the status has a wait before the log does; any other state in it was logged by the process that wrote it
+        boolean written = !waits
+                && ConditionList.find(resource, ConditionType.Ready)
+                        .filter(same)
+                        .isPresent();
+        if (!written && lastState.filter(same).isEmpty()) {
+            LOG.info("{}: {}", ready.getReason(), ready.getMessage());
+        }
         lastState = Optional.of(ready);
         lastStep = Optional.empty();
     }

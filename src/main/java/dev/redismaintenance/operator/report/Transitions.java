@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.report;
 import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.GateAnswer;
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.kubernetes.Kubernetes.Event;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -13,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Which events does the change from one status to the next make? One a transition: the phase, and each milestone reached. */
-public final class Transitions {
+final class Transitions {
     /** Told also where there was no such condition before: there is one only when there is something to say, or it is the record of who did it. */
     private static final Set<EventReason> ALSO_FIRST = Set.of(EventReason.ClosedForLong, EventReason.Uncordoned, EventReason.LeftInPlace,
             EventReason.FewerVoters, EventReason.NotAlike, EventReason.RestartedEmpty, EventReason.OldSlotMap, EventReason.ScriptsCached);
@@ -41,13 +40,6 @@ public final class Transitions {
                 .forEach(g -> events.add(EventReason.GateOverridden.event("gate " + g.getName() + " is " + g.getMessage(), g.getName() + g.getMessage())));
         bigKeys(before, after).ifPresent(events::add);
         return events;
-    }
-
-    /** Returns the condition Ready of the new status, if its reason or message differs from what the resource says. */
-    public static Optional<Condition> ofReady(NodeMaintenance resource, NodeMaintenanceStatus status) {
-        Optional<Condition> before = ConditionList.find(resource, ConditionType.Ready);
-        return ConditionList.find(status.getConditions(), ConditionType.Ready).filter(now -> before
-                .filter(then -> then.getReason().equals(now.getReason()) && then.getMessage().equals(now.getMessage())).isEmpty());
     }
 
     /** Told once, before anything moves. */
