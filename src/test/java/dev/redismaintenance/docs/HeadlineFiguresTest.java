@@ -2,6 +2,7 @@ package dev.redismaintenance.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,15 +13,12 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the table in the README is an excerpt of the one that the benchmark writes. */
 class HeadlineFiguresTest {
-    private static final String LARGE = "a drain of 10 pods of a cluster of 30";
 
     @Test
     void each_figure_of_the_readme_is_the_measured_one_of_its_case_and_protection() throws IOException {
         List<List<String>> measured = table("docs/benchmarks/drain.md");
         List<List<String>> shown = table("README.md");
-        List<List<String>> cases = shown.subList(2, shown.size()).stream()
-                .filter(row -> !row.get(0).equals(LARGE))
-                .toList();
+        List<List<String>> cases = shown.subList(2, shown.size());
         assertFalse(cases.isEmpty());
         for (List<String> row : cases) {
             List<String> source = measured.stream()
@@ -36,19 +34,18 @@ class HeadlineFiguresTest {
     }
 
     @Test
-    void the_row_of_30_pods_has_the_pauses_of_the_benchmark_with_many_pods() throws IOException {
-        List<List<String>> shown = table("README.md");
-        List<String> row = shown.stream()
-                .filter(one -> one.get(0).equals(LARGE))
+    void the_sentence_on_30_pods_has_the_pauses_of_the_benchmark_with_many_pods() throws IOException {
+        String sentence = "for " + pauseWith30Pods("operator") + " with the operator, and for "
+                + pauseWith30Pods("`preStop` hook") + " with an untuned hook";
+        assertTrue(Files.readString(Path.of("README.md")).replace('\n', ' ').contains(sentence), sentence);
+    }
+
+    private static String pauseWith30Pods(String protection) throws IOException {
+        return Files.readAllLines(Path.of("docs/benchmarks/scale.md")).stream()
+                .filter(line -> line.startsWith("| 30 pods, drain | " + protection + " |"))
+                .map(line -> line.split("\\|")[5].strip())
                 .findFirst()
                 .orElseThrow();
-        for (String protection : List.of("`preStop` hook", "operator")) {
-            String measured = Files.readAllLines(Path.of("docs/benchmarks/scale.md")).stream()
-                    .filter(line -> line.startsWith("| 30 pods, drain | " + protection + " |"))
-                    .findFirst()
-                    .orElseThrow();
-            assertEquals(measured.split("\\|")[5].strip(), row.get(shown.get(0).indexOf(protection)));
-        }
     }
 
     /** Returns the cells of the first table of cases. */

@@ -15,6 +15,7 @@ class ReadmeOpeningTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "(docs/quickstart.md)",
                 "kubectl apply -f target/dist/install.yaml",
                 "redis-maintenance.dev/automatic=true",
                 "kind: NodeMaintenance",
