@@ -22,14 +22,18 @@ import java.util.stream.Stream;
 record TutorialRun(Map<CommandBlock, List<String>> printed, Optional<String> stopped) {
     private static final Pattern HARMED_WRITES = Pattern.compile("\\b(failed|lost) [1-9]");
 
-    /** Runs the blocks until a command fails. The script and the outputs stay in the directory. */
+    /** Runs the blocks until a command fails. The script and the outputs replace the files in the directory. */
     static TutorialRun of(String shell, String setup, List<CommandBlock> blocks, Path directory, Duration limit)
             throws IOException, InterruptedException {
         Files.createDirectories(directory);
+        try (Stream<Path> earlier = Files.list(directory)) {
+            for (Path file : earlier.toList()) {
+                Files.delete(file);
+            }
+        }
         List<String> script = new ArrayList<>(List.of("set -e -o pipefail", setup));
         for (CommandBlock block : blocks) {
             Path output = output(directory, block);
-            Files.deleteIfExists(output);
             script.add("echo \"$SECONDS s\" "
                     + quoted(block.place() + " "
                             + block.commands().lines().findFirst().orElse("")));
