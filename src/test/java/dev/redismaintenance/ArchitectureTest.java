@@ -89,8 +89,8 @@ class ArchitectureTest {
             entry("operator.sdk", "api", "cluster..", "gate", "kubernetes..", "metrics", "snapshot", "plan", "plan.pod",
                     "operator.resource", "operator.memory", "operator.report", "operator.loop", "operator.drains", "threads"),
             entry("rest", "api", "cluster..", "kubernetes", "kubernetes.pod", "snapshot", "plan", "operator.resource",
-                    "operator.observe", "https", "threads"),
-            entry("webhook", "https", "kubernetes.pod", "metrics", "operator.drains", "threads"),
+                    "operator.observe", "https", "log", "threads"),
+            entry("webhook", "https", "log", "kubernetes.pod", "metrics", "operator.drains", "threads"),
             entry("app", "kubernetes..", "server.client", "operator..", "rest", "webhook", "threads"));
 
     private static Map.Entry<String, List<String>> entry(String room, String... others) {

@@ -2,6 +2,7 @@ package dev.redismaintenance.rest;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.redismaintenance.log.FailureText;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.internal.SSLUtils;
 import java.io.IOException;
@@ -68,7 +69,7 @@ final class HttpApiServer implements ApiServer {
         } catch (JsonProcessingException e) {
             throw RestException.unavailable("the API server does not answer in JSON");
         } catch (IOException e) {
-            LOG.warn("{} {} got no answer: {}", method, path, e.toString());
+            LOG.warn("{} {} got no answer: {}", method, path, FailureText.of(e));
             throw RestException.unavailable("the API server does not answer; try again");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -3,6 +3,7 @@ package dev.redismaintenance.rest;
 import dev.redismaintenance.https.ServerCertificate;
 import dev.redismaintenance.https.ServerKeys;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
+import dev.redismaintenance.log.FailureText;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.client.Config;
@@ -90,7 +91,7 @@ public final class RestServer implements AutoCloseable {
             loadCertificate();
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException(
-                    "The certificate of the REST API in " + directory + " cannot be used: " + e, e);
+                    "The certificate of the REST API in " + directory + " cannot be used: " + FailureText.of(e), e);
         }
         HttpServerOptions options = keys.serverOptions(settings.host(), settings.port())
                 .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
@@ -136,7 +137,9 @@ public final class RestServer implements AutoCloseable {
         try {
             loadCertificate();
         } catch (IOException | GeneralSecurityException e) {
-            LOG.warn("the new certificate of the REST API cannot be used, so the one before stays: {}", e.toString());
+            LOG.warn(
+                    "the new certificate of the REST API cannot be used, so the one before stays: {}",
+                    FailureText.of(e));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.redismaintenance.webhook;
 
 import dev.redismaintenance.https.ServerCertificate;
+import dev.redismaintenance.log.FailureText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -22,7 +23,7 @@ final class MountedCertificate {
         try {
             last = Optional.of(ServerCertificate.read(folder, last));
         } catch (IOException e) {
-            throw problem(e.toString());
+            throw problem(FailureText.of(e));
         } catch (GeneralSecurityException e) {
             throw problem(e.getMessage());
         }

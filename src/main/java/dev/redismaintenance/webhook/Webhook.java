@@ -1,5 +1,6 @@
 package dev.redismaintenance.webhook;
 
+import dev.redismaintenance.log.FailureText;
 import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.threads.DaemonThreads;
@@ -61,8 +62,8 @@ public final class Webhook implements AutoCloseable {
         } catch (WebhookProblem e) {
             report(e.getMessage());
         } catch (RuntimeException e) {
-            report(TokenKey.redact(
-                    "The credentials of the webhook cannot be updated: " + e + ". The operator tries again."));
+            report(TokenKey.redact("The credentials of the webhook cannot be updated: " + FailureText.of(e)
+                    + ". The operator tries again."));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.redismaintenance.webhook;
 
 import dev.redismaintenance.https.ServerCertificate;
 import dev.redismaintenance.https.ServerKeys;
+import dev.redismaintenance.log.FailureText;
 import dev.redismaintenance.metrics.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -88,7 +89,10 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
                     "The certificate of the webhook cannot be loaded: " + e.getMessage() + ". Replace it.");
         } catch (CompletionException e) {
             throw new WebhookProblem("The webhook cannot serve at %s:%d: %s. Check its host and port."
-                    .formatted(settings.host(), settings.port(), e.getCause()));
+                    .formatted(
+                            settings.host(),
+                            settings.port(),
+                            FailureText.of(Optional.ofNullable(e.getCause()).orElse(e))));
         }
         presented = Optional.of(certificate);
         LOG.info("the webhook is served at port {} with {}", port(), certificate);
