@@ -61,11 +61,11 @@ public final class Relocation {
         String more = risks.size() > NAMED ? ". The cluster has " + (risks.size() - NAMED) + " more such risks" : "";
         return risks.isEmpty()
                 ? Optional.empty()
-                : Optional.of(message() + ". "
+                : Optional.of(message() + "; "
                         + risks.stream()
                                 .limit(NAMED)
                                 .map(WorkerLoss.Risk::message)
-                                .collect(Collectors.joining(". ")) + more
+                                .collect(Collectors.joining("; ")) + more
                         + ". Move one of these pods to another worker");
     }
 

@@ -86,7 +86,7 @@ final class MaintenanceRisks {
                         && were.getOrDefault(on.getKey(), 0L) <= survived)
                 .map(on -> new Risk(
                         Finding.PrimariesTogether,
-                        "worker " + on.getKey() + " has " + on.getValue() + " of " + voters
+                        "Worker " + on.getKey() + " has " + on.getValue() + " of " + voters
                                 + " voting primaries: if it fails, no replica is promoted"));
     }
 

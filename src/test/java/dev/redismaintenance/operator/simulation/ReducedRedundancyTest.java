@@ -46,7 +46,7 @@ class ReducedRedundancyTest {
                 Arguments.of(
                         Topology.of(3, 1, 0).onMachine("shared", "cache-0", "cache-4"),
                         "PrimariesTogether",
-                        "worker shared has 2 of 3 voting primaries"),
+                        "Worker shared has 2 of 3 voting primaries"),
                 Arguments.of(
                         Topology.of(3, 0, 1),
                         "TemporaryReplica",
