@@ -1,4 +1,4 @@
-# One empty node that joins the cluster of valkey-cluster.yaml as a spare. docs/spare-node.md explains it.
+# Two empty nodes that can join the cluster of valkey-cluster.yaml as spares. docs/spare-node.md explains it.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -7,7 +7,7 @@ metadata:
   annotations: { redis-maintenance.dev/automatic: "true" }
 spec:
   serviceName: cache-spare
-  replicas: 1
+  replicas: 2
   selector: { matchLabels: { app: cache-spare } }
   template:
     metadata: { labels: { app: cache-spare } }
@@ -18,6 +18,7 @@ spec:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - { weight: 100, podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: cache } } } }
+            - { weight: 50, podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: cache-spare } } } }
       containers:
         # The image, the settings and the memory are those of the other nodes, because the spare may replace any of them.
         - name: server
