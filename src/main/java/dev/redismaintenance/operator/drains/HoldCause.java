@@ -21,7 +21,8 @@ final class HoldCause {
         return "its maintenance has not started yet. Wait, or see kubectl get rnm -n " + namespace;
     }
 
-    static String of(NodeMaintenance m) {
+    /** @param serverDown another server of the cluster has crashed, so a wait for other servers may not end by itself */
+    static String of(NodeMaintenance m, boolean serverDown) {
         String name = m.getMetadata().getName();
 
         Optional<Condition> ready = ConditionList.find(m, ConditionType.Ready);
@@ -33,6 +34,8 @@ final class HoldCause {
                     + ready.get().getMessage();
         }
         return StageReader.reason(m)
+                .filter(reason ->
+                        !(serverDown && (reason == Reason.WaitingForReplica || reason == Reason.WaitingForTurn)))
                 .flatMap(HoldCause::normalWait)
                 .map(why -> why + ". Wait, or see " + describe(m))
                 .orElse("NodeMaintenance " + name + " reports " + ready.get().getReason() + ": "
@@ -40,8 +43,9 @@ final class HoldCause {
     }
 
     /** The maintenance that goes first has the cause. The pod's own one can name a further way out. */
-    static String behind(NodeMaintenance first, NodeMaintenance own) {
-        return StageReader.of(first).stalled() ? of(first) + ". See also " + describe(own) : of(first);
+    static String behind(NodeMaintenance first, NodeMaintenance own, boolean serverDown) {
+        String cause = of(first, serverDown);
+        return serverDown || StageReader.of(first).stalled() ? cause + ". See also " + describe(own) : cause;
     }
 
     private static String describe(NodeMaintenance m) {

@@ -3,6 +3,8 @@ package dev.redismaintenance.operator.drains;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
@@ -220,12 +222,15 @@ final class RequestedDrains {
     /** Returns the pods that are held, with the maintenance that each waits for and what that says. */
     Map<String, String> causes(Set<String> declined) {
         Map<String, String> causes = new HashMap<>();
+        List<PodFacts> crashed =
+                requests.pods().stream().filter(RequestedDrains::hasCrashed).toList();
         for (Asked one : held()) {
+            boolean serverDown = crashed.stream().anyMatch(pod -> ofOneCluster(pod, one.pod()));
             Optional<String> cause = maintenanceOf(one)
                     .map(m -> mostTelling(m, one.pod()))
                     .map(m -> awaited(m, one.pod())
-                            .map(other -> HoldCause.behind(other, m))
-                            .orElseGet(() -> HoldCause.of(m)));
+                            .map(other -> HoldCause.behind(other, m, serverDown))
+                            .orElseGet(() -> HoldCause.of(m, serverDown)));
             if (one.target() instanceof DrainTarget.Worker worker
                     && declined.contains(worker.name())
                     && cause.isEmpty()) {
@@ -235,6 +240,22 @@ final class RequestedDrains {
             cause.ifPresent(text -> causes.put(one.pod().name(), text));
         }
         return causes;
+    }
+
+    /** A pod that is only starting or stopping has not crashed. */
+    private static boolean hasCrashed(PodFacts pod) {
+        return !pod.terminating()
+                && (pod.reach().standstill().isPresent()
+                        || (pod.running() && pod.reach().started().isEmpty()));
+    }
+
+    /** The cluster of a pod that has crashed ever since it was created is not known, but its controller is. */
+    private boolean ofOneCluster(PodFacts one, PodFacts other) {
+        Optional<ClusterMemory> cluster = running.namespace().clusters().ofPod(one.name());
+        Optional<Reach.Controller> controller = one.reach().controller();
+        return (cluster.isPresent()
+                        && cluster.equals(running.namespace().clusters().ofPod(other.name())))
+                || (controller.isPresent() && controller.equals(other.reach().controller()));
     }
 
     /** A pod that waits for its turn cannot tell what ends the wait. The maintenance that it waits for can. */

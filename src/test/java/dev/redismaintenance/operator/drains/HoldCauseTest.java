@@ -61,7 +61,7 @@ class HoldCauseTest {
             })
     void a_normal_wait_takes_at_most_200_characters_even_with_long_names(Reason reason) {
         String text = "pod redis-cluster-10 waits because "
-                + HoldCause.of(maintenance(reason, ConditionType.Reconciling, "x".repeat(500)));
+                + HoldCause.of(maintenance(reason, ConditionType.Reconciling, "x".repeat(500)), false);
         assertTrue(text.length() <= 200, text);
         assertTrue(text.endsWith(". Wait, or see kubectl describe rnm " + ON_EKS + " -n sessions"), text);
     }
@@ -71,22 +71,38 @@ class HoldCauseTest {
         assertEquals(
                 "NodeMaintenance " + ON_EKS + " is stalled (WaitingForReplica): it is down. Bring it back",
                 HoldCause.of(
-                        maintenance(Reason.WaitingForReplica, ConditionType.Stalled, "it is down. Bring it back")));
+                        maintenance(Reason.WaitingForReplica, ConditionType.Stalled, "it is down. Bring it back"),
+                        false));
     }
 
     @Test
     void a_wait_after_a_failure_quotes_the_status_before_it_stalls() {
         assertEquals(
                 "NodeMaintenance " + ON_EKS + " reports WaitingForFailedNode: do not shut its worker down",
-                HoldCause.of(maintenance(
-                        Reason.WaitingForFailedNode, ConditionType.Reconciling, "do not shut its worker down")));
+                HoldCause.of(
+                        maintenance(
+                                Reason.WaitingForFailedNode, ConditionType.Reconciling, "do not shut its worker down"),
+                        false));
     }
 
     @Test
     void a_pod_behind_a_stalled_maintenance_gets_its_cause_and_the_way_to_its_own() {
         String text = HoldCause.behind(
                 maintenance(Reason.PodFailing, ConditionType.Stalled, "it crashes"),
-                maintenance(Reason.WaitingForTurn, ConditionType.Reconciling, "another one goes first"));
+                maintenance(Reason.WaitingForTurn, ConditionType.Reconciling, "another one goes first"),
+                false);
         assertTrue(text.contains("is stalled (PodFailing): it crashes. See also kubectl describe rnm "), text);
+    }
+
+    @Test
+    void a_wait_for_a_replica_is_not_normal_beside_a_crashed_server() {
+        assertEquals(
+                "NodeMaintenance " + ON_EKS + " reports WaitingForReplica: pod cache-2 is down. Bring it back",
+                HoldCause.of(
+                        maintenance(
+                                Reason.WaitingForReplica,
+                                ConditionType.Reconciling,
+                                "pod cache-2 is down. Bring it back"),
+                        true));
     }
 }
