@@ -111,7 +111,7 @@ class MetricsIT {
             awaitNumber(operator, "redis_maintenance_stalled{name=\"lost\",namespace=\"" + ground.namespace + "\"}", 1);
             ObjectMapper json = new ObjectMapper();
             Set<String> about = Files.readAllLines(operator.log()).stream().map(line -> read(json, line))
-                    .filter(line -> line.get("loggerName").asText().endsWith("StatusWriter")).map(line -> line.get("mdc").get("maintenance").asText()).collect(Collectors.toSet());
+                    .filter(line -> line.get("loggerName").asText().endsWith("MaintenanceLog")).map(line -> line.get("mdc").get("maintenance").asText()).collect(Collectors.toSet());
             assertEquals(Set.of(ground.namespace + "/lost"), about);
         }
     }
