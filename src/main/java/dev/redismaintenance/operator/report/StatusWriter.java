@@ -6,6 +6,7 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ReportedErrors;
+import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PodFindings;
@@ -21,6 +22,9 @@ import org.slf4j.event.Level;
 /** Writes a status, with the events that its change makes, when it differs from the one that stands. */
 public record StatusWriter(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(StatusWriter.class);
+    /** These events have the reason that a person has given, which no step repeats. */
+    private static final Set<String> WHO_AND_WHY =
+            Set.of(EventReason.MarkedClosed.name(), EventReason.Cordoned.name(), EventReason.CordonedByOthers.name());
     private static final Set<String> REFUSALS = Set.of(Reason.MissingPermission.name(), Reason.ApiServerRefuses.name());
 
     /** @return whether it stands; one that is against the schema is told by an event, and who leaves goes on without it */
@@ -100,7 +104,8 @@ public record StatusWriter(Kubernetes kubernetes) {
             // the loop logs steps and states, and the other events of a healthy run only repeat those
             boolean ofReady = ConditionList.find(status.getConditions(), ConditionType.Ready)
                     .filter(now -> now.getReason().equals(event.reason()) && now.getMessage().equals(event.message())).isPresent();
-            LOG.atLevel(event.warning() && !ofReady ? Level.INFO : Level.DEBUG).log("{}: {}", event.reason(), event.message());
+            boolean namesWhoAndWhy = WHO_AND_WHY.contains(event.reason()) && !Automatic.is(resource);
+            LOG.atLevel((event.warning() && !ofReady) || namesWhoAndWhy ? Level.INFO : Level.DEBUG).log("{}: {}", event.reason(), event.message());
             tell(resource, event, refusalInStatus);
         }
     }
