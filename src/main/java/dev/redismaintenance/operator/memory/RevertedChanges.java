@@ -76,7 +76,7 @@ public final class RevertedChanges {
         Roles(List<Object> key, NodeMaintenance resource, Situation s, Instant now) {
             this.key = key;
             this.node = s.node();
-            this.owned = s.target().map(Member::slots).orElse(SlotRanges.NONE);
+            this.owned = s.target().map(RevertedChanges::claimedBy).orElse(SlotRanges.NONE);
             // the status carries the refusal over a restart
             if (Reported.stalledBy(resource, Reason.UndoneByOthers)) {
                 refilled.times.addAll(Collections.nCopies(ROUNDS, now));
@@ -84,9 +84,10 @@ public final class RevertedChanges {
         }
 
         void observe(Member target, Instant now) {
-            SlotRanges given = target.slots().minus(owned).plus(target.slots().common(movedAway));
-            refilling &= owned.minus(target.slots()).isEmpty();
-            owned = target.slots();
+            SlotRanges claimed = claimedBy(target);
+            SlotRanges given = given(owned, movedAway, claimed, target.slots());
+            refilling &= owned.minus(claimed).isEmpty();
+            owned = claimed;
             movedAway = movedAway.minus(given);
             if (!refilling && !given.minus(expected).isEmpty()) {
                 refilled.count(now);
@@ -96,6 +97,18 @@ public final class RevertedChanges {
             boolean replica = target.role() == Role.REPLICA;
             attached.observe(!replica && !target.isolated(), replica, now);
         }
+    }
+
+    private static SlotRanges claimedBy(Member node) {
+        return node.report().map(report -> report.own().slots()).orElse(node.slots());
+    }
+
+    /**
+     * Returns the slots that a node has got since the last observation. Its own claim decides. While slots move, the cluster's view is that
+     * of whichever nodes agree at the moment ({@code ViewBuilder}), and one that lags shows slots that have left.
+     */
+    static SlotRanges given(SlotRanges claimedBefore, SlotRanges movedAway, SlotRanges claimed, SlotRanges inView) {
+        return claimed.minus(claimedBefore).plus(claimed.common(inView).common(movedAway));
     }
 
     /** The counts for one run of the server in one pod, in one generation of the resource. */
