@@ -214,11 +214,11 @@ spec:
                 - "On"
                 type: "string"
               nodeName:
-                description: "Name of a worker (a worker). All Redis and Valkey nodes\
-                  \ of this namespace that run there go into maintenance, and the\
-                  \ worker is cordoned unless it already is. The operator creates\
-                  \ a NodeMaintenance for each pod. Set either podName or nodeName.\
-                  \ It cannot be changed."
+                description: "Name of a worker (a Kubernetes Node). All Redis and\
+                  \ Valkey nodes of this namespace that run there go into maintenance,\
+                  \ and the worker is cordoned unless it already is. The operator\
+                  \ creates a NodeMaintenance for each pod. Set either podName or\
+                  \ nodeName. It cannot be changed."
                 maxLength: 253
                 minLength: 1
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"

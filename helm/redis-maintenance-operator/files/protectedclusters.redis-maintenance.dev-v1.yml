@@ -111,7 +111,7 @@ spec:
                       description: "The cause and its fix, or the cost."
                       type: "string"
                     name:
-                      description: "Name of the worker (a worker)."
+                      description: "Name of the worker (a Kubernetes Node)."
                       type: "string"
                     reason:
                       description: "The cause or the cost as one CamelCase word."

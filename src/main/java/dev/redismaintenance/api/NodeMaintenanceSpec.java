@@ -54,7 +54,7 @@ public class NodeMaintenanceSpec {
 
     @Pattern(Patterns.DNS_NAME)
     @Size(min = 1, max = Patterns.DNS_NAME_LENGTH)
-    @JsonPropertyDescription("Name of a worker (a worker). All Redis and Valkey nodes of this namespace that run there go into "
+    @JsonPropertyDescription("Name of a worker (a Kubernetes Node). All Redis and Valkey nodes of this namespace that run there go into "
             + "maintenance, and the worker is cordoned unless it already is. The operator creates a "
             + "NodeMaintenance for each pod. Set either podName or nodeName. It cannot be changed.")
     private String nodeName;

@@ -76,7 +76,7 @@ public record ProtectedClusterStatus(
     /** What a drain of one worker would meet. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Worker(
-            @Required @JsonPropertyDescription("Name of the worker (a worker).")
+            @Required @JsonPropertyDescription("Name of the worker (a Kubernetes Node).")
             String name,
 
             @Required @JsonPropertyDescription("True, False or Unknown.")
