@@ -5,7 +5,9 @@ import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +23,8 @@ final class Reviewer {
         this.ownNamespace = ownNamespace;
     }
 
-    Answer answer(byte[] body) {
+    /** @param patience how long the policy may take */
+    CompletableFuture<Answer> answer(byte[] body, Duration patience) {
         AdmissionRequest request;
         try {
             request = AdmissionRequest.parse(body);
@@ -29,17 +32,23 @@ final class Reviewer {
             // The exception is left out, because it can quote the body, and so the environment of a pod.
             String message =
                     "The body is not an AdmissionReview of " + AdmissionRequest.API_VERSION + " with a request.uid.";
-            return Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_REQUEST, message);
+            return CompletableFuture.completedFuture(
+                    Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_REQUEST, message));
         }
-        Optional<Disruption> disruption = request.disruption(ownNamespace);
-        try {
-            return Answer.review(request.uid(), disruption.flatMap(policy::refusal));
-        } catch (RuntimeException e) {
-            String pod =
-                    disruption.map(one -> one.namespace() + "/" + one.pod()).orElseThrow();
-            LOG.error("the webhook cannot judge the request for pod {}, so the failure policy decides", pod, e);
-            String message = "The operator met an error of its own. Its log has more.";
-            return Answer.error(Outcome.Failed, HttpURLConnection.HTTP_INTERNAL_ERROR, message);
-        }
+        return request.disruption(ownNamespace)
+                .map(disruption -> judge(request.uid(), disruption, patience))
+                .orElseGet(() -> CompletableFuture.completedFuture(Answer.review(request.uid(), Optional.empty())));
+    }
+
+    private CompletableFuture<Answer> judge(String uid, Disruption disruption, Duration patience) {
+        return CompletableFuture.completedFuture(disruption)
+                .thenCompose(asked -> policy.refusal(asked, patience))
+                .thenApply(refusal -> Answer.review(uid, refusal))
+                .exceptionally(e -> {
+                    String pod = disruption.namespace() + "/" + disruption.pod();
+                    LOG.error("the webhook cannot judge the request for pod {}, so the failure policy decides", pod, e);
+                    String message = "The operator met an error of its own. Its log has more.";
+                    return Answer.error(Outcome.Failed, HttpURLConnection.HTTP_INTERNAL_ERROR, message);
+                });
     }
 }

@@ -22,6 +22,8 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     private static final int IDLE_SECONDS = 120;
 
     private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
+    private static final Pattern TIMEOUT = Pattern.compile("timeout=(\\d{1,2})s");
 
     private final WebhookSettings settings;
     private final Reviewer reviewer;
@@ -157,9 +160,18 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             vertx.cancelTimer(deadline);
             bufferedBytes -= body.length();
             if (received.succeeded() && !request.response().ended()) {
-                send(request, reviewer.answer(body.getBytes()), keepOpen && !leaving);
+                Future.fromCompletionStage(
+                                reviewer.answer(body.getBytes(), patience(request)), vertx.getOrCreateContext())
+                        .onSuccess(answer -> send(request, answer, keepOpen && !leaving));
             }
         });
+    }
+
+    /** The API server sends its timeout in the query, in whole seconds ({@code validating/dispatcher.go}). Half is left for the way. */
+    private static Duration patience(HttpServerRequest request) {
+        Matcher timeout = TIMEOUT.matcher(Optional.ofNullable(request.query()).orElse(""));
+        return Duration.ofSeconds(timeout.matches() ? Integer.parseInt(timeout.group(1)) : 1)
+                .dividedBy(2);
     }
 
     private void append(HttpServerRequest request, Buffer body, Buffer chunk) {

@@ -7,6 +7,7 @@ import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.ground.FreePort;
 import dev.redismaintenance.operator.support.RightsUsed;
 import dev.redismaintenance.webhook.InstalledWebhook;
+import dev.redismaintenance.webhook.Policies;
 import dev.redismaintenance.webhook.Webhook;
 import dev.redismaintenance.webhook.WebhookSettings;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -55,7 +56,8 @@ class WebhookRightsIT {
                     .create();
             objects.forEach(object -> admin.resource(object).create());
 
-            try (Webhook webhook = Webhook.start(account, settings, disruption -> Optional.empty(), outcome -> {})) {
+            try (Webhook webhook =
+                    Webhook.start(account, settings, Policies.of(disruption -> Optional.empty()), outcome -> {})) {
                 Awaitility.await().atMost(Duration.ofSeconds(60)).until(webhook::health, Webhook.Health::ready);
             }
         }

@@ -3,6 +3,7 @@ package dev.redismaintenance.webhook;
 import dev.redismaintenance.chart.Chart;
 import dev.redismaintenance.ground.ApiServer;
 import dev.redismaintenance.metrics.Outcome;
+import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.operator.support.WriteCounter;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 
 /**
@@ -121,11 +123,12 @@ public final class InstalledWebhook implements AutoCloseable {
     }
 
     /** Starts the webhook of one operator pod, and returns when the API server calls it. */
-    public Webhook start(DisruptionPolicy policy) {
+    public Webhook start(Function<Disruption, Optional<String>> policy) {
         return ready(launch(policy, WebhookSettings.Timing.DEFAULT, Optional.empty()));
     }
 
-    Webhook launch(DisruptionPolicy policy, WebhookSettings.Timing timing, Optional<Path> certificate) {
+    Webhook launch(
+            Function<Disruption, Optional<String>> policy, WebhookSettings.Timing timing, Optional<Path> certificate) {
         int port = freePort();
         WebhookSettings settings = new WebhookSettings(
                 home,
@@ -136,9 +139,10 @@ public final class InstalledWebhook implements AutoCloseable {
                 ServiceProxy.HOST,
                 port,
                 timing);
-        DisruptionPolicy probed = asked -> List.of(PROBE, WarmUp.POD).contains(asked.pod())
-                ? Optional.of(PROBE + " is held")
-                : policy.refusal(asked);
+        DisruptionPolicy probed =
+                Policies.of(asked -> List.of(PROBE, WarmUp.POD).contains(asked.pod())
+                        ? Optional.of(PROBE + " is held")
+                        : policy.apply(asked));
         Webhook webhook = Webhook.start(account, settings, probed, answers::add);
         ports.put(webhook, port);
         return webhook;

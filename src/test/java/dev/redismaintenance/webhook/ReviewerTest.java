@@ -8,6 +8,7 @@ import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.operator.drains.Disruption;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,12 +27,13 @@ class ReviewerTest {
 
     private Answer answer(String body) {
         Reviewer reviewer = new Reviewer(
-                disruption -> {
+                Policies.of(disruption -> {
                     asked.add(disruption);
                     return Optional.of(CAUSE);
-                },
+                }),
                 "home");
-        return reviewer.answer(body.getBytes(StandardCharsets.UTF_8));
+        return reviewer.answer(body.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(1))
+                .join();
     }
 
     @Test
@@ -109,12 +111,13 @@ class ReviewerTest {
     @Test
     void an_error_of_the_policy_is_no_verdict() {
         Reviewer broken = new Reviewer(
-                disruption -> {
+                Policies.of(disruption -> {
                     throw new IllegalStateException("a fault that the test wants");
-                },
+                }),
                 "home");
 
-        Answer answer = broken.answer(EVICTION.getBytes(StandardCharsets.UTF_8));
+        Answer answer = broken.answer(EVICTION.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(1))
+                .join();
 
         assertEquals(500, answer.status());
         assertEquals(Outcome.Failed, answer.outcome());

@@ -45,10 +45,10 @@ class WebhookServerTest {
 
     private WebhookServer server(int port) {
         Reviewer reviewer = new Reviewer(
-                disruption -> {
+                Policies.of(disruption -> {
                     asked.add(disruption);
                     return Optional.empty();
-                },
+                }),
                 "home");
         WebhookSettings settings = new WebhookSettings(
                 "home",

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -53,6 +54,10 @@ public final class PodProtection implements DisruptionPolicy {
     }
 
     @Override
+    public CompletableFuture<Optional<String>> refusal(Disruption disruption, Duration patience) {
+        return CompletableFuture.completedFuture(refusal(disruption));
+    }
+
     public Optional<String> refusal(Disruption disruption) {
         Optional<PodFacts> held =
                 pods.find(disruption.namespace(), disruption.pod()).filter(pod -> concerns(disruption, pod));

@@ -1,0 +1,18 @@
+package dev.redismaintenance.webhook;
+
+import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.drains.DisruptionPolicy;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Policies for tests. */
+public final class Policies {
+
+    private Policies() {}
+
+    /** Returns a policy that answers at once. */
+    public static DisruptionPolicy of(Function<Disruption, Optional<String>> refusal) {
+        return (disruption, patience) -> CompletableFuture.completedFuture(refusal.apply(disruption));
+    }
+}
