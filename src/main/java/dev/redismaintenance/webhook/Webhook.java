@@ -90,6 +90,7 @@ public final class Webhook implements AutoCloseable {
             LOG.info("the webhook answers for another {} ms, until this pod has left its Service", delay.toMillis());
             Thread.sleep(delay.toMillis());
         }
+        server.finishCalls();
     }
 
     @Override

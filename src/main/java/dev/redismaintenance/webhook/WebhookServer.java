@@ -5,6 +5,7 @@ import dev.redismaintenance.https.ServerKeys;
 import dev.redismaintenance.log.FailureText;
 import dev.redismaintenance.metrics.Outcome;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -34,7 +35,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WebhookServer.class);
     private static final int MAX_BUFFERED_BYTES = 2 * MAX_BODY_BYTES;
-    private static final long BODY_TIMEOUT_MILLIS = 10_000;
+    /** The API server waits at most this long for a call. A shorter timer here could end a call that would still succeed. */
+    private static final Duration LONGEST_CALL = Duration.ofSeconds(30);
     /** The API server closes an idle connection after 90 s. Closing it first could meet a request that is under way. */
     private static final int IDLE_SECONDS = 120;
 
@@ -54,7 +56,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             .setFileSystemOptions(
                     new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false)));
 
-    private final Connections connections = new Connections(vertx);
+    private final Connections connections;
+    private final Duration longestCall;
     private final ServerKeys keys = new ServerKeys();
     private volatile Credentials credentials = Credentials.NONE;
     private volatile Optional<HttpServer> server = Optional.empty();
@@ -64,7 +67,15 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     private Instant nextWarning = Instant.MIN;
     private int bufferedBytes;
 
+    record Limits(int unverifiedConnections, Duration longestCall) {}
+
     WebhookServer(WebhookSettings settings, Reviewer reviewer, Consumer<Outcome> answered, Clock clock) {
+        this(settings, reviewer, answered, clock, new Limits(Connections.UNVERIFIED_LIMIT, LONGEST_CALL));
+    }
+
+    WebhookServer(WebhookSettings settings, Reviewer reviewer, Consumer<Outcome> answered, Clock clock, Limits limits) {
+        this.connections = new Connections(vertx, limits.unverifiedConnections());
+        this.longestCall = limits.longestCall();
         this.settings = settings;
         this.reviewer = reviewer;
         this.answered = answered;
@@ -103,7 +114,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
 
     private Future<HttpServer> listen() {
         HttpServerOptions options =
-                keys.serverOptions(settings.host(), settings.port()).setIdleTimeout(IDLE_SECONDS);
+                keys.serverOptions(settings.host(), settings.port()).setIdleTimeout(IDLE_SECONDS).setSslHandshakeTimeout(LONGEST_CALL.toSeconds());
         return vertx.createHttpServer(options)
                 .connectionHandler(connections::opened)
                 .exceptionHandler(e -> warn("a connection to the webhook failed before its first request: "
@@ -135,6 +146,9 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     }
 
     private void receive(HttpServerRequest request) {
+        if (connections.isClosing(request.connection())) {
+            return;
+        }
         String path = Optional.ofNullable(request.path()).orElse("");
         if (!credentials.accepts(path, clock.instant(), settings.timing().tokenPeriod())) {
             // The path is left out, because it may be a token that another pod accepts.
@@ -147,14 +161,15 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
                     Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_BAD_METHOD, "The method must be POST."),
                     false);
         } else {
-            read(request, connections.keep(request.connection()));
+            connections.callBegan(request.connection());
+            read(request);
         }
     }
 
-    private void read(HttpServerRequest request, boolean keepOpen) {
+    private void read(HttpServerRequest request) {
         Buffer body = Buffer.buffer();
         long deadline = vertx.setTimer(
-                BODY_TIMEOUT_MILLIS, timer -> request.connection().close());
+                longestCall.toMillis(), timer -> request.connection().close());
         request.handler(chunk -> append(request, body, chunk));
         request.end().onComplete(received -> {
             vertx.cancelTimer(deadline);
@@ -162,7 +177,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             if (received.succeeded() && !request.response().ended()) {
                 Future.fromCompletionStage(
                                 reviewer.answer(body.getBytes(), patience(request)), vertx.getOrCreateContext())
-                        .onSuccess(answer -> send(request, answer, keepOpen && !leaving));
+                        .onSuccess(answer -> send(request, answer, !leaving && connections.keep(request.connection())));
             }
         });
     }
@@ -183,6 +198,8 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             send(request, Answer.error(Outcome.Malformed, HttpURLConnection.HTTP_ENTITY_TOO_LARGE, message), false);
         } else if (bufferedBytes + chunk.length() > MAX_BUFFERED_BYTES) {
             String message = "The webhook receives too many large requests at a time. Try again.";
+            // The API server repeats the call within its timeout only with this header.
+            request.response().putHeader("Retry-After", "1");
             send(request, Answer.error(Outcome.Failed, HttpURLConnection.HTTP_UNAVAILABLE, message), false);
         } else {
             bufferedBytes += chunk.length();
@@ -199,8 +216,7 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
             request.response().end(answer.json());
             return;
         }
-        // Closing with unread data resets the connection, which can discard the answer. The timers bound the wait for
-        // the rest.
+        // Closing with unread data resets the connection, which can discard the answer.
         Future<Void> received = request.isEnded() ? Future.succeededFuture() : request.end();
         Future<Void> sent = request.response()
                 .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE)
@@ -220,6 +236,15 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     /** Ends each connection after its next answer, so that the API server connects anew and reaches another pod. */
     void leave() {
         leaving = true;
+    }
+
+    /** Ends all connections, and waits for the calls under way. The policy answers those within half of the longest call. */
+    void finishCalls() {
+        leave();
+        Promise<Void> finished = Promise.promise();
+        vertx.setTimer(longestCall.dividedBy(2).plusSeconds(1).toMillis(), timer -> finished.tryComplete());
+        vertx.runOnContext(start -> connections.closeAll().onComplete(closed -> finished.tryComplete()));
+        await(finished.future());
     }
 
     private static <T> T await(Future<T> future) {

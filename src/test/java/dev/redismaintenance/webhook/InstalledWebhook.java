@@ -57,7 +57,7 @@ public final class InstalledWebhook implements AutoCloseable {
     private final String namespace;
     private final KubernetesClient admin;
     private final KubernetesClient account;
-    private final ServiceProxy proxy = new ServiceProxy();
+    final ServiceProxy proxy = new ServiceProxy();
     private final List<HasMetadata> objects;
     private final Map<Webhook, Integer> ports = new HashMap<>();
 

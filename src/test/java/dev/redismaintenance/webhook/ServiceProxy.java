@@ -14,6 +14,7 @@ final class ServiceProxy implements AutoCloseable {
 
     final List<Integer> endpoints = new CopyOnWriteArrayList<>();
 
+    private final List<NetSocket> open = new CopyOnWriteArrayList<>();
     private final Vertx vertx = Vertx.vertx();
     private final NetClient client = vertx.createNetClient();
     private final AtomicInteger turn = new AtomicInteger();
@@ -38,9 +39,19 @@ final class ServiceProxy implements AutoCloseable {
         client.connect(ports.get(turn.getAndIncrement() % ports.size()), HOST)
                 .onFailure(refused -> caller.close())
                 .onSuccess(endpoint -> {
-                    caller.pipeTo(endpoint);
+                    open.add(endpoint);
+                    caller.closeHandler(closed -> {
+                        open.remove(endpoint);
+                        endpoint.close();
+                    });
+                    caller.handler(bytes -> endpoint.resume().write(bytes)).resume();
                     endpoint.pipeTo(caller);
                 });
+    }
+
+    /** Holds back what the endpoints send on each open connection, its end included, until the caller sends. So the two cross. */
+    void delayUntilNextRequest() {
+        open.forEach(NetSocket::pause);
     }
 
     @Override

@@ -317,6 +317,28 @@ class WebhookIT {
         assertHeld();
     }
 
+    /** The second case is the control: a pod that is killed closes its connections without a word. */
+    @ParameterizedTest
+    @CsvSource({"true, 429", "false, 500"})
+    void a_call_that_crosses_the_end_of_its_connection_is_repeated_at_the_other_pod(boolean orderly, int code)
+            throws InterruptedException {
+        install("Fail");
+        Webhook leaving = installed.start(disruption -> Optional.of("the first pod"));
+        installed.start(this::hold);
+        installed.removeEndpoint(leaving);
+        assertTrue(installed.evict(POD, false).getMessage().contains("the first pod"));
+
+        installed.proxy.delayUntilNextRequest();
+        if (orderly) {
+            leaving.leave(Duration.ZERO);
+        }
+        installed.stop(leaving);
+
+        KubernetesClientException answer = installed.evict(POD, false);
+        assertEquals(code, answer.getCode(), answer::getMessage);
+        assertEquals(orderly, answer.getMessage().contains("still serves"));
+    }
+
     @Test
     void a_missing_secret_or_configuration_is_named_and_keeps_only_a_new_pod_unready() {
         install("Fail");

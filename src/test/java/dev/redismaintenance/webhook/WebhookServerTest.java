@@ -19,9 +19,11 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLContext;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,15 +42,17 @@ class WebhookServerTest {
     private final List<Disruption> asked = new CopyOnWriteArrayList<>();
     private final List<Outcome> answers = new CopyOnWriteArrayList<>();
     private final List<WebhookConnection> opened = new ArrayList<>();
-    private final WebhookServer server = server(0);
+    private volatile CompletableFuture<Optional<String>> verdict = CompletableFuture.completedFuture(Optional.empty());
+    private WebhookServer server = server(0, Optional.empty());
     private SSLContext tls;
 
-    private WebhookServer server(int port) {
+    private WebhookServer server(int port, Optional<WebhookServer.Limits> limits) {
         Reviewer reviewer = new Reviewer(
-                Policies.of(disruption -> {
+                (disruption, patience) -> {
+                    CompletableFuture<Optional<String>> answer = verdict;
                     asked.add(disruption);
-                    return Optional.empty();
-                }),
+                    return answer;
+                },
                 "home");
         WebhookSettings settings = new WebhookSettings(
                 "home",
@@ -59,7 +63,32 @@ class WebhookServerTest {
                 ServiceProxy.HOST,
                 port,
                 Timing.DEFAULT);
-        return new WebhookServer(settings, reviewer, answers::add, Clock.fixed(NOW, ZoneOffset.UTC));
+        Clock clock = Clock.fixed(NOW, ZoneOffset.UTC);
+        return limits.map(own -> new WebhookServer(settings, reviewer, answers::add, clock, own))
+                .orElseGet(() -> new WebhookServer(settings, reviewer, answers::add, clock));
+    }
+
+    private void restartWith(WebhookServer.Limits limits) throws WebhookProblem, GeneralSecurityException, IOException {
+        server.close();
+        server = server(0, Optional.of(limits));
+        start();
+    }
+
+    /** Returns a connection whose call waits for the given verdict. */
+    private WebhookConnection callThatWaitsFor(CompletableFuture<Optional<String>> late) throws IOException {
+        int before = asked.size();
+        verdict = late;
+        WebhookConnection connection = connect();
+        connection.send("POST", PATH, EVICTION.length(), EVICTION);
+        Awaitility.await().until(() -> asked.size() > before);
+        verdict = CompletableFuture.completedFuture(Optional.empty());
+        return connection;
+    }
+
+    private static void assertToldToRetry(WebhookConnection connection) throws IOException {
+        WebhookConnection.Response response = connection.response();
+        assertEquals(503, response.status());
+        assertTrue(response.head().contains("retry-after: 0") && response.head().contains("connection: close"), response.head());
     }
 
     @BeforeEach
@@ -137,28 +166,84 @@ class WebhookServerTest {
                         .status());
     }
 
+    /** kubectl repeats an eviction every five seconds, and the API server then takes a connection that it has opened in reserve. */
     @Test
-    void an_unfinished_body_and_a_silent_connection_are_ended() throws IOException {
-        WebhookConnection silent = connect();
+    void an_unused_connection_and_a_slow_body_are_still_answered_after_more_than_ten_seconds() throws IOException {
+        WebhookConnection unused = connect();
+        WebhookConnection slow = connect();
+        slow.send("POST", PATH, EVICTION.length() + 1, EVICTION);
+
+        assertTrue(unused.staysSilentFor(Duration.ofSeconds(11)));
+
+        slow.write(" ");
+        assertEquals(200, slow.response().status());
+        assertEquals(200, unused.post(PATH, EVICTION).status());
+    }
+
+    @Test
+    void an_unfinished_body_is_ended_when_the_api_server_has_given_up() throws Exception {
+        restartWith(new WebhookServer.Limits(2, Duration.ofMillis(200)));
         WebhookConnection unfinished = connect();
         unfinished.send("POST", PATH, EVICTION.length() + 1, EVICTION);
 
-        assertTrue(silent.ends());
         assertTrue(unfinished.ends());
         assertEquals(List.of(), asked);
     }
 
     @Test
-    void idle_connections_without_the_token_do_not_lock_the_api_server_out() throws IOException {
+    void the_oldest_connection_without_the_token_makes_room_and_is_told_to_retry() throws Exception {
+        restartWith(new WebhookServer.Limits(2, Duration.ofSeconds(30)));
         WebhookConnection established = connect();
         established.post(PATH, EVICTION);
-        for (int i = 0; i <= Connections.LIMIT; i++) {
-            connect();
-        }
+        CompletableFuture<Optional<String>> late = new CompletableFuture<>();
+        WebhookConnection waiting = callThatWaitsFor(late);
+        WebhookConnection oldest = connect();
+        connect();
+        connect();
 
-        assertTrue(opened.get(1).ends());
+        assertToldToRetry(oldest);
+        oldest.send("POST", PATH, EVICTION.length(), EVICTION);
+        assertTrue(oldest.ends());
+        assertEquals(2, asked.size());
+        late.complete(Optional.empty());
+        assertEquals(200, waiting.response().status());
         assertEquals(200, established.post(PATH, EVICTION).status());
         assertEquals(200, connect().post(PATH, EVICTION).status());
+    }
+
+    @Test
+    void a_call_for_which_the_buffers_have_no_room_is_told_to_retry() throws IOException {
+        String almostAll = " ".repeat(WebhookServer.MAX_BODY_BYTES - 1);
+        connect().send("POST", PATH, WebhookServer.MAX_BODY_BYTES, almostAll);
+        connect().send("POST", PATH, WebhookServer.MAX_BODY_BYTES, almostAll);
+        WebhookConnection connection = connect();
+
+        WebhookConnection.Response response = Awaitility.await()
+                .atMost(Duration.ofSeconds(25))
+                .pollDelay(Duration.ofSeconds(1))
+                .until(() -> connection.post(PATH, EVICTION), answer -> answer.status() == 503);
+
+        assertTrue(response.head().contains("Retry-After: 1"), response.head());
+    }
+
+    @Test
+    void a_server_that_ends_tells_idle_connections_to_retry_and_finishes_the_calls_under_way() throws IOException {
+        WebhookConnection unused = connect();
+        WebhookConnection idle = connect();
+        idle.post(PATH, EVICTION);
+        CompletableFuture<Optional<String>> late = new CompletableFuture<>();
+        WebhookConnection waiting = callThatWaitsFor(late);
+
+        CompletableFuture<Void> finished = CompletableFuture.runAsync(server::finishCalls);
+
+        assertToldToRetry(unused);
+        assertToldToRetry(idle);
+        assertEquals(200, connect().post(PATH, EVICTION).status());
+        assertTrue(unused.ends() && idle.ends());
+        assertFalse(finished.isDone());
+        late.complete(Optional.empty());
+        assertEquals(200, waiting.response().status());
+        Awaitility.await().until(finished::isDone);
     }
 
     @Test
@@ -204,7 +289,7 @@ class WebhookServerTest {
 
     @Test
     void a_port_that_is_taken_is_named() {
-        try (WebhookServer second = server(server.port())) {
+        try (WebhookServer second = server(server.port(), Optional.empty())) {
             String problem = assertThrows(WebhookProblem.class, () -> second.present(CERTIFICATE))
                     .getMessage();
             assertTrue(problem.contains(":" + server.port()), problem);
