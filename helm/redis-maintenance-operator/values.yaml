@@ -28,8 +28,11 @@ automatic:
     enabled: false
     # For how many seconds an eviction counts that nobody repeats. After that, the cluster is restored.
     requestSeconds: 360
-    # What happens while the webhook does not answer. `Ignore`: pods stop without a handover. `Fail`: evictions and deletions by
-    # StatefulSets fail, for all pods that the webhook sees, so narrow it with the next two values.
+    # Whose pods stay while the webhook does not answer. `Held`: those of a StatefulSet from its first refused eviction or update until
+    # its maintenances have ended. `Protected`: those of all protected clusters, always. `Never`: nobody's.
+    failClosed: Held
+    # What happens to all other pods while the webhook does not answer. `Ignore`: they stop without a handover. `Fail`: evictions and
+    # deletions by StatefulSets fail, for all pods that the webhook sees, so narrow it with the next two values.
     failurePolicy: Ignore
     # Limits the webhook to namespaces with these labels, as `matchLabels` and `matchExpressions`. Clusters in others are not protected.
     namespaceSelector: {}
@@ -39,11 +42,11 @@ automatic:
     timeoutSeconds: 3
     # Who may reach its port, as `from` in a NetworkPolicy. Empty: everyone, because the API server's addresses differ between clusters.
     ingressFrom: []
-    # More annotations of its ValidatingWebhookConfiguration. They can override `admissions.enforcer/disabled: "true"`, which keeps AKS
-    # from editing it.
+    # More annotations of its two ValidatingWebhookConfigurations. They can override `admissions.enforcer/disabled: "true"`, which keeps
+    # AKS from editing them.
     annotations: {}
-    # Whether to create a ValidatingAdmissionPolicy that lets the operator change only `caBundle` and the path of its webhook. Each
-    # release has its own.
+    # Whether to create the ValidatingAdmissionPolicies that limit what the operator may write into these configurations. Each release
+    # has its own.
     createPolicy: true
     certManager:
       # Whether cert-manager issues the certificate. Otherwise the operator does.

@@ -8,6 +8,7 @@ automatic:
   webhook:
     enabled: false
     requestSeconds: 360
+    failClosed: Held
     failurePolicy: Ignore
     namespaceSelector: {}
     matchConditions: []

@@ -136,6 +136,8 @@ spec:
               value: "true"
             - name: REDIS_MAINTENANCE_WEBHOOK_REQUEST_SECONDS
               value: {{ $webhook.requestSeconds | int | quote }}
+            - name: REDIS_MAINTENANCE_WEBHOOK_FAIL_CLOSED
+              value: {{ $webhook.failClosed | quote }}
             - name: REDIS_MAINTENANCE_WEBHOOK_NAMESPACE
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } }
             - name: REDIS_MAINTENANCE_WEBHOOK_CONFIGURATION

@@ -38,7 +38,7 @@ metadata:
 rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
-    resourceNames: [{{ include "rmo.webhookConfiguration" . }}]
+    resourceNames: [{{ include "rmo.webhookConfiguration" . }}, {{ include "rmo.webhookConfiguration" . }}-held]
     verbs: [get, watch, patch]
   {{- if not .Values.watchNamespaces }}
   - apiGroups: [""]

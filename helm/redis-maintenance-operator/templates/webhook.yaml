@@ -67,6 +67,16 @@ webhooks:
       {{- toYaml . | nindent 6 }}
       {{- end }}
 ---
+# The operator lists here the pods that must stay if a call fails. It has no key webhooks here, so that an upgrade keeps the contents.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: {{ $configuration }}-held
+  labels:
+    {{- include "rmo.labels" . | nindent 4 }}
+  annotations:
+    {{- toYaml (mergeOverwrite (dict "admissions.enforcer/disabled" "true") $webhook.annotations) | nindent 4 }}
+---
 apiVersion: v1
 kind: Service
 metadata:

@@ -20,6 +20,7 @@ patches:
                 env:
                   - { name: REDIS_MAINTENANCE_WEBHOOK_ENABLED, value: "true" }
                   - { name: REDIS_MAINTENANCE_WEBHOOK_REQUEST_SECONDS, value: "360" }
+                  - { name: REDIS_MAINTENANCE_WEBHOOK_FAIL_CLOSED, value: Held }
                   - { name: REDIS_MAINTENANCE_WEBHOOK_NAMESPACE, valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } } }
                   - { name: REDIS_MAINTENANCE_WEBHOOK_CONFIGURATION, value: redis-maintenance-operator-webhook }
                   - { name: REDIS_MAINTENANCE_WEBHOOK_SERVICE, value: redis-maintenance-operator-webhook }

@@ -43,3 +43,61 @@ metadata:
 spec:
   policyName: redis-maintenance-operator-webhook
   validationActions: [Deny]
+---
+# The operator writes whole webhooks into the second configuration. They may send it only the requests that the first one can.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-maintenance-operator-webhook-held
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - apiGroups: [admissionregistration.k8s.io]
+        apiVersions: ["*"]
+        operations: [UPDATE]
+        scope: "*"
+        resources: [validatingwebhookconfigurations]
+        resourceNames: [redis-maintenance-operator-webhook-held]
+  matchConditions:
+    - name: the-operator
+      expression: "request.userInfo.username.endsWith(':redis-maintenance-operator')"
+  variables:
+    - { name: webhooks, expression: "has(object.webhooks) ? dyn(object).webhooks : []" }
+    # kustomize cannot write a namespace into an expression.
+    - { name: home, expression: "request.userInfo.username.split(':')[2]" }
+  validations:
+    - expression: >-
+        [[dyn(object).metadata, dyn(oldObject).metadata], [dyn(oldObject).metadata, dyn(object).metadata]].all(pair,
+        pair[0].all(key, key in ['managedFields', 'generation', 'resourceVersion'] || (key in pair[1] && pair[0][key] == pair[1][key])))
+      reason: Forbidden
+      message: "the operator may not change the metadata"
+    - expression: >-
+        variables.webhooks.all(w, w.name.matches('^([0-9]+[.])?held[.]redis-maintenance[.]dev$')
+        && !has(w.clientConfig.url) && has(w.clientConfig.service) && w.clientConfig.service.namespace == variables.home
+        && w.clientConfig.service.name == 'redis-maintenance-operator-webhook')
+      reason: Forbidden
+      message: "the operator may only add webhooks with its own name that call its own Service"
+    - expression: >-
+        variables.webhooks.all(w, has(w.rules) && w.rules.all(r, r.apiGroups == [''] && (
+        (r.operations == ['CREATE'] && r.resources == ['pods/eviction']) || (r.operations == ['DELETE'] && r.resources == ['pods'])))
+        && has(w.matchConditions) && w.matchConditions.exists(c, c.expression ==
+        "request.operation != 'DELETE' || request.userInfo.username == 'system:serviceaccount:kube-system:statefulset-controller'"))
+      reason: Forbidden
+      message: "the operator may only add webhooks for evictions, and for deletions of pods by the StatefulSet controller"
+    - expression: >-
+        variables.webhooks.all(w, has(w.namespaceSelector.matchExpressions) && w.namespaceSelector.matchExpressions.exists(e,
+        e.key == 'kubernetes.io/metadata.name' && e.operator == 'NotIn' && 'kube-system' in e.values && variables.home in e.values))
+      reason: Forbidden
+      message: "the operator may only add webhooks that exempt kube-system and its own namespace"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-maintenance-operator-webhook-held
+spec:
+  policyName: redis-maintenance-operator-webhook-held
+  validationActions: [Deny]

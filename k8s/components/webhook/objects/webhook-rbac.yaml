@@ -5,7 +5,7 @@ metadata:
 rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
-    resourceNames: [redis-maintenance-operator-webhook]
+    resourceNames: [redis-maintenance-operator-webhook, redis-maintenance-operator-webhook-held]
     verbs: [get, watch, patch]
   - apiGroups: [""]
     resources: [namespaces]

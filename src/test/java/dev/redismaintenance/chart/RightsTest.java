@@ -81,19 +81,21 @@ class RightsTest {
     }
 
     @Test
-    void the_webhook_adds_its_own_secret_its_own_configuration_and_for_all_namespaces_their_list() {
+    void the_webhook_adds_its_own_secret_its_own_configurations_and_for_all_namespaces_their_list() {
         Set<String> secret = Set.of("get secrets " + WebhookValuesTest.WEBHOOK, "watch secrets " + WebhookValuesTest.WEBHOOK,
                 "update secrets " + WebhookValuesTest.WEBHOOK);
         String configuration = " validatingwebhookconfigurations " + WebhookValuesTest.WEBHOOK;
         Set<String> automatic = operator("home", "automatic: { enabled: true }").get("everywhere");
         assertEquals(Map.of("home", secret, "everywhere",
-                plus(automatic, "get" + configuration, "watch" + configuration, "patch" + configuration, "list namespaces", "watch namespaces")),
+                plus(automatic, "get" + configuration, "watch" + configuration, "patch" + configuration, "get" + configuration + "-held",
+                        "watch" + configuration + "-held", "patch" + configuration + "-held", "list namespaces", "watch namespaces")),
                 operator("home", WebhookValuesTest.enabled("")));
 
         Map<String, Set<String>> some = operator("home", "{watchNamespaces: [a], automatic: { enabled: true }}");
         assertEquals(Map.of("home", secret, "a", some.get("a"), "everywhere",
                 plus(some.get("everywhere"), "get" + configuration + "-home", "watch" + configuration + "-home",
-                                "patch" + configuration + "-home")),
+                                "patch" + configuration + "-home", "get" + configuration + "-home-held",
+                                "watch" + configuration + "-home-held", "patch" + configuration + "-home-held")),
                 operator("home", WebhookValuesTest.enabled("") + "watchNamespaces: [a]"));
     }
 

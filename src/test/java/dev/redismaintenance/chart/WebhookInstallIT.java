@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.redismaintenance.ground.ArgoCd;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.ground.Kubectl;
@@ -41,6 +43,27 @@ class WebhookInstallIT {
             "{\"op\": \"remove\", \"path\": \"/webhooks\"}",
             "{\"op\": \"copy\", \"from\": \"/webhooks/0\", \"path\": \"/webhooks/-\"}, "
                     + add("/webhooks/1/name", "\"b.example.com\""));
+
+    private static final String SECOND = CONFIGURATION + "-held";
+    private static final List<String> FORBIDDEN_IN_SECOND = List.of(
+            add("/webhooks/0/name", "\"other.example.com\""),
+            add("/webhooks/0/clientConfig/service/namespace", "\"shop\""),
+            add("/webhooks/0/clientConfig/service/name", "\"other\""),
+            add("/webhooks/0/clientConfig", "{\"url\": \"https://webhook.invalid\"}"),
+            add("/webhooks/0/rules/0/resources", "[\"secrets\"]"),
+            add("/webhooks/0/rules/1/operations", "[\"CREATE\"]"),
+            add("/webhooks/0/rules/1/apiGroups", "[\"*\"]"),
+            add("/webhooks/0/namespaceSelector", "{}"),
+            add("/webhooks/0/namespaceSelector/matchExpressions/0/values", "[\"kube-system\"]"),
+            add("/webhooks/0/namespaceSelector/matchExpressions/0/values", "[\"" + HOME + "\"]"),
+            add("/webhooks/0/matchConditions/0/expression", "\"true\""),
+            add("/metadata/finalizers", "[\"example.com/stay\"]"),
+            add("/metadata/labels/team", "\"caches\""),
+            "{\"op\": \"remove\", \"path\": \"/metadata/labels\"}",
+            "{\"op\": \"remove\", \"path\": \"/webhooks/0/matchConditions\"}",
+            "{\"op\": \"copy\", \"from\": \"/webhooks/0\", \"path\": \"/webhooks/-\"}, "
+                    + add("/webhooks/1/name", "\"2.held.redis-maintenance.dev\"") + ", "
+                    + add("/webhooks/1/rules/0/resources", "[\"secrets\"]"));
 
     private ControlPlane api;
     private Path kubeconfig;
@@ -183,6 +206,60 @@ class WebhookInstallIT {
         shell("kubectl patch " + CONFIGURATION + " --type json -p '[" + add("/webhooks/0/timeoutSeconds", "4") + "]'");
     }
 
+    @Test
+    void into_the_second_configuration_the_operator_may_write_only_what_the_first_one_selects() throws Exception {
+        shell("kubectl apply --server-side -k " + OVERLAY);
+        writeAsOperator();
+        awaitDeniedInSecond(FORBIDDEN_IN_SECOND.get(0));
+
+        FORBIDDEN_IN_SECOND.forEach(this::assertDeniedInSecond);
+        fillSecond(SECOND, CONFIGURATION);
+        shell(AS_OPERATOR + "patch " + SECOND + " --type merge -p '{\"webhooks\": null}'");
+        assertEquals(
+                "no",
+                shell(AS_OPERATOR + "auth can-i delete " + SECOND + " || true").strip());
+    }
+
+    @Test
+    void an_operator_for_some_namespaces_may_not_make_others_fail_closed() throws Exception {
+        HelmProcess.install(
+                api.kubeconfig(), Chart.DIRECTORY, Chart.NAME, HOME, enabled("") + "watchNamespaces: [default]");
+        String second = CONFIGURATION + "-" + HOME + "-held";
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .untilAsserted(() -> fillSecond(second, CONFIGURATION + "-" + HOME));
+        String widen = AS_OPERATOR + "patch " + second + " --dry-run=server --type json -p '["
+                + add("/webhooks/0/namespaceSelector/matchExpressions/1/values/-", "\"shop\"") + "]'";
+
+        Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            Exception e = assertThrows(IllegalStateException.class, () -> shell(widen));
+            assertTrue(e.getMessage().contains("the namespaces that it serves"), e.getMessage());
+        });
+        fillSecond(second, CONFIGURATION + "-" + HOME);
+    }
+
+    private void awaitDeniedInSecond(String operations) {
+        Awaitility.await("the policy is in force")
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertDeniedInSecond(operations));
+    }
+
+    private void assertDeniedInSecond(String operations) {
+        String command = AS_OPERATOR + "patch " + SECOND + " --dry-run=server --type json -p '[" + operations + "]'";
+        Exception e = assertThrows(IllegalStateException.class, () -> shell(command), operations);
+        assertTrue(e.getMessage().contains("denied request: the operator may"), e.getMessage());
+    }
+
+    private void fillSecond(String second, String first) throws Exception {
+        ObjectNode entry = (ObjectNode)
+                new JsonMapper().readTree(shell("kubectl get -o json " + first)).at("/webhooks/0");
+        entry.put("name", "held.redis-maintenance.dev").put("failurePolicy", "Fail");
+        Path patch = Files.writeString(kubeconfig.resolveSibling("patch.json"), "{\"webhooks\": [" + entry + "]}");
+        shell(AS_OPERATOR + "patch " + second + " --field-manager=" + Chart.NAME + " --type merge --patch-file "
+                + patch);
+    }
+
     private void assertDenied(String operations) {
         Exception e = assertThrows(
                 IllegalStateException.class, () -> shell(patch(operations) + " --dry-run=server"), operations);
@@ -200,6 +277,7 @@ class WebhookInstallIT {
                     shell(AS_OPERATOR + "get secret " + WEBHOOK
                             + " -o json | sed '1s/{/{\"data\": {\"key\": \"a2V5\"},/' | " + AS_OPERATOR
                             + "replace -f - --raw /api/v1/namespaces/" + HOME + "/secrets/" + WEBHOOK);
+                    fillSecond(SECOND, CONFIGURATION);
                 });
     }
 
@@ -209,6 +287,8 @@ class WebhookInstallIT {
                 shell(
                         "kubectl get " + CONFIGURATION
                                 + " -o jsonpath='{.webhooks[0].clientConfig.caBundle} {.webhooks[0].clientConfig.service.path}'"));
+        assertEquals(
+                "/token", shell("kubectl get " + SECOND + " -o jsonpath='{.webhooks[0].clientConfig.service.path}'"));
         assertEquals("a2V5", shell("kubectl get secret " + WEBHOOK + " -n " + HOME + " -o jsonpath='{.data.key}'"));
     }
 

@@ -63,6 +63,9 @@ class WebhookValuesTest {
 
         assertNull(webhook(objects).getClientConfig().getCaBundle());
         assertNull(webhook(objects).getClientConfig().getService().getPath());
+        assertEquals(
+                List.of(),
+                Chart.of(ValidatingWebhookConfiguration.class, objects).get(1).getWebhooks());
         assertEquals(Map.of(), Chart.only(Secret.class, objects).orElseThrow().getData());
     }
 
@@ -74,11 +77,14 @@ class WebhookValuesTest {
                 "fullnameOverride: a23456789-b23456789-c23456789-d23456789-e23456789-f234-678"
             })
     void the_operator_is_told_the_names_of_its_objects_and_the_service_leads_to_its_port(String more) {
-        List<HasMetadata> objects = Chart.objects(HOME, enabled("requestSeconds: 30") + more);
+        List<HasMetadata> objects = Chart.objects(HOME, enabled("requestSeconds: 30, failClosed: Protected") + more);
         Service service = Chart.only(Service.class, objects).orElseThrow();
         Container container = pod(objects).getContainers().get(0);
 
-        assertEquals(name(ValidatingWebhookConfiguration.class, objects), variable(container, "CONFIGURATION"));
+        String configuration = variable(container, "CONFIGURATION");
+        assertEquals(
+                List.of(configuration, configuration + "-held"), names(ValidatingWebhookConfiguration.class, objects));
+        assertEquals("Protected", variable(container, "FAIL_CLOSED"));
         assertEquals(name(Secret.class, objects), variable(container, "SECRET"));
         assertEquals(name(Service.class, objects), variable(container, "SERVICE"));
         assertEquals("30", variable(container, "REQUEST_SECONDS"));
@@ -118,7 +124,9 @@ class WebhookValuesTest {
     void the_policy_of_the_webhook_does_not_depend_on_the_shared_policies() {
         String without = "policies: { create: false }";
 
-        assertEquals(WEBHOOK, name(ValidatingAdmissionPolicy.class, Chart.objects(HOME, enabled("") + without)));
+        assertEquals(
+                List.of(WEBHOOK, WEBHOOK + "-held"),
+                names(ValidatingAdmissionPolicy.class, Chart.objects(HOME, enabled("") + without)));
         assertEquals(
                 List.of(),
                 Chart.of(
@@ -161,8 +169,8 @@ class WebhookValuesTest {
     }
 
     private static Map<String, String> annotations(List<HasMetadata> objects) {
-        return Chart.only(ValidatingWebhookConfiguration.class, objects)
-                .orElseThrow()
+        return Chart.of(ValidatingWebhookConfiguration.class, objects)
+                .get(0)
                 .getMetadata()
                 .getAnnotations();
     }
@@ -193,6 +201,7 @@ class WebhookValuesTest {
                 "certManager: { issuerRef: { name: internal } } | '' | Set automatic.webhook.certManager.enabled=true",
                 "certManager: { enabled: true, issuerRef: { kind: Issuer } } | '' | /automatic/webhook/certManager/issuerRef",
                 "failurePolicy: fail | '' | /automatic/webhook/failurePolicy",
+                "failClosed: true | '' | /automatic/webhook/failClosed",
                 "timeoutSeconds: 31 | '' | /automatic/webhook/timeoutSeconds",
                 "requestSeconds: 0 | '' | /automatic/webhook/requestSeconds",
                 "namespaceSelector: { team: caches } | '' | team",
@@ -231,6 +240,12 @@ class WebhookValuesTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    private static List<String> names(Class<? extends HasMetadata> kind, List<HasMetadata> objects) {
+        return Chart.of(kind, objects).stream()
+                .map(object -> object.getMetadata().getName())
+                .toList();
+    }
+
     private static String name(Class<? extends HasMetadata> kind, List<HasMetadata> objects) {
         return Chart.only(kind, objects).orElseThrow().getMetadata().getName();
     }
@@ -252,8 +267,8 @@ class WebhookValuesTest {
     }
 
     private static ValidatingWebhook webhook(List<HasMetadata> objects) {
-        return Chart.only(ValidatingWebhookConfiguration.class, objects)
-                .orElseThrow()
+        return Chart.of(ValidatingWebhookConfiguration.class, objects)
+                .get(0)
                 .getWebhooks()
                 .get(0);
     }
