@@ -1,6 +1,7 @@
 package dev.redismaintenance.app;
 
 import dev.redismaintenance.operator.drains.DrainSettings;
+import dev.redismaintenance.operator.drains.FailClosed;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
@@ -81,6 +82,10 @@ public interface OperatorConfig {
         /** How long an eviction counts that nobody repeats. */
         @WithDefault("360")
         int requestSeconds();
+
+        /** Which workloads keep their pods when a call of the webhook fails. */
+        @WithDefault("Held")
+        FailClosed failClosed();
 
         /** How long the webhook still answers after SIGTERM. */
         @WithDefault("5s")

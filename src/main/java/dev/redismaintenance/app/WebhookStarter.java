@@ -1,6 +1,13 @@
 package dev.redismaintenance.app;
 
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.client.OptInReader;
+import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
+import dev.redismaintenance.operator.drains.FailClosed;
+import dev.redismaintenance.operator.drains.FailClosedSource;
+import dev.redismaintenance.operator.drains.FailClosedWorkloads;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
 import dev.redismaintenance.webhook.Webhook;
 import dev.redismaintenance.webhook.WebhookSettings;
@@ -33,10 +40,21 @@ final class WebhookStarter {
             @Observes StartupEvent started,
             OperatorConfig config,
             KubernetesClient client,
+            Informers informers,
+            Kubernetes kubernetes,
             Instance<DisruptionPolicy> policy,
             OperatorMetrics metrics) {
         if (config.webhook().enabled()) {
-            Webhook running = Webhook.start(client, settings(config.webhook()), policy.get(), metrics.webhookAnswers());
+            FailClosed mode = config.webhook().failClosed();
+            FailClosedWorkloads workloads = mode == FailClosed.Never
+                    ? FailClosedWorkloads.NONE
+                    : new FailClosedSource(
+                            mode,
+                            new DrainSource(informers),
+                            kubernetes,
+                            new OptInReader(client, informers.namespaces()));
+            Webhook running = Webhook.start(
+                    client, settings(config.webhook()), policy.get(), metrics.webhookAnswers(), workloads);
             webhook = Optional.of(running);
             HealthCheck check = () -> readiness(running.health());
             HealthRegistries.getRegistry(HealthType.READINESS).register("webhook", check);

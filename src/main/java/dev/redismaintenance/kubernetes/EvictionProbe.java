@@ -9,7 +9,7 @@ public record EvictionProbe(Answer answer, String sentence) {
     /** Who has decided. */
     public enum Answer {
         HELD_BY_WEBHOOK,
-        /** The call of this operator's webhook has failed, and its failure policy is Fail. */
+        /** The call of this operator's webhook has failed, and the pod fails closed. */
         WEBHOOK_FAILED,
         /** A budget refuses the eviction of every pod without the label that releases it. */
         HELD_BY_CLOSED_BUDGET,

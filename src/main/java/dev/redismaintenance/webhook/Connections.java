@@ -77,7 +77,8 @@ final class Connections {
     /** Ends the unused connections. The result completes when the others have ended too, with their answers. */
     Future<Void> closeAll() {
         allClosed = Optional.of(Promise.promise());
-        List<HttpConnection> unused = Stream.concat(unverified.stream(), idle.stream()).toList();
+        List<HttpConnection> unused =
+                Stream.concat(unverified.stream(), idle.stream()).toList();
         unused.forEach(this::closeIfUnused);
         completeIfAllClosed();
         return allClosed.orElseThrow().future();
@@ -92,7 +93,8 @@ final class Connections {
             return;
         }
         closing.add(connection);
-        FullHttpResponse retry = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.SERVICE_UNAVAILABLE);
+        FullHttpResponse retry =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.SERVICE_UNAVAILABLE);
         retry.headers()
                 .set(HttpHeaderNames.RETRY_AFTER, "0")
                 .set(HttpHeaderNames.CONTENT_LENGTH, "0")

@@ -5,25 +5,17 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
-import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Reads, writes and watches the two objects by name. One thread uses an instance. */
 final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
-    private static final String REINSTALL = "Install the chart or the manifests again.";
-
     private final KubernetesClient client;
     private final WebhookSettings settings;
     private final String secretName;
@@ -39,12 +31,7 @@ final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
         this.settings = settings;
         this.secretName = "The Secret " + settings.namespace() + "/" + settings.secret();
         this.configurationName = "The ValidatingWebhookConfiguration " + settings.configuration();
-        KubernetesClient once = client.newClient(
-                        new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
-                                .withWatchReconnectLimit(0)
-                                .withRequestRetryBackoffLimit(0)
-                                .build())
-                .adapt(KubernetesClient.class);
+        KubernetesClient once = WebhookCalls.withoutRetries(client);
         // A role of an earlier version lacks the verb, and each refused attempt is a line in the audit log.
         Duration pause = settings.timing().tokenPeriod();
         this.watches = List.of(
@@ -74,19 +61,14 @@ final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
 
     @Override
     public List<Registration> registrations() throws WebhookProblem {
-        GenericKubernetesResource read =
-                get(configurationName, () -> configuration(client).get());
-        JsonNode webhooks = client.getKubernetesSerialization()
-                .convertValue(read.getAdditionalProperties(), JsonNode.class)
-                .path("webhooks");
+        GenericKubernetesResource read = WebhookCalls.require(configurationName, configuration(client));
+        JsonNode webhooks = WebhookCalls.webhooks(client, read);
         List<Integer> own = new ArrayList<>();
         List<Registration> registrations = new ArrayList<>();
         for (int i = 0; i < webhooks.size(); i++) {
             JsonNode target = webhooks.get(i).path("clientConfig");
             JsonNode service = target.path("service");
-            // The token must not go to a webhook that calls someone else.
-            if (service.path("namespace").asText().equals(settings.namespace())
-                    && service.path("name").asText().equals(settings.service())) {
+            if (WebhookCalls.callsOperator(webhooks.get(i), settings)) {
                 own.add(i);
                 registrations.add(new Registration(
                         SecretData.decode(target.path("caBundle").asText("")),
@@ -95,7 +77,7 @@ final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
         }
         if (own.isEmpty()) {
             throw new WebhookProblem("%s has no webhook that calls the Service %s/%s. %s"
-                    .formatted(configurationName, settings.namespace(), settings.service(), REINSTALL));
+                    .formatted(configurationName, settings.namespace(), settings.service(), WebhookCalls.REINSTALL));
         }
         configurationVersion = read.getMetadata().getResourceVersion();
         ownWebhooks = own;
@@ -104,7 +86,7 @@ final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
 
     @Override
     public Credentials credentials() throws WebhookProblem {
-        Secret read = get(secretName, () -> secret(client).get());
+        Secret read = WebhookCalls.require(secretName, secret(client));
         if (!data(read).equals(data(secret))) {
             credentials = SecretData.read(data(read), credentials);
         }
@@ -117,7 +99,7 @@ final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
         Secret written = new SecretBuilder(secret)
                 .withData(SecretData.write(data(secret), changed))
                 .build();
-        return write(secretName, "update", () -> {
+        return WebhookCalls.write(secretName, "update", () -> {
             secret = client.resource(written).update();
             credentials = SecretData.read(data(secret), changed);
         });
@@ -133,7 +115,7 @@ final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
             step.bundle().ifPresent(bundle -> patch.add(set(target + "/caBundle", SecretData.encode(bundle))));
         }
         String json = client.getKubernetesSerialization().asJson(patch);
-        return write(
+        return WebhookCalls.write(
                 configurationName, "patch", () -> configuration(client).patch(PatchContext.of(PatchType.JSON), json));
     }
 
@@ -149,46 +131,7 @@ final class Fabric8WebhookObjects implements WebhookObjects, AutoCloseable {
         return through.secrets().inNamespace(settings.namespace()).withName(settings.secret());
     }
 
-    /** The resource is generic, because the classes of its API group are left out of the build. */
     private Resource<GenericKubernetesResource> configuration(KubernetesClient through) {
-        return through.genericKubernetesResources(new ResourceDefinitionContext.Builder()
-                        .withGroup("admissionregistration.k8s.io")
-                        .withVersion("v1")
-                        .withKind("ValidatingWebhookConfiguration")
-                        .withPlural("validatingwebhookconfigurations")
-                        .withNamespaced(false)
-                        .build())
-                .withName(settings.configuration());
-    }
-
-    private static <T> T get(String object, Supplier<T> call) throws WebhookProblem {
-        try {
-            return Optional.ofNullable(call.get())
-                    .orElseThrow(() -> new WebhookProblem(object + " does not exist. " + REINSTALL));
-        } catch (KubernetesClientException e) {
-            throw problem(object, "get", e);
-        }
-    }
-
-    private static boolean write(String object, String verb, Runnable call) throws WebhookProblem {
-        try {
-            call.run();
-            return true;
-        } catch (KubernetesClientException e) {
-            if (e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
-                return false;
-            }
-            throw problem(object, verb, e);
-        }
-    }
-
-    private static WebhookProblem problem(String object, String verb, KubernetesClientException e) {
-        String cause = e.getStatus() == null
-                ? Objects.requireNonNullElse(e.getCause(), e).toString()
-                : e.getStatus().getMessage();
-        String next = e.getCode() == HttpURLConnection.HTTP_FORBIDDEN
-                ? "Allow the operator to " + verb + " it."
-                : "The operator tries again.";
-        return new WebhookProblem("%s is out of reach (%s): %s. %s".formatted(object, verb, cause, next));
+        return WebhookCalls.configuration(through, settings.configuration());
     }
 }

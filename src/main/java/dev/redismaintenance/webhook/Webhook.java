@@ -3,6 +3,7 @@ package dev.redismaintenance.webhook;
 import dev.redismaintenance.log.FailureText;
 import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
+import dev.redismaintenance.operator.drains.FailClosedWorkloads;
 import dev.redismaintenance.threads.DaemonThreads;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Clock;
@@ -15,15 +16,23 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The webhook of one operator pod: its server, and the thread that keeps its credentials up to date. */
+/** The webhook of one operator pod: its server, and the threads that keep its credentials and configurations up to date. */
 public final class Webhook implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
+    private static final String SECOND = "The second configuration of the webhook";
+    /** A hold is safe from failed calls only after this pause. The StatefulSet controller asks again at once, and kubectl after 5 s. */
+    private static final long URGENT_MILLIS = 200;
 
     private final WebhookServer server;
     private final Fabric8WebhookObjects objects;
     private final CredentialLoop loop;
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("webhook-credentials"));
+    private final Fabric8FailClosedConfiguration second;
+    private final FailClosedLoop failClosed;
+    /** Each of the two tasks has a thread, so that a new hold does not wait for the lists that confirm the end of another. */
+    private final ScheduledExecutorService threads =
+            Executors.newScheduledThreadPool(2, DaemonThreads.named("webhook-objects"));
+
+    private volatile boolean secondWorks = true;
     private volatile Health health = Health.STARTING;
 
     /**
@@ -34,45 +43,93 @@ public final class Webhook implements AutoCloseable {
         public static final Health STARTING = new Health(false, Optional.of("The webhook is starting."));
     }
 
+    private interface Update {
+        void run() throws WebhookProblem;
+    }
+
     private Webhook(
-            KubernetesClient client, WebhookSettings settings, DisruptionPolicy policy, Consumer<Outcome> answered) {
+            KubernetesClient client,
+            WebhookSettings settings,
+            DisruptionPolicy policy,
+            Consumer<Outcome> answered,
+            FailClosedWorkloads workloads) {
         Clock clock = Clock.systemUTC();
         this.server = new WebhookServer(settings, new Reviewer(policy, settings.namespace()), answered, clock);
         this.objects = new Fabric8WebhookObjects(client, settings);
         this.loop = new CredentialLoop(settings, objects, server, clock);
+        this.second = new Fabric8FailClosedConfiguration(client, settings);
+        this.failClosed = new FailClosedLoop(second, workloads);
+    }
+
+    /** Starts a webhook for which no workload fails closed. */
+    public static Webhook start(
+            KubernetesClient client, WebhookSettings settings, DisruptionPolicy policy, Consumer<Outcome> answered) {
+        return start(client, settings, policy, answered, FailClosedWorkloads.NONE);
     }
 
     /** Returns at once. {@link #health} tells when the webhook serves. */
     public static Webhook start(
-            KubernetesClient client, WebhookSettings settings, DisruptionPolicy policy, Consumer<Outcome> answered) {
-        Webhook webhook = new Webhook(client, settings, policy, answered);
-        webhook.thread.scheduleWithFixedDelay(
+            KubernetesClient client,
+            WebhookSettings settings,
+            DisruptionPolicy policy,
+            Consumer<Outcome> answered,
+            FailClosedWorkloads workloads) {
+        Webhook webhook = new Webhook(client, settings, policy, answered, workloads);
+        webhook.threads.scheduleWithFixedDelay(
                 webhook::update, 0, settings.timing().poll().toMillis(), TimeUnit.MILLISECONDS);
+        webhook.threads.scheduleWithFixedDelay(webhook::addUrgent, URGENT_MILLIS, URGENT_MILLIS, TimeUnit.MILLISECONDS);
         return webhook;
     }
 
+    /** A problem of the second configuration keeps no pod unready, because a webhook that fails open is better than none. */
     private void update() {
-        try {
-            loop.run();
-            objects.watch();
-            if (!health.ready()) {
-                server.warmUp();
-            }
-            report(new Health(true, Optional.empty()));
-        } catch (WebhookProblem e) {
-            report(e.getMessage());
-        } catch (RuntimeException e) {
-            report(TokenKey.redact("The credentials of the webhook cannot be updated: " + FailureText.of(e)
-                    + ". The operator tries again."));
+        Optional<String> ofCredentials = attempt("The credentials of the webhook", this::updateCredentials);
+        Optional<String> ofSecond = attempt(SECOND, this::updateSecond);
+        secondWorks = ofSecond.isEmpty();
+        report(new Health(
+                health.ready() || ofCredentials.isEmpty(),
+                ofCredentials.or(
+                        () -> ofSecond.map(problem -> problem + " Until then, a failed call can let a held pod go."))));
+    }
+
+    private void updateCredentials() throws WebhookProblem {
+        loop.run();
+        objects.watch();
+        if (!health.ready()) {
+            server.warmUp();
         }
     }
 
-    private void report(String problem) {
-        report(new Health(health.ready(), Optional.of(problem)));
+    private void updateSecond() throws WebhookProblem {
+        if (!health.ready()) {
+            second.forget();
+        }
+        failClosed.reconcile();
+        second.watch();
+    }
+
+    /** After a failure, the next {@link #update} tries again and reports it, so that a lasting one causes few requests. */
+    private void addUrgent() {
+        if (secondWorks && attempt(SECOND, failClosed::addUrgent).isPresent()) {
+            secondWorks = false;
+        }
+    }
+
+    /** Returns the problem, if there is one. */
+    private static Optional<String> attempt(String subject, Update update) {
+        try {
+            update.run();
+            return Optional.empty();
+        } catch (WebhookProblem e) {
+            return Optional.of(e.getMessage());
+        } catch (RuntimeException e) {
+            return Optional.of(TokenKey.redact(
+                    subject + " cannot be updated: " + FailureText.of(e) + ". The operator tries again."));
+        }
     }
 
     private void report(Health now) {
-        if (!now.equals(health) && !thread.isShutdown()) {
+        if (!now.equals(health) && !threads.isShutdown()) {
             now.problem()
                     .ifPresentOrElse(problem -> LOG.warn("{}", problem), () -> LOG.info("the webhook is registered"));
             health = now;
@@ -95,7 +152,8 @@ public final class Webhook implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        threads.shutdownNow();
+        second.close();
         objects.close();
         server.close();
     }

@@ -113,8 +113,9 @@ final class WebhookServer implements CredentialLoop.Server, AutoCloseable {
     }
 
     private Future<HttpServer> listen() {
-        HttpServerOptions options =
-                keys.serverOptions(settings.host(), settings.port()).setIdleTimeout(IDLE_SECONDS).setSslHandshakeTimeout(LONGEST_CALL.toSeconds());
+        HttpServerOptions options = keys.serverOptions(settings.host(), settings.port())
+                .setIdleTimeout(IDLE_SECONDS)
+                .setSslHandshakeTimeout(LONGEST_CALL.toSeconds());
         return vertx.createHttpServer(options)
                 .connectionHandler(connections::opened)
                 .exceptionHandler(e -> warn("a connection to the webhook failed before its first request: "

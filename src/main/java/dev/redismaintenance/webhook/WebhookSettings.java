@@ -36,6 +36,11 @@ public record WebhookSettings(
         return service + "." + namespace + ".svc";
     }
 
+    /** Returns the name of the second ValidatingWebhookConfiguration. */
+    String failClosedConfiguration() {
+        return configuration + "-held";
+    }
+
     boolean issuesCertificate() {
         return certificate.isEmpty();
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.operator.drains.DrainSettings.Trigger;
+import dev.redismaintenance.operator.drains.FailClosed;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.webhook.WebhookSettings;
 import dev.redismaintenance.webhook.WebhookSettings.Timing;
@@ -135,10 +136,13 @@ class OperatorConfigTest {
         OperatorConfig.Webhook changed = read(Map.of(
                         "REDIS_MAINTENANCE_WEBHOOK_ENABLED", "true",
                         "REDIS_MAINTENANCE_WEBHOOK_REQUEST_SECONDS", "30",
+                        "REDIS_MAINTENANCE_WEBHOOK_FAIL_CLOSED", "Protected",
                         "REDIS_MAINTENANCE_WEBHOOK_SHUTDOWN_DELAY", "9s"))
                 .webhook();
         assertTrue(changed.enabled());
         assertEquals(30, changed.requestSeconds());
+        assertEquals(FailClosed.Protected, changed.failClosed());
+        assertEquals(FailClosed.Held, read(Map.of()).webhook().failClosed());
         assertEquals(Duration.ofSeconds(9), changed.shutdownDelay());
     }
 

@@ -5,6 +5,7 @@ import dev.redismaintenance.ground.ApiServer;
 import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
+import dev.redismaintenance.operator.drains.FailClosedWorkloads;
 import dev.redismaintenance.operator.support.WriteCounter;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -45,6 +46,7 @@ import org.awaitility.Awaitility;
  */
 public final class InstalledWebhook implements AutoCloseable {
     private static final String PROBE = "webhook-probe";
+    private static final int PARALLEL_REQUESTS = 256;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The operator's namespace. */
@@ -71,6 +73,9 @@ public final class InstalledWebhook implements AutoCloseable {
         this.admin = new KubernetesClientBuilder()
                 .withConfig(new ConfigBuilder(api.config())
                         .withRequestRetryBackoffLimit(0)
+                        .withRequestTimeout((int) PATIENCE.toMillis())
+                        .withMaxConcurrentRequests(PARALLEL_REQUESTS)
+                        .withMaxConcurrentRequestsPerHost(PARALLEL_REQUESTS)
                         .build())
                 .build();
         this.account = requests.client(new ConfigBuilder(api.config())
@@ -129,6 +134,14 @@ public final class InstalledWebhook implements AutoCloseable {
 
     Webhook launch(
             Function<Disruption, Optional<String>> policy, WebhookSettings.Timing timing, Optional<Path> certificate) {
+        return launch(policy, timing, certificate, FailClosedWorkloads.NONE);
+    }
+
+    Webhook launch(
+            Function<Disruption, Optional<String>> policy,
+            WebhookSettings.Timing timing,
+            Optional<Path> certificate,
+            FailClosedWorkloads workloads) {
         int port = freePort();
         WebhookSettings settings = new WebhookSettings(
                 home,
@@ -143,7 +156,7 @@ public final class InstalledWebhook implements AutoCloseable {
                 Policies.of(asked -> List.of(PROBE, WarmUp.POD).contains(asked.pod())
                         ? Optional.of(PROBE + " is held")
                         : policy.apply(asked));
-        Webhook webhook = Webhook.start(account, settings, probed, answers::add);
+        Webhook webhook = Webhook.start(account, settings, probed, answers::add, workloads);
         ports.put(webhook, port);
         return webhook;
     }
@@ -219,6 +232,14 @@ public final class InstalledWebhook implements AutoCloseable {
     Resource<ValidatingWebhookConfiguration> configuration() {
         return admin.resources(ValidatingWebhookConfiguration.class)
                 .withName(name(ValidatingWebhookConfiguration.class));
+    }
+
+    String secondName() {
+        return name(ValidatingWebhookConfiguration.class) + "-held";
+    }
+
+    Resource<ValidatingWebhookConfiguration> second() {
+        return admin.resources(ValidatingWebhookConfiguration.class).withName(secondName());
     }
 
     WebhookClientConfig clientConfig() {

@@ -37,7 +37,7 @@ class WebhookProcessIT {
                 InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace, "Fail")) {
             LonePod.pending(ground.client, ground.namespace, "web-0");
             installed.secret().delete();
-            try (OperatorRun operator = start(ground, installed, directory)) {
+            try (OperatorRun operator = start(ground, installed, directory, Map.of())) {
                 patiently
                         .ignoreExceptions()
                         .until(() -> operator.get("/q/health/ready").body(), body -> body.contains("does not exist"));
@@ -67,7 +67,33 @@ class WebhookProcessIT {
         }
     }
 
-    private OperatorRun start(Ground ground, InstalledWebhook installed, Path directory) throws IOException {
+    @Test
+    void with_the_setting_a_protected_statefulset_fails_closed_from_its_annotation_to_its_deletion(
+            @TempDir Path directory) throws Exception {
+        try (Ground ground = new Ground(1);
+                InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace);
+                OperatorRun operator =
+                        start(ground, installed, directory, Map.of(PREFIX + "FAIL_CLOSED", "Protected"))) {
+            var set = ground.client.resource("""
+                    apiVersion: apps/v1
+                    kind: StatefulSet
+                    metadata: {name: cache, annotations: {redis-maintenance.dev/automatic: "true"}}
+                    spec:
+                      selector: {matchLabels: {app: cache}}
+                      template: {metadata: {labels: {app: cache}}, spec: {containers: [{name: server, image: valkey}]}}
+                    """).inNamespace(ground.namespace);
+            set.create();
+            patiently.until(() -> installed.evict("cache-0", true).getMessage().contains("held.redis-maintenance.dev"));
+
+            set.delete();
+
+            patiently.until(() -> installed.second().get().getWebhooks().isEmpty());
+            assertFalse(operator.log().contains("ERROR"), operator.log());
+        }
+    }
+
+    private OperatorRun start(Ground ground, InstalledWebhook installed, Path directory, Map<String, String> more)
+            throws IOException {
         Map<String, String> environment =
                 new HashMap<>(PodAccess.admin(ground.api).elsewhere(directory));
         environment.put("QUARKUS_OPERATOR_SDK_NAMESPACES", ground.namespace);
@@ -81,6 +107,7 @@ class WebhookProcessIT {
                 PREFIX + "SECRET", installed.name(Secret.class),
                 PREFIX + "HOST", ServiceProxy.HOST,
                 PREFIX + "PORT", String.valueOf(port)));
+        environment.putAll(more);
         return OperatorRun.startJar(JAR, directory, environment);
     }
 }

@@ -88,7 +88,9 @@ class WebhookServerTest {
     private static void assertToldToRetry(WebhookConnection connection) throws IOException {
         WebhookConnection.Response response = connection.response();
         assertEquals(503, response.status());
-        assertTrue(response.head().contains("retry-after: 0") && response.head().contains("connection: close"), response.head());
+        assertTrue(
+                response.head().contains("retry-after: 0") && response.head().contains("connection: close"),
+                response.head());
     }
 
     @BeforeEach

@@ -35,7 +35,11 @@ public final class EvictionClient {
     /** Both causes begin like this ({@code checkAndDecrement} in the API server's {@code eviction.go}). */
     private static final Pattern BUDGET_NAME = Pattern.compile("^The disruption budget (\\S+) ");
 
-    private static final String OWN_WEBHOOK = "\"disruptions.redis-maintenance.dev\"";
+    /** The API server calls the entries of both configurations at the same time, and reports the one that refuses first. */
+    private static final String OWN_WEBHOOK = "\"(disruptions|([0-9]+[.])?held)[.]redis-maintenance[.]dev\"";
+
+    private static final Pattern DENIED = Pattern.compile("^admission webhook " + OWN_WEBHOOK + " denied");
+    private static final Pattern CALL_FAILED = Pattern.compile("failed calling webhook " + OWN_WEBHOOK);
 
     private final KubernetesClient client;
     private final ApiWrites writes;
@@ -86,10 +90,10 @@ public final class EvictionClient {
 
     private EvictionProbe.Answer refuser(String namespace, KubernetesClientException e) throws KubernetesException {
         String sentence = StatusText.of(e);
-        if (sentence.startsWith("admission webhook " + OWN_WEBHOOK + " denied")) {
+        if (DENIED.matcher(sentence).find()) {
             return EvictionProbe.Answer.HELD_BY_WEBHOOK;
         }
-        if (sentence.contains("failed calling webhook " + OWN_WEBHOOK)) {
+        if (CALL_FAILED.matcher(sentence).find()) {
             return EvictionProbe.Answer.WEBHOOK_FAILED;
         }
         Optional<String> budget =

@@ -47,7 +47,7 @@ record HoldProbe(ProtectionApi api, DrainSettings settings) {
         }
         if (probe.answer() == EvictionProbe.Answer.WEBHOOK_FAILED) {
             return Judgement.of(
-                    ProtectionReason.WebhookUnreachable, "Its failurePolicy is Fail, so all evictions fail.");
+                    ProtectionReason.WebhookUnreachable, "Pod " + pod.name() + " fails closed, so its evictions fail.");
         }
         String detail = "Pod " + pod.name() + " could be evicted without a handover.";
         if (settings.webhookIn(namespace).isEmpty()) {

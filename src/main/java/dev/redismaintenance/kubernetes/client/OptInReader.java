@@ -1,0 +1,71 @@
+package dev.redismaintenance.kubernetes.client;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PagedList;
+import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
+import dev.redismaintenance.kubernetes.pod.PodReader;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads from the API server, past all caches, what has opted in to automatic maintenance.
+ *
+ * @param served the namespaces that the operator serves; none stands for all
+ */
+public record OptInReader(KubernetesClient client, List<String> served) {
+    public boolean serves(String namespace) {
+        return served.isEmpty() || served.contains(namespace);
+    }
+
+    /** Returns the names of the StatefulSets that have the annotation. */
+    public Set<String> statefulSets(String namespace) throws KubernetesException {
+        return Set.copyOf(PagedList.list(
+                "statefulsets", client.apps().statefulSets().inNamespace(namespace), OptInReader::ifAnnotated));
+    }
+
+    /**
+     * Returns the pods that have opted in. A recorded request counts too, because an inherited opt-in shows in no annotation.
+     *
+     * @param sets the result of {@link #statefulSets}
+     */
+    public List<PodFacts> pods(String namespace, Set<String> sets) throws KubernetesException {
+        boolean allServers = isAnnotated(namespace);
+        return PagedList.list(
+                "pods",
+                client.pods().inNamespace(namespace),
+                stored -> PodReader.readIfComplete(stored)
+                        .filter(pod -> pod.leave().request().isPresent()
+                                || pod.reach().automatic()
+                                || pod.reach()
+                                        .statefulSet()
+                                        .filter(sets::contains)
+                                        .isPresent()
+                                || (allServers && pod.reach().listening().server())));
+    }
+
+    public List<NodeMaintenance> maintenances(String namespace) throws KubernetesException {
+        return PagedList.list(
+                "nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace), Optional::of);
+    }
+
+    /** An operator that serves only some namespaces may not read their annotations. */
+    private boolean isAnnotated(String namespace) throws KubernetesException {
+        return served.isEmpty()
+                && !PagedList.list(
+                                "namespaces",
+                                client.namespaces().withField("metadata.name", namespace),
+                                OptInReader::ifAnnotated)
+                        .isEmpty();
+    }
+
+    private static Optional<String> ifAnnotated(HasMetadata object) {
+        return Optional.of(object.getMetadata())
+                .filter(metadata -> AutomaticOptIn.of(metadata.getAnnotations()))
+                .map(metadata -> metadata.getName());
+    }
+}

@@ -1,0 +1,91 @@
+package dev.redismaintenance.operator.drains;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.client.DrainSource;
+import dev.redismaintenance.kubernetes.client.OptInReader;
+import dev.redismaintenance.operator.resource.Automatic;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives {@link FailClosed} its input. The caches are enough to add a workload. A removal also needs a fresh read, because another operator
+ * pod may have added the workload for a request that the caches of this one still lack.
+ */
+public record FailClosedSource(FailClosed mode, DrainSource cache, Kubernetes kubernetes, OptInReader fresh)
+        implements FailClosedWorkloads {
+    private static final Logger LOG = LoggerFactory.getLogger(FailClosedSource.class);
+
+    @Override
+    public Set<Workload> urgent() {
+        return cache.requestedPods().keySet().stream()
+                .map(name -> new FailClosed.Namespace(name, optedIn(name), Set.of(), Set.of()))
+                .flatMap(namespace -> mode.select(namespace, Set.of()).stream())
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Set<Workload> next(Set<Workload> present) {
+        Map<String, Set<Workload>> before =
+                present.stream().collect(Collectors.groupingBy(Workload::namespace, Collectors.toSet()));
+        Map<String, Set<String>> sets = mode == FailClosed.Protected ? cache.askingSets() : Map.of();
+        Set<String> namespaces = new HashSet<>(before.keySet());
+        namespaces.addAll(sets.keySet());
+        namespaces.addAll((mode == FailClosed.Protected ? cache.askingPods() : cache.requestedPods()).keySet());
+        return namespaces.stream()
+                .filter(fresh::serves)
+                .flatMap(name ->
+                        next(name, sets.getOrDefault(name, Set.of()), before.getOrDefault(name, Set.of())).stream())
+                .collect(Collectors.toSet());
+    }
+
+    private Set<Workload> next(String namespace, Set<String> sets, Set<Workload> present) {
+        if (!cache.knows(namespace)) {
+            return present;
+        }
+        try {
+            Set<String> maintained =
+                    mode == FailClosed.Held ? maintained(kubernetes.maintenances(namespace)) : Set.of();
+            Set<Workload> next = new HashSet<>(
+                    mode.select(new FailClosed.Namespace(namespace, optedIn(namespace), sets, maintained), present));
+            if (!next.containsAll(present)) {
+                mode.select(read(namespace), present).stream()
+                        .filter(present::contains)
+                        .forEach(next::add);
+            }
+            return next;
+        } catch (KubernetesException e) {
+            LOG.warn("the pods that fail closed in namespace {} stay the same for now: {}", namespace, e.getMessage());
+            return present;
+        }
+    }
+
+    /** The pods are read before the maintenances, because a request ends with its pod while its maintenance goes on. */
+    private FailClosed.Namespace read(String namespace) throws KubernetesException {
+        Set<String> sets = fresh.statefulSets(namespace);
+        List<PodFacts> pods = fresh.pods(namespace, sets);
+        return new FailClosed.Namespace(namespace, pods, sets, maintained(fresh.maintenances(namespace)));
+    }
+
+    private List<PodFacts> optedIn(String namespace) {
+        return cache.pods(namespace).stream()
+                .flatMap(pod -> cache.find(namespace, pod.name()).stream())
+                .toList();
+    }
+
+    private static Set<String> maintained(List<NodeMaintenance> maintenances) {
+        return maintenances.stream()
+                .filter(maintenance -> Automatic.requestedBy(maintenance).isPresent())
+                .map(maintenance -> maintenance.getSpec().getPodName())
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,18 @@
+package dev.redismaintenance.operator.drains;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import java.util.regex.Pattern;
+
+/** Pods that their names alone select, because an eviction shows no labels: all pods of a StatefulSet, or else a single pod. */
+public record Workload(String namespace, String name, boolean statefulSet) {
+    static Workload of(String namespace, PodFacts pod) {
+        return pod.reach()
+                .statefulSet()
+                .map(set -> new Workload(namespace, set, true))
+                .orElseGet(() -> new Workload(namespace, pod.name(), false));
+    }
+
+    boolean has(String pod) {
+        return statefulSet ? pod.matches(Pattern.quote(name) + "-[0-9]+") : pod.equals(name);
+    }
+}

@@ -1,0 +1,91 @@
+package dev.redismaintenance.webhook;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.StreamSupport;
+
+/** Reads and watches both configurations by name, and writes the second. Several threads may use an instance. */
+final class Fabric8FailClosedConfiguration implements FailClosedConfiguration, AutoCloseable {
+    private final KubernetesClient client;
+    private final WebhookSettings settings;
+    private final String firstName;
+    private final String secondName;
+    private final List<ObjectWatch<?>> watches;
+    private Optional<Stored> last = Optional.empty();
+
+    Fabric8FailClosedConfiguration(KubernetesClient client, WebhookSettings settings) {
+        this.client = client;
+        this.settings = settings;
+        this.firstName = "The ValidatingWebhookConfiguration " + settings.configuration();
+        this.secondName = "The ValidatingWebhookConfiguration " + settings.failClosedConfiguration();
+        KubernetesClient once = WebhookCalls.withoutRetries(client);
+        Duration pause = settings.timing().tokenPeriod();
+        this.watches = List.of(
+                new ObjectWatch<>(firstName, WebhookCalls.configuration(once, settings.configuration()), pause),
+                new ObjectWatch<>(
+                        secondName, WebhookCalls.configuration(once, settings.failClosedConfiguration()), pause));
+    }
+
+    /** Opens the watches that are not open. One thread calls this. */
+    void watch() {
+        watches.forEach(ObjectWatch::keepOpen);
+    }
+
+    /** Makes the next read ask the API server, for a change that the watches may not have reported yet. */
+    synchronized void forget() {
+        last = Optional.empty();
+    }
+
+    @Override
+    public synchronized Stored read() throws WebhookProblem {
+        for (ObjectWatch<?> watch : watches) {
+            if (watch.takeChange()) {
+                forget();
+            }
+        }
+        if (last.isEmpty()) {
+            // The second is read first. So a copy of an outdated entry conflicts with the copy of the newer one.
+            GenericKubernetesResource second = WebhookCalls.require(
+                    secondName, WebhookCalls.configuration(client, settings.failClosedConfiguration()));
+            Optional<JsonNode> first = WebhookCalls.get(
+                            firstName, WebhookCalls.configuration(client, settings.configuration()))
+                    .flatMap(found -> StreamSupport.stream(
+                                    WebhookCalls.webhooks(client, found).spliterator(), false)
+                            .filter(entry -> WebhookCalls.callsOperator(entry, settings))
+                            .findFirst());
+            last = Optional.of(new Stored(
+                    second.getMetadata().getResourceVersion(), WebhookCalls.webhooks(client, second), first));
+        }
+        return last.orElseThrow();
+    }
+
+    @Override
+    public boolean write(Stored read, ArrayNode entries) throws WebhookProblem {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        patch.putObject("metadata").put("resourceVersion", read.version());
+        patch.set("webhooks", entries.isEmpty() ? patch.nullNode() : entries);
+        try {
+            return WebhookCalls.write(
+                    secondName,
+                    "patch",
+                    () -> WebhookCalls.configuration(client, settings.failClosedConfiguration())
+                            .patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString()));
+        } finally {
+            forget();
+        }
+    }
+
+    @Override
+    public void close() {
+        watches.forEach(ObjectWatch::close);
+    }
+}
