@@ -12,7 +12,9 @@ import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.operator.drains.DrainCheckSchedule;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
+import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
 import dev.redismaintenance.operator.drains.PodProtection;
+import dev.redismaintenance.operator.drains.ReleaseConfirmations;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
@@ -63,6 +65,9 @@ import org.eclipse.microprofile.health.Readiness;
 final class OperatorBeans {
     /** How many servers are asked at the same time while all answer. */
     private static final int QUESTIONS = 16;
+
+    /** How many releases are confirmed at the same time while all servers answer. */
+    private static final int RELEASE_CHECKS = 4;
     /** Below what Kubernetes gives a pod to end by itself, 30 s where nothing else is said. */
     public static final Duration LAST_WORDS = Duration.ofSeconds(20);
 
@@ -127,9 +132,10 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    SharedTimer timer(MaintenanceLoop loop) {
+    SharedTimer timer(MaintenanceLoop loop, Informers informers) {
         SharedTimer timer = new SharedTimer();
         timer.every(Duration.ofMinutes(10), "the expiry of unused namespaces", loop.memory()::expire);
+        timer.every(Duration.ofSeconds(2), "the check for outdated releases", () -> loop.releases().removeLeftovers(informers.pods().all()));
         return timer;
     }
 
@@ -169,8 +175,12 @@ final class OperatorBeans {
     @Singleton
     DisruptionPolicy disruptionPolicy(Kubernetes kubernetes, Informers informers, MaintenanceLoop loop, OperatorConfig config,
             DrainCheckSchedule schedule) {
-        return new PodProtection(drainSource(informers, config), kubernetes, loop.memory(),
-                Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), schedule::checkSoon, Clock.systemUTC());
+        Clock clock = Clock.systemUTC();
+        LeaveRequestRecorder requests = new LeaveRequestRecorder(kubernetes,
+                Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), schedule::checkSoon, clock);
+        return new PodProtection(drainSource(informers, config), kubernetes, loop.memory(), requests,
+                new ReleaseConfirmations(loop.releases()::objection, clock),
+                new OverflowingExecutor(RELEASE_CHECKS, DaemonThreads.named("release-check")), clock);
     }
 
     /**

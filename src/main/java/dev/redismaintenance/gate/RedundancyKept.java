@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -36,11 +37,17 @@ final class RedundancyKept implements Gate {
     }
 
     private static Verdict askShard(Question question, ClusterView after, Member primary) {
-        long copies = after.shardOf(primary.id()).filter(m -> staysGood(question, m)).count();
-        if (copies == 0) {
+        List<Member> staying = after.shardOf(primary.id()).filter(m -> staysGood(question, m)).toList();
+        if (staying.isEmpty()) {
             return Verdict.refused(RedundancyKept, "the shard of " + primary.name() + " (slots " + primary.slots()
                     + ") would have no in-sync copy outside the workers that count as gone. Add a replica on another worker, or wait "
-                    + "until one is in sync");
+                    + "until one is in sync" + stopping(after, primary));
+        }
+        boolean losesCopy = after.shardOf(primary.id()).anyMatch(m -> question.away().leaving().contains(m.id()) && isGoodCopy(m));
+        if (losesCopy && staying.stream().allMatch(Member::mayEndAtChange)) {
+            return Verdict.refused(RedundancyKept, "the shard would keep only the copy on " + staying.get(0).name()
+                    + ", which has failed to write to its disk and may end when a pod returns. Check its log for a lack of disk space or "
+                    + "memory, repair that, and run BGSAVE on it");
         }
         long good = after.replicasOf(primary.id()).stream().filter(m -> staysGood(question, m)).count();
         int demanded = primary.report().flatMap(r -> r.setting(Setting.MIN_REPLICAS_TO_WRITE)).map(Integer::parseInt).orElse(0);
@@ -52,17 +59,24 @@ final class RedundancyKept implements Gate {
         return Verdict.passed(RedundancyKept, "");
     }
 
+    private static String stopping(ClusterView after, Member primary) {
+        return after.shardOf(primary.id()).flatMap(m -> m.pod().stream()).filter(p -> p.terminating() || p.leave().overridden()).findFirst()
+                .map(p -> ". Pod " + p.name() + " counts as gone, because "
+                        + (p.terminating() ? "it is terminating" : "someone has given it the label redis-maintenance.dev/drainable"))
+                .orElse("");
+    }
+
     private static String copies(Question question, ClusterView after, NodeId primary) {
         return "slots " + after.members().get(primary).slots() + " on " + after.shardOf(primary)
                 .filter(m -> staysGood(question, m)).sorted(Comparator.comparing(Member::id)).map(Member::name).collect(Collectors.joining(", "));
     }
 
     private static boolean staysGood(Question question, Member m) {
-        return isGoodCopy(m) && !question.away().leaving().contains(m.id());
+        return isGoodCopy(m) && !question.away().leaving().contains(m.id()) && m.pod().filter(p -> p.leave().overridden()).isEmpty();
     }
 
-    /** A replica in maintenance whose pod is being deleted was evicted a moment ago, and will stop. */
+    /** The server of a terminating pod still answers, for as long as a preStop hook runs. */
     static boolean isGoodCopy(Member m) {
-        return m.reachable() && !m.failing() && m.inSync() && m.pod().filter(p -> p.terminating() && p.closed()).isEmpty();
+        return m.reachable() && !m.failing() && m.inSync() && m.pod().filter(p -> p.terminating()).isEmpty();
     }
 }

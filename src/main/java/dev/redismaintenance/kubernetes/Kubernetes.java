@@ -13,6 +13,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.snapshot.Snapshot;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,11 +85,11 @@ public interface Kubernetes extends Machines {
 
     void unmark(String namespace, String podName) throws KubernetesException;
 
-    /** Says on a marked pod whether it may be evicted. Whenever the mark is written anew or taken off, it may not. */
-    void sayDrainable(String namespace, String podName, boolean drainable) throws KubernetesException;
+    /** Sets or removes the label that lets the pod go. Nothing is written to another pod that has taken its name. */
+    void sayDrainable(String namespace, PodFacts pod, boolean drainable) throws KubernetesException;
 
-    /** Releases a pod without a mark, or takes that back. Nothing is written to another pod that has taken its name. */
-    void sayUnneeded(String namespace, PodFacts pod, boolean unneeded) throws KubernetesException;
+    /** Records when the webhook began to admit an eviction, or removes that. Nothing is written to another pod of that name. */
+    void recordAdmission(String namespace, PodFacts pod, Optional<Instant> at) throws KubernetesException;
 
     /** Records or removes the request that the pod should leave. Nothing is written to another pod that has taken its name. */
     void recordLeaveRequest(String namespace, PodFacts pod, Optional<LeaveRequest> request) throws KubernetesException;

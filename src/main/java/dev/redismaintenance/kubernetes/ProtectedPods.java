@@ -8,7 +8,10 @@ public interface ProtectedPods {
     /** Returns the pod if it has opted in to automatic maintenance. */
     Optional<PodFacts> find(String namespace, String name);
 
-    /** Returns whether the pod's StatefulSet would recreate it. A scale-down removes a pod for good. */
+    /** Returns whether a StatefulSet that has opted in has a pod of this name, which the cache may lack while it is recreated. */
+    boolean expects(String namespace, String name);
+
+    /** Returns whether the pod's StatefulSet would replace it while the others run. A scale-down and the strategy Recreate do not. */
     boolean isKept(String namespace, PodFacts pod);
 
     /** Returns whether a pod that may be gone by now has opted in, and is not removed for good by its StatefulSet. */

@@ -112,7 +112,8 @@ final class Eyes {
         if (claim.noFailover()) {
             flags.add("nofailover");
         }
-        return Values.nodeRow(claim.id(), new Address(ip, MemoryNode.PORT), Set.copyOf(flags), claim.primary(), claim.epoch(),
+        String named = node.flatMap(n -> n.service).orElse(ip);
+        return Values.nodeRow(claim.id(), new Address(named, MemoryNode.PORT), Set.copyOf(flags), claim.primary(), claim.epoch(),
                 myself || node.filter(n -> n.up && bus.linked(eyes, n)).isPresent(), eyes.owners().getOrDefault(claim.id(), SlotRanges.NONE),
                 myself ? Set.copyOf(eyes.openSlots) : Set.of());
     }

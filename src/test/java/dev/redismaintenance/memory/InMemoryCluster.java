@@ -770,6 +770,17 @@ public final class InMemoryCluster implements Servers {
         replicas.flow();
     }
 
+    /** All nodes name this one by the address of its Service from now on. */
+    public synchronized void announce(String pod, String service) {
+        configure(pod, Setting.ANNOUNCE_IP, service);
+        bus.named(pod).service = Optional.of(service);
+    }
+
+    /** Returns whether a write to its disk has failed, so that the next change of the cluster may end it. */
+    public synchronized boolean cannotSave(String pod) {
+        return !bus.named(pod).persistence.equals(Persistence.SOUND);
+    }
+
     /** It hears of nothing any more that changes elsewhere. */
     public synchronized void deafen(String pod, boolean deaf) {
         bus.named(pod).deaf = deaf;
@@ -778,7 +789,7 @@ public final class InMemoryCluster implements Servers {
     /** Its disk is full, and it has noticed that or not yet. */
     public synchronized void fillDisk(String pod, boolean noticed) {
         bus.named(pod).diskFull = true;
-        bus.named(pod).persistence = new Persistence(Optional.of("aof_last_write_status:err").filter(text -> noticed), false);
+        bus.named(pod).persistence = new Persistence(Optional.of("aof_last_write_status:err").filter(text -> noticed), false, false);
     }
 
     public synchronized void freeDisk(String pod) {

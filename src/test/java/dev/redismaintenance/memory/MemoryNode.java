@@ -72,6 +72,7 @@ final class MemoryNode {
     /** Nothing can be written there any more; {@link #persistence} is what it says of it. */
     boolean diskFull;
     Persistence persistence = Persistence.SOUND;
+    Optional<String> service = Optional.empty();
 
     private String told;
     private Role role = Role.PRIMARY;

@@ -46,11 +46,10 @@ public final class Pods {
     private final Map<String, String> sets = new TreeMap<>();
     private final Set<String> astray = new TreeSet<>();
     private final Map<String, LeaveRequest> requests = new TreeMap<>();
-    private final Set<String> labelled = new TreeSet<>();
+    private final Map<String, DisruptionApproval.Label> labels = new TreeMap<>();
+    private final Map<String, Instant> admissions = new TreeMap<>();
     private final Map<String, String> revisions = new TreeMap<>();
     private final Map<String, UpdatePlan> updates = new TreeMap<>();
-    /** The pods that have nothing to hand over, with whether they were unready then. */
-    private final Map<String, Boolean> unneeded = new TreeMap<>();
     private UnaryOperator<PodFacts> description = pod -> pod;
     private Function<String, Optional<UpdatePlan>> plans = set -> Optional.ofNullable(updates.get(isCluster(set) ? set : FIRST));
     private Listening listening = Listening.UNSAID;
@@ -111,9 +110,8 @@ public final class Pods {
     private Optional<PodFacts> plain(String pod) {
         if (scheduler.pending(pod)) {
             return Optional.of(new PodFacts(pod, uid(pod), Optional.empty(), Optional.empty(), Optional.empty(), false, false, false,
-                    false, List.of("data-" + pod), Optional.ofNullable(marks.get(pod)), 0, Optional.empty(), InServiceGate.NOT_DECLARED,
-                    reach(pod),
-                    revision(pod)));
+                    false, List.of("data-" + pod), markOf(pod), 0, Optional.empty(), InServiceGate.NOT_DECLARED,
+                    reach(pod), revision(pod), List.of(), approval(pod)));
         }
         if (!incarnations.containsKey(pod) || missing.contains(pod)) {
             return Optional.empty();
@@ -122,13 +120,22 @@ public final class Pods {
         String machine = machines.get(pod);
         PodFacts facts = new PodFacts(pod, uid(pod), Optional.of(cluster(pod).ip(pod)),
                 Optional.of(machine), Optional.ofNullable(zones.get(pod)), cordoned.contains(machine), up, up && !unready.contains(pod),
-                terminating.contains(pod), List.of("data-" + pod), Optional.ofNullable(marks.get(pod)),
+                terminating.contains(pod), List.of("data-" + pod), markOf(pod),
                 cluster(pod).containerLimit(pod), Optional.empty(),
                 gated.contains(pod) ? gates.getOrDefault(pod, InServiceGate.NOT_SET) : InServiceGate.NOT_DECLARED,
-                reach(pod), revision(pod), List.of(), new DisruptionApproval(Optional.ofNullable(requests.get(pod)),
-                        labelled.contains(pod) || Optional.ofNullable(marks.get(pod)).filter(Mark::drainable).isPresent(),
-                        unneeded.containsKey(pod), unneeded.getOrDefault(pod, false)));
+                reach(pod), revision(pod), List.of(), approval(pod));
         return Optional.of(astray.contains(pod) ? facts.astray(pod + ".cache.example") : facts);
+    }
+
+    private Optional<Mark> markOf(String pod) {
+        return Optional.ofNullable(marks.get(pod)).map(mark -> mark.drainable(labels.containsKey(pod)));
+    }
+
+    private DisruptionApproval approval(String pod) {
+        DisruptionApproval.Label label = labels.getOrDefault(pod, DisruptionApproval.Label.NONE);
+        boolean lostMark = label == DisruptionApproval.Label.MAINTENANCE && !marks.containsKey(pod);
+        return new DisruptionApproval(Optional.ofNullable(requests.get(pod)), lostMark ? DisruptionApproval.Label.UNNEEDED : label,
+                Optional.ofNullable(admissions.get(pod)));
     }
 
     private Optional<Revision> revision(String pod) {
@@ -158,20 +165,18 @@ public final class Pods {
         requests.compute(pod, (name, before) -> request.orElse(null));
     }
 
-    /** Sets the label drainable on a pod that has no mark. */
+    /** Sets the label drainable as a person does, or removes it. */
     public void label(String pod, boolean drainable) {
-        if (drainable) {
-            labelled.add(pod);
-        } else {
-            labelled.remove(pod);
-            unneeded.remove(pod);
-        }
+        labels.compute(pod, (name, before) -> drainable ? DisruptionApproval.Label.OVERRIDE : null);
     }
 
-    /** Sets that label as the operator does for a pod that has nothing to hand over. */
-    public void labelUnneeded(String pod) {
-        labelled.add(pod);
-        unneeded.put(pod, !find(pod).orElseThrow().ready());
+    /** Sets that label as the operator does. */
+    public void release(String pod) {
+        labels.put(pod, marks.containsKey(pod) ? DisruptionApproval.Label.MAINTENANCE : DisruptionApproval.Label.UNNEEDED);
+    }
+
+    public void admitted(String pod, Optional<Instant> at) {
+        admissions.compute(pod, (name, before) -> at.orElse(null));
     }
 
     private Reach reach(String pod) {
@@ -270,6 +275,9 @@ public final class Pods {
 
     public void mark(String pod, Mark mark) {
         marks.put(pod, mark);
+        if (mark.drainable()) {
+            release(pod);
+        }
     }
 
     public void unmark(String pod) {
@@ -282,7 +290,7 @@ public final class Pods {
     }
 
     public Map<String, Mark> marks() {
-        return Map.copyOf(marks);
+        return marks.keySet().stream().collect(Collectors.toUnmodifiableMap(pod -> pod, pod -> markOf(pod).orElseThrow()));
     }
 
     public void cordon(String machine) {
@@ -331,6 +339,7 @@ public final class Pods {
         marks.remove(pod);
         gates.remove(pod);
         requests.remove(pod);
+        admissions.remove(pod);
         label(pod, false);
         update(clusterName(pod)).ifPresent(plan -> revisions.put(pod, plan.revision()));
         unready.remove(pod);
@@ -372,6 +381,10 @@ public final class Pods {
     /** The server runs on, at an address that is no pod's. */
     public void forget(String pod) {
         missing.add(pod);
+    }
+
+    public boolean isTerminating(String pod) {
+        return terminating.contains(pod);
     }
 
     public boolean exists(String pod) {

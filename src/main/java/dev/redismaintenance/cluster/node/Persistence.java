@@ -7,9 +7,10 @@ import java.util.Optional;
  *
  * @param trouble the {@code INFO} field that shows a failed write; the server then refuses client writes, or would as a primary
  * @param ended the server exited on {@code CONFIG SET}, as it does when it cannot write its {@code nodes.conf}
+ * @param lastSaveFailed its last background save has failed, whether or not that stops writes
  */
-public record Persistence(Optional<String> trouble, boolean ended) {
-    public static final Persistence SOUND = new Persistence(Optional.empty(), false);
+public record Persistence(Optional<String> trouble, boolean ended, boolean lastSaveFailed) {
+    public static final Persistence SOUND = new Persistence(Optional.empty(), false, false);
     private static final String FAILED = "err";
     private static final String LAST_SAVE = "rdb_last_bgsave_status:";
 
@@ -25,11 +26,12 @@ public record Persistence(Optional<String> trouble, boolean ended) {
         if (lastAppend.filter(FAILED::equals).isPresent()) {
             return failed("aof_last_write_status:");
         }
-        return stopsWrites && lastSave.filter(FAILED::equals).isPresent() ? failed(LAST_SAVE) : SOUND;
+        boolean unsaved = lastSave.filter(FAILED::equals).isPresent();
+        return stopsWrites && unsaved ? failed(LAST_SAVE) : new Persistence(Optional.empty(), false, unsaved);
     }
 
     private static Persistence failed(String field) {
-        return new Persistence(Optional.of(field + FAILED), false);
+        return new Persistence(Optional.of(field + FAILED), false, field.equals(LAST_SAVE));
     }
 
     /** The status is also {@code err} if the child process was killed, as for lack of memory ({@code backgroundSaveDoneHandlerDisk}). */
@@ -38,6 +40,6 @@ public record Persistence(Optional<String> trouble, boolean ended) {
     }
 
     public Persistence thatEnded() {
-        return new Persistence(trouble, true);
+        return new Persistence(trouble, true, lastSaveFailed);
     }
 }

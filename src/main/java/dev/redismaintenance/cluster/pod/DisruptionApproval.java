@@ -1,19 +1,54 @@
 package dev.redismaintenance.cluster.pod;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
  * Whether a pod was asked to leave, and whether it may.
  *
- * @param drainable the pod has the label that releases it, from a maintenance or from a person
- * @param unneeded the operator has set that label without a maintenance, because the pod has nothing to hand over
- * @param whileUnready it has done so while the pod was not ready
+ * @param admitted when the webhook last began to admit an eviction. The API server may delete the pod some seconds after that
  */
-public record DisruptionApproval(
-        Optional<LeaveRequest> request, boolean drainable, boolean unneeded, boolean whileUnready) {
-    public static final DisruptionApproval NONE = new DisruptionApproval(Optional.empty(), false);
+public record DisruptionApproval(Optional<LeaveRequest> request, Label label, Optional<Instant> admitted) {
 
-    public DisruptionApproval(Optional<LeaveRequest> request, boolean drainable) {
-        this(request, drainable, false, false);
+    public static final DisruptionApproval NONE = new DisruptionApproval(Optional.empty(), Label.NONE, Optional.empty());
+
+    /**
+     * The API server asks the webhook once, and may then repeat a conflict at a budget 20 times, half a second apart ({@code EvictionsRetry}
+     * in {@code eviction.go}). The rest covers the webhook's call, and the age of a note that is not written again.
+     */
+    private static final Duration EVICTION_TIME = Duration.ofSeconds(15);
+
+    /** Who has set the label that lets the pod go. */
+    public enum Label {
+        NONE,
+        /** The operator has, for a pod in maintenance. */
+        MAINTENANCE,
+        /** The operator has, for a pod without a mark that has nothing to hand over. */
+        UNNEEDED,
+        /** Somebody else has. The operator neither checks nor removes it. */
+        OVERRIDE
+    }
+
+    public boolean drainable() {
+        return label != Label.NONE;
+    }
+
+    /** Returns whether the label is the operator's. */
+    public boolean released() {
+        return label == Label.MAINTENANCE || label == Label.UNNEEDED;
+    }
+
+    public boolean unneeded() {
+        return label == Label.UNNEEDED;
+    }
+
+    public boolean overridden() {
+        return label == Label.OVERRIDE;
+    }
+
+    /** Returns whether an eviction that the webhook has admitted may still delete the pod. */
+    public boolean mayBeEvicted(Instant now) {
+        return admitted.filter(at -> Duration.between(at, now).abs().compareTo(EVICTION_TIME) < 0).isPresent();
     }
 }

@@ -81,11 +81,6 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
                 + String.join(", ", sideCars) + "; its server is in order)";
     }
 
-    /** Returns whether the pod has become ready since it was released. Its server may serve again before the operator looks. */
-    public boolean outlivedRelease() {
-        return leave.whileUnready() && ready;
-    }
-
     public boolean closed() {
         return mark.filter(m -> !m.open()).isPresent();
     }

@@ -18,10 +18,12 @@ import java.util.Set;
  * @param automatic  the pod itself asks for automatic maintenance
  * @param ignored    its annotation says that it is no cluster node
  * @param passwords  the keys of Secrets from which its server may take its password, the likeliest first
+ * @param restartsWithData its server has just ended, and its restart may find data in an emptyDir that a deletion would lose
  */
 public record Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine,
                     Optional<Instant> started, Optional<String> astray, Optional<String> instance,
-                    Optional<String> standstill, boolean automatic, boolean ignored, List<PasswordSource> passwords) {
+                    Optional<String> standstill, boolean automatic, boolean ignored, List<PasswordSource> passwords,
+        boolean restartsWithData) {
     public static final Reach UNKNOWN = new Reach(List.of(), Optional.empty(), Listening.UNSAID);
 
     public Reach {
@@ -45,7 +47,7 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
 
     public Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine, Optional<Instant> started,
                  Optional<String> astray, Optional<String> instance, Optional<String> standstill, boolean automatic, boolean ignored) {
-        this(ips, controller, listening, ofMachine, started, astray, instance, standstill, automatic, ignored, List.of());
+        this(ips, controller, listening, ofMachine, started, astray, instance, standstill, automatic, ignored, List.of(), false);
     }
 
     /** Returns the name of the StatefulSet that controls the pod. */
@@ -55,7 +57,7 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
 
     Reach astray(String name) {
         return new Reach(ips, controller, listening, ofMachine, started, Optional.of(name), instance, standstill, automatic, ignored,
-                passwords);
+                passwords, restartsWithData);
     }
 
     /** @param statefulSet Kubernetes' own; others may have the same kind */

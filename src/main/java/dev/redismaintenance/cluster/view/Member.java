@@ -67,6 +67,14 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
         return report.flatMap(r -> r.persistence().trouble());
     }
 
+    /**
+     * Returns whether a write to its disk has failed, also if it still accepts writes. It ends at the next change of the cluster if it
+     * cannot save its nodes.conf then ({@code clusterSaveConfigOrDie}), and a pod that returns with a new address is such a change.
+     */
+    public boolean mayEndAtChange() {
+        return report.map(NodeReport::persistence).filter(p -> p.trouble().isPresent() || p.lastSaveFailed()).isPresent();
+    }
+
     /** Returns whether it refuses writes because of a failed background save, which need not be the fault of its disk. */
     public boolean saveFailed() {
         return report.filter(r -> r.persistence().saveFailed()).isPresent();

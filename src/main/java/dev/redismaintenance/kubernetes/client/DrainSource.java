@@ -2,10 +2,10 @@ package dev.redismaintenance.kubernetes.client;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
+import dev.redismaintenance.kubernetes.DrainInput;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.kubernetes.Machines;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
-import dev.redismaintenance.kubernetes.ProtectedPods;
 import dev.redismaintenance.kubernetes.node.NodeReader;
 import dev.redismaintenance.kubernetes.node.RemovalTaints;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
@@ -21,27 +21,27 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the input of automatic maintenance from the informers alone: the opt-in annotations and the Kubernetes Nodes. */
-public record DrainSource(Informers informers, Set<String> removalTaints) implements ProtectedPods {
+public record DrainSource(Informers informers, Set<String> removalTaints) implements DrainInput {
     public DrainSource(Informers informers) {
         this(informers, Set.of());
     }
 
-    /** Returns the pods that have the annotation, by namespace. */
+    @Override
     public Map<String, Set<String>> askingPods() {
         return informers.optIns().askingPods();
     }
 
-    /** Returns the StatefulSets that have the annotation, by namespace. */
+    @Override
     public Map<String, Set<String>> askingSets() {
         return informers.optIns().askingSets();
     }
 
-    /** Returns the pods with a recorded request to leave, by namespace. */
+    @Override
     public Map<String, Set<String>> requestedPods() {
         return informers.pods().names(pod -> pod.leave().request().isPresent());
     }
 
-    /** Returns the cached pods of the namespace, whether or not they have opted in. */
+    @Override
     public List<PodFacts> pods(String namespace) {
         return informers.pods().in(namespace);
     }
@@ -65,7 +65,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
                         .isPresent();
     }
 
-    /** Returns the update plans of the StatefulSets of these pods, by name. */
+    @Override
     public Map<String, UpdatePlan> updates(String namespace, Set<String> pods) {
         Map<String, UpdatePlan> plans = new HashMap<>();
         pods.stream()
@@ -90,13 +90,23 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
                 .filter(pod -> informers.optIns().covers(namespace, pod));
     }
 
+    @Override
+    public boolean expects(String namespace, String name) {
+        int ordinal = name.lastIndexOf('-');
+        return ordinal > 0
+                && informers.pods().get(namespace, name).isEmpty()
+                && informers.statefulSet(namespace, name.substring(0, ordinal))
+                        .filter(set -> set.keeps(name) && (set.automatic() || set.says(true)))
+                        .isPresent();
+    }
+
     /** A recreated StatefulSet adopts a pod and deletes it within milliseconds, so the caches may still lack the owner or the set. */
     @Override
     public boolean isKept(String namespace, PodFacts pod) {
         String name = OptedInWorkload.nameOf(pod);
         return informers
                 .statefulSet(namespace, name)
-                .map(set -> set.keeps(pod.name()))
+                .map(set -> set.keeps(pod.name()) && !set.recreates())
                 .orElseGet(() -> informers.optIns().inherits(namespace, name));
     }
 
@@ -113,7 +123,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
         return wanted && (optIns.byWorkload(namespace, pod) || (ofCluster && optIns.byNamespace(namespace, pod)));
     }
 
-    /** Returns whether a scale-down has removed the pod of this name. A StatefulSet without pods counts as paused. */
+    @Override
     public boolean isScaledAway(String namespace, String pod) {
         int ordinal = pod.lastIndexOf('-');
         return ordinal > 0
@@ -123,7 +133,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
                         .isPresent();
     }
 
-    /** Returns whether no StatefulSet exists that could create a pod of this name. */
+    @Override
     public boolean lacksStatefulSet(String namespace, String pod) {
         return UpdatePlan.ordinal(pod).isPresent()
                 && informers
@@ -144,12 +154,12 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
         return pod.reach().statefulSet().flatMap(name -> informers.statefulSet(namespace, name));
     }
 
-    /** Returns whether the lists of the namespace are complete. Half a list would end the maintenances of the other half. */
+    @Override
     public boolean knows(String namespace) {
         return informers.knowsOptIns(namespace);
     }
 
-    /** Returns all Kubernetes Nodes, or empty while they are not known. */
+    @Override
     public Optional<List<Machine>> machines() {
         return informers.nodes().map(nodes -> nodes.stream().map(this::machine).toList());
     }

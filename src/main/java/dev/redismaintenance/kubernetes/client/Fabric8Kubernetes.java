@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.cluster.slots.Transfer;
+import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.ApiCalls;
@@ -70,7 +71,6 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -238,18 +238,21 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
-    public void sayDrainable(String namespace, String podName, boolean drainable) throws KubernetesException {
-        Map<String, String> label = Collections.singletonMap(MarkText.DRAINABLE, drainable ? "true" : null);
-        writePod(namespace, podName, ApiCalls.named(namespace, podName).withLabels(label));
+    public void sayDrainable(String namespace, PodFacts pod, boolean drainable) throws KubernetesException {
+        writeSamePod(namespace, pod, ApiCalls.named(namespace, pod.name())
+                .withLabels(Collections.singletonMap(MarkText.DRAINABLE, drainable ? "true" : null))
+                .withAnnotations(Collections.singletonMap(MarkText.UNNEEDED, drainable && pod.mark().isEmpty() ? "true" : null)));
     }
 
     @Override
-    public void sayUnneeded(String namespace, PodFacts pod, boolean unneeded) throws KubernetesException {
-        String until = pod.ready() ? "true" : MarkText.WHILE_UNREADY;
+    public void recordAdmission(String namespace, PodFacts pod, Optional<Instant> at) throws KubernetesException {
+        writeSamePod(namespace, pod, ApiCalls.named(namespace, pod.name())
+                .withAnnotations(Collections.singletonMap(MarkText.ADMITTED, at.map(TimeText::of).orElse(null))));
+    }
+
+    private void writeSamePod(String namespace, PodFacts pod, ObjectMetaBuilder metadata) throws KubernetesException {
         try {
-            writePod(namespace, pod.name(), ApiCalls.named(namespace, pod.name()).withUid(pod.uid())
-                    .withLabels(Collections.singletonMap(MarkText.DRAINABLE, unneeded ? "true" : null))
-                    .withAnnotations(Collections.singletonMap(MarkText.UNNEEDED, unneeded ? until : null)));
+            writePod(namespace, pod.name(), metadata.withUid(pod.uid()));
         } catch (KubernetesException e) {
             unlessPodIsGone(e);
         }
@@ -313,13 +316,8 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     private void patchPod(String namespace, String podName, String label, String annotation) throws KubernetesException {
-        Map<String, String> labels = new HashMap<>();
-        labels.put(MarkText.LABEL, label);
-        labels.put(MarkText.DRAINABLE, null);
-        Map<String, String> annotations = new HashMap<>();
-        annotations.put(MarkText.ANNOTATION, annotation);
-        annotations.put(MarkText.UNNEEDED, null);
-        writePod(namespace, podName, ApiCalls.named(namespace, podName).withLabels(labels).withAnnotations(annotations));
+        writePod(namespace, podName, ApiCalls.named(namespace, podName).withLabels(Collections.singletonMap(MarkText.LABEL, label))
+                .withAnnotations(Collections.singletonMap(MarkText.ANNOTATION, annotation)));
     }
 
     @Override

@@ -3,6 +3,8 @@ package dev.redismaintenance.kubernetes.node;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Taint;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -44,9 +46,14 @@ public final class RemovalTaints {
         return keys(node, further).findFirst().map(key -> "has the taint " + key);
     }
 
-    /** Returns whether the pods have only minutes to leave. Karpenter waits for as long as it takes, unless its pool has a grace period. */
+    /**
+     * Returns whether the pods may have only minutes to leave. Karpenter waits for as long as it takes, except after the notice of a spot
+     * instance. Its taint is the same then.
+     */
     public static boolean hasDeadline(Node node, Set<String> further) {
-        return keys(node, further).anyMatch(key -> !key.startsWith("karpenter.sh/"));
+        Map<String, String> labels = Objects.requireNonNullElse(node.getMetadata().getLabels(), Map.of());
+        boolean spot = "spot".equals(labels.get("karpenter.sh/capacity-type"));
+        return keys(node, further).anyMatch(key -> spot || !key.startsWith("karpenter.sh/"));
     }
 
     private static Stream<String> keys(Node node, Set<String> further) {

@@ -17,11 +17,11 @@ public final class MarkText {
     /** On a pod that serves nothing, {@code "true"}: a PodDisruptionBudget that leaves such pods out lets them be evicted, and no other. */
     public static final String DRAINABLE = "redis-maintenance.dev/drainable";
 
-    /** The annotation tells the operator's {@link #DRAINABLE} on a pod without a mark from a person's, which no maintenance removes. */
+    /** The annotation stands beside the operator's {@link #DRAINABLE} on a pod without a mark. */
     public static final String UNNEEDED = "redis-maintenance.dev/nothing-to-hand-over";
 
-    /** The value of that annotation instead of {@code "true"}, if the release ends when the pod becomes ready. */
-    public static final String WHILE_UNREADY = "while-unready";
+    /** The annotation has the time at which the webhook last began to admit an eviction of the pod. */
+    public static final String ADMITTED = "redis-maintenance.dev/eviction-admitted";
 
     private static final Set<String> STATES = Set.of("closed", "opening");
 

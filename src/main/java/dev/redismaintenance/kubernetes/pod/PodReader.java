@@ -1,6 +1,5 @@
 package dev.redismaintenance.kubernetes.pod;
 
-import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
@@ -48,16 +47,7 @@ public final class PodReader {
                 server.started(), ready(pod, server), meta.getDeletionTimestamp() != null, claims(pod),
                 MarkText.read(orEmpty(meta.getLabels()), orEmpty(meta.getAnnotations())), memoryLimit(pod),
                 Optional.ofNullable(orEmpty(meta.getAnnotations()).get(CONNECTION)), inService(pod), reach(pod, server), revision(pod),
-                server.sideCars(), leave(pod));
-    }
-
-    private static DisruptionApproval leave(Pod pod) {
-        Optional<String> request = Optional.ofNullable(orEmpty(pod.getMetadata().getAnnotations()).get(LeaveRequestText.ANNOTATION));
-        boolean drainable = label(pod, MarkText.DRAINABLE).filter("true"::equals).isPresent();
-        Optional<String> unneeded = Optional.ofNullable(orEmpty(pod.getMetadata().getAnnotations()).get(MarkText.UNNEEDED))
-                .filter(value -> drainable);
-        return new DisruptionApproval(request.flatMap(LeaveRequestText::read), drainable, unneeded.isPresent(),
-                unneeded.filter(MarkText.WHILE_UNREADY::equals).isPresent());
+                server.sideCars(), DisruptionApprovalReader.read(pod.getMetadata()));
     }
 
     /** The name of the Kubernetes Node that it is bound to. */
@@ -70,7 +60,8 @@ public final class PodReader {
                 controller(pod), ListeningReader.read(pod.getSpec().getContainers()),
                 Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), server.runningSince(), Optional.empty(), label(pod, INSTANCE),
                 server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()),
-                "true".equals(orEmpty(pod.getMetadata().getAnnotations()).get(IGNORE)), PasswordReader.read(pod.getSpec()));
+                "true".equals(orEmpty(pod.getMetadata().getAnnotations()).get(IGNORE)), PasswordReader.read(pod.getSpec()),
+                server.restartsWithData());
     }
 
     public static Optional<Reach.Controller> controller(Pod pod) {

@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.ContainerStateRunning;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.Volume;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -25,8 +27,12 @@ import java.util.stream.Stream;
  * @param started  whether the container has run, and is restarted when it ends
  * @param runningSince empty while the container does not run
  * @param sideCars the other containers that are not ready while the server is; empty if the server's container is unknown
+ * @param restartsWithData the container mounts an emptyDir, and has ended after it had served
  */
-record ServerStatus(boolean started, Optional<Instant> runningSince, List<String> sideCars) {
+record ServerStatus(boolean started, Optional<Instant> runningSince, List<String> sideCars, boolean restartsWithData) {
+
+    /** A server that ends sooner crashes at its start, so its next restart brings no data back either. The time is an estimate. */
+    private static final Duration SHORTEST_SERVICE = Duration.ofSeconds(10);
     private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
     /** The restart policy of an init container that keeps running as a sidecar. */
     private static final String ALWAYS = "Always";
@@ -35,7 +41,7 @@ record ServerStatus(boolean started, Optional<Instant> runningSince, List<String
         Optional<PodStatus> status = Optional.ofNullable(pod.getStatus());
         if (status.isEmpty()
                 || TERMINAL_PHASES.contains(Objects.toString(status.get().getPhase(), ""))) {
-            return new ServerStatus(false, Optional.empty(), List.of());
+            return new ServerStatus(false, Optional.empty(), List.of(), false);
         }
         List<Container> all = pod.getSpec().getContainers();
         List<Container> servers = ListeningReader.servers(all);
@@ -50,7 +56,33 @@ record ServerStatus(boolean started, Optional<Instant> runningSince, List<String
         boolean ready = servers.size() == 1 && statuses.stream().anyMatch(ServerStatus::isReady);
         Optional<Instant> since =
                 statuses.stream().flatMap(c -> runningSince(c).stream()).min(Comparator.naturalOrder());
-        return new ServerStatus(started, since, ready ? unreadySidecars(pod, names) : List.of());
+        boolean restarts = since.isEmpty() && statuses.stream().anyMatch(ServerStatus::hasServed) && mountsEmptyDir(pod, names);
+        return new ServerStatus(started, since, ready ? unreadySidecars(pod, names) : List.of(), restarts);
+    }
+
+    /** A container that could not be started has the epoch as its start. */
+    private static boolean hasServed(ContainerStatus c) {
+        return Stream.of(c.getState(), c.getLastState())
+                .filter(Objects::nonNull)
+                .map(ContainerState::getTerminated)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .filter(run -> run.getStartedAt() != null && run.getFinishedAt() != null)
+                .filter(run -> !Instant.parse(run.getStartedAt()).equals(Instant.EPOCH))
+                .map(run -> Duration.between(Instant.parse(run.getStartedAt()), Instant.parse(run.getFinishedAt())))
+                .filter(lasted -> lasted.compareTo(SHORTEST_SERVICE) >= 0)
+                .isPresent();
+    }
+
+    private static boolean mountsEmptyDir(Pod pod, Set<String> server) {
+        Set<String> emptyDirs = pod.getSpec().getVolumes().stream()
+                .filter(volume -> volume.getEmptyDir() != null)
+                .map(Volume::getName)
+                .collect(Collectors.toSet());
+        return pod.getSpec().getContainers().stream()
+                .filter(container -> server.contains(container.getName()))
+                .flatMap(container -> container.getVolumeMounts().stream())
+                .anyMatch(mount -> emptyDirs.contains(mount.getName()));
     }
 
     private static Optional<Instant> runningSince(ContainerStatus c) {

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param optIn     the value of that annotation on it, or else in its pod template
  * @param first     the ordinal of its first pod
  * @param passwords those of its present template
+ * @param recreates its update stops all pods at once
  */
 public record StatefulSetFacts(
         String uid,
@@ -24,7 +25,8 @@ public record StatefulSetFacts(
         int replicas,
         Optional<UpdatePlan> update,
         Optional<String> connection,
-        List<PasswordSource> passwords) {
+        List<PasswordSource> passwords,
+ boolean recreates) {
     public static StatefulSetFacts of(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         return new StatefulSetFacts(
@@ -40,7 +42,8 @@ public record StatefulSetFacts(
                 spec.map(StatefulSetSpec::getTemplate)
                         .map(template -> template.getSpec())
                         .map(PasswordReader::read)
-                        .orElse(List.of()));
+                        .orElse(List.of()),
+ UpdatePlanReader.recreates(set));
     }
 
     /** Returns whether the annotation, on it or in its template, has this value. */

@@ -15,10 +15,16 @@ public final class UpdatePlanReader {
     public static Optional<UpdatePlan> read(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         Optional<StatefulSetUpdateStrategy> strategy = spec.map(StatefulSetSpec::getUpdateStrategy);
-        boolean rolling = strategy.map(StatefulSetUpdateStrategy::getType).filter("OnDelete"::equals).isEmpty();
+        boolean rolling = strategy.map(StatefulSetUpdateStrategy::getType).filter("OnDelete"::equals).isEmpty() && !recreates(set);
         int partition = strategy.map(StatefulSetUpdateStrategy::getRollingUpdate).map(r -> r.getPartition()).orElse(0);
         return Optional.ofNullable(set.getStatus()).map(s -> s.getUpdateRevision()).filter(r -> !r.isEmpty())
                 .map(revision -> new UpdatePlan(revision, rolling, partition, firstOrdinal(set), replicas(set)));
+    }
+
+    /** That strategy stops all pods before it starts one, so no server could take over. Any other is taken for a rolling update. */
+    static boolean recreates(StatefulSet set) {
+        return Optional.ofNullable(set.getSpec()).map(StatefulSetSpec::getUpdateStrategy).map(StatefulSetUpdateStrategy::getType)
+                .filter("Recreate"::equals).isPresent();
     }
 
     static int firstOrdinal(StatefulSet set) {

@@ -93,6 +93,13 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
                 + (port.isPresent() ? "" : ofThePod), port.isEmpty() && plain.port().isEmpty(), said.unread());
     }
 
+    /** Returns whether the error shows that the pod runs no cluster node. Another program may answer beside the server, as exporters do. */
+    public boolean showsNoClusterNode(PodFacts pod, ServerException e) {
+        Listening own = pod.reach().listening();
+        boolean rightPort = guessed || own.port().equals(Optional.of(port()));
+        return e.noClusterNode() && (e.kind() != ServerException.Kind.NotRedis || (rightPort && !own.server()));
+    }
+
     public int port() {
         return spec.getPort();
     }

@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.drains;
 
+import dev.redismaintenance.kubernetes.DrainInput;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
-import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** Checks which namespaces automatic drains concern, and runs the {@link DrainLoop} for each. Every operator pod does this. */
 public record AutomaticDrains(
-        DrainSource source, DrainLoop loop, OperatorMemory memory, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
+        DrainInput source, DrainLoop loop, OperatorMemory memory, Consumer<Map<DrainLoop.Place, Duration>> waiting) {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticDrains.class);
 
     public void start(SharedTimer timer, DrainCheckSchedule schedule) {

@@ -41,8 +41,6 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
             endWithoutRestore(end);
         } else if (action instanceof DrainAction.Forget forget) {
             kubernetes.noteDeclined(forget.machine(), namespace, false);
-        } else if (action instanceof DrainAction.Release release) {
-            kubernetes.sayDrainable(namespace, release.pod(), true);
         } else if (action instanceof DrainAction.Withdraw withdraw) {
             withdraw(withdraw.pod());
         } else {
@@ -111,12 +109,9 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
                         () -> new KubernetesException("NodeMaintenance " + name + " no longer exists", false, null));
     }
 
-    /** A pod that was released without a maintenance is protected again, because it may join a cluster later. */
+    
     private void withdraw(String name) throws KubernetesException {
         Optional<PodFacts> pod = pod(name);
-        if (pod.filter(p -> p.leave().drainable() && p.mark().isEmpty()).isPresent()) {
-            kubernetes.sayUnneeded(namespace, pod.get(), false);
-        }
         if (pod.isPresent()) {
             kubernetes.recordLeaveRequest(namespace, pod.get(), Optional.empty());
         }

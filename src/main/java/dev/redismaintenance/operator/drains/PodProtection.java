@@ -10,137 +10,141 @@ import dev.redismaintenance.operator.memory.OperatorMemory;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a pod that has opted in until it has the label that releases it, and records the request on the pod, where every operator pod
- * sees it. It asks no server and plans nothing.
+ * Answers the webhook. The cache is enough to hold a pod that has opted in, and to pass any other. To let such a pod go takes fresh
+ * evidence: the pod is read from the API server, and the servers confirm the operator's label. What takes too long is refused.
+ *
+ * @param checks runs what may block
  */
-public final class PodProtection implements DisruptionPolicy {
+public record PodProtection(
+        ProtectedPods pods,
+        Kubernetes kubernetes,
+        OperatorMemory memory,
+        LeaveRequestRecorder requests,
+        ReleaseConfirmations confirmations,
+        Executor checks,
+        Clock clock)
+        implements DisruptionPolicy {
+
     private static final Logger LOG = LoggerFactory.getLogger(PodProtection.class);
-    /** Each write wakes the StatefulSet controller, which asks again at once. kubectl repeats an eviction after 5 seconds. */
-    private static final Duration REFRESH = Duration.ofSeconds(4);
 
-    private final ProtectedPods pods;
-    private final Kubernetes kubernetes;
-    private final OperatorMemory memory;
-    private final Executor writer;
-    private final Runnable onFirstRequest;
-    private final Clock clock;
-    /** The UIDs of the pods with a write that is queued. They bound the queue by the number of protected pods. */
-    private final Set<String> queued = ConcurrentHashMap.newKeySet();
-
-    /** @param onFirstRequest runs when a request is recorded on a pod that had none */
-    public PodProtection(
-            ProtectedPods pods,
-            Kubernetes kubernetes,
-            OperatorMemory memory,
-            Executor writer,
-            Runnable onFirstRequest,
-            Clock clock) {
-        this.pods = pods;
-        this.kubernetes = kubernetes;
-        this.memory = memory;
-        this.writer = writer;
-        this.onFirstRequest = onFirstRequest;
-        this.clock = clock;
-    }
+    /** The API server calls both webhooks at once, and one note serves both. */
+    private static final Duration SAME_EVICTION = Duration.ofSeconds(2);
 
     @Override
     public CompletableFuture<Optional<String>> refusal(Disruption disruption, Duration patience) {
-        return CompletableFuture.completedFuture(refusal(disruption));
+        Optional<PodFacts> cached = pods.find(disruption.namespace(), disruption.pod());
+        if (cached.map(pod -> isRemoved(disruption, pod)).orElseGet(() -> !pods.expects(disruption.namespace(), disruption.pod()))) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        // the label wakes the StatefulSet controller, which may ask before the cache has it, and pauses long after a refusal
+        if (cached.filter(pod -> concerns(disruption, pod) && !pod.leave().drainable() && !disruption.drainable()).isPresent()) {
+            return CompletableFuture.completedFuture(hold(disruption, cached.get()));
+        }
+        Instant deadline = clock.instant().plus(patience);
+        Optional<String> late = waits(disruption, "the operator is still checking whether it may go. Try again");
+        return CompletableFuture.supplyAsync(() -> checked(disruption, deadline), checks)
+                .completeOnTimeout(late, patience.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    public Optional<String> refusal(Disruption disruption) {
-        Optional<PodFacts> held =
-                pods.find(disruption.namespace(), disruption.pod()).filter(pod -> concerns(disruption, pod));
-        if (held.isEmpty()) {
-            return Optional.empty();
+    /** An error must end in a refusal, because the API server would let the pod go after a failed call. */
+    private Optional<String> checked(Disruption disruption, Instant deadline) {
+        try {
+            Optional<PodFacts> fresh = read(disruption);
+            if (fresh.filter(pod -> !pod.leave().overridden()).isEmpty()) {
+                return Optional.empty();
+            }
+            return fresh.get().leave().released() ? confirmed(disruption, fresh.get(), deadline) : hold(disruption, fresh.get());
+        } catch (KubernetesException e) {
+            return waits(disruption, "the operator cannot check whether it may go: " + e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.error("the webhook cannot check pod {}/{}, so it refuses", disruption.namespace(), disruption.pod(), e);
+            return waits(disruption, "the operator met an error of its own. Its log has more");
         }
-        PodFacts pod = held.get();
-        boolean released = isReleased(disruption, pod) && !pod.outlivedRelease();
-        // the cluster's own budget may still refuse a released pod, and its request must not expire meanwhile
-        boolean evictedAgain = disruption.kind() == Disruption.Kind.EVICTION
-                && pod.leave().request().isPresent();
-        if (!disruption.dryRun() && (!released || evictedAgain)) {
-            record(disruption.namespace(), pod, kind(disruption, pod));
-        }
-        return released ? Optional.empty() : Optional.of(message(disruption));
     }
 
     /**
-     * The label wakes the StatefulSet controller, which may ask before the cache has that label. After a refusal it would wait for its
-     * backoff, which doubles with each refusal (client-go's {@code DefaultControllerRateLimiter}).
+     * The note precedes the last read of the label, and a maintenance withdraws the label before it reads the note. So either the eviction
+     * is refused, or the pod takes nothing over while that may be under way.
      */
-    private static boolean isReleased(Disruption disruption, PodFacts cached) {
-        return disruption.kind() == Disruption.Kind.CONTROLLER_DELETION
-                ? disruption.drainable()
-                : cached.leave().drainable();
+    private Optional<String> confirmed(Disruption disruption, PodFacts pod, Instant deadline) throws KubernetesException {
+        String namespace = disruption.namespace();
+        LeaveRequest.Kind kind = kind(disruption, pod);
+        boolean evicts = disruption.kind() == Disruption.Kind.EVICTION && !disruption.dryRun();
+        // the cluster's own budget may still refuse a released pod, and its request must not expire meanwhile
+        if (evicts && pod.leave().request().isPresent()) {
+            requests.record(namespace, pod, kind);
+        }
+        Optional<String> objection = confirmations.objection(namespace, pod, kind, deadline);
+        if (objection.isPresent()) {
+            record(disruption, pod);
+            return waits(disruption, "its release no longer holds: " + objection.get());
+        }
+        Instant now = clock.instant();
+        if (now.isAfter(deadline) && kind == LeaveRequest.Kind.Update && !disruption.dryRun()) {
+            // the controller was refused, and only a change of the pod makes it ask again soon
+            requests.renew(namespace, pod, kind);
+        }
+        if (evicts && pod.leave().admitted().filter(at -> Duration.between(at, now).abs().compareTo(SAME_EVICTION) < 0).isEmpty()) {
+            kubernetes.recordAdmission(namespace, pod, Optional.of(now));
+        }
+        return read(disruption)
+                .filter(last -> !last.uid().equals(pod.uid()) || !last.leave().drainable())
+                .flatMap(last -> hold(disruption, last));
     }
 
-    private boolean concerns(Disruption disruption, PodFacts pod) {
-        // the API server refuses an eviction whose precondition names an earlier pod
+    /** Returns the pod from the API server, unless it has nothing to protect. */
+    private Optional<PodFacts> read(Disruption disruption) throws KubernetesException {
+        return kubernetes.pod(disruption.namespace(), disruption.pod()).filter(pod -> concerns(disruption, pod) && !isRemoved(disruption, pod));
+    }
+
+    private boolean isRemoved(Disruption disruption, PodFacts pod) {
+        return disruption.kind() == Disruption.Kind.CONTROLLER_DELETION && !pods.isKept(disruption.namespace(), pod);
+    }
+
+    /** An update may be what repairs a server that is down. The API server refuses a request whose precondition names an earlier pod. */
+    private static boolean concerns(Disruption disruption, PodFacts pod) {
         boolean meant = disruption.uid().map(pod.uid()::equals).orElse(true);
         if (!meant || pod.terminating() || !pod.running()) {
             return false;
         }
-        return disruption.kind() == Disruption.Kind.EVICTION
-                || (pod.reach().started().isPresent() && pods.isKept(disruption.namespace(), pod));
+        return disruption.kind() == Disruption.Kind.EVICTION || pod.reach().started().isPresent() || pod.reach().restartsWithData();
     }
 
     private LeaveRequest.Kind kind(Disruption disruption, PodFacts pod) {
         if (disruption.kind() == Disruption.Kind.CONTROLLER_DELETION) {
             return LeaveRequest.Kind.Update;
         }
-        return pod.kubernetesNode().filter(pods::isLeaving).isPresent()
-                ? LeaveRequest.Kind.Drain
-                : LeaveRequest.Kind.Eviction;
+        return pod.kubernetesNode().filter(pods::isLeaving).isPresent() ? LeaveRequest.Kind.Drain : LeaveRequest.Kind.Eviction;
     }
 
-    private void record(String namespace, PodFacts pod, LeaveRequest.Kind kind) {
-        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
-        boolean recorded = pod.leave()
-                .request()
-                .filter(last -> Duration.between(last.at(), now).abs().compareTo(REFRESH) < 0)
-                .isPresent();
-        if (!recorded && queued.add(pod.uid())) {
-            writer.execute(() -> write(namespace, pod, new LeaveRequest(kind, now)));
+    private void record(Disruption disruption, PodFacts pod) {
+        if (!disruption.dryRun()) {
+            requests.record(disruption.namespace(), pod, kind(disruption, pod));
         }
     }
 
-    private void write(String namespace, PodFacts pod, LeaveRequest request) {
-        try {
-            kubernetes.recordLeaveRequest(namespace, pod, Optional.of(request));
-            if (pod.leave().request().isEmpty()) {
-                onFirstRequest.run();
-            }
-        } catch (KubernetesException e) {
-            LOG.warn(
-                    "the request that pod {}/{} should leave is not recorded until it is repeated: {}",
-                    namespace,
-                    pod.name(),
-                    e.getMessage());
-        } finally {
-            queued.remove(pod.uid());
-        }
-    }
-
-    private String message(Disruption disruption) {
-        String pod = disruption.pod();
+    private Optional<String> hold(Disruption disruption, PodFacts pod) {
+        record(disruption, pod);
         if (disruption.dryRun()) {
-            return "pod " + pod + " would have to wait for the operator. A dry run starts no maintenance";
+            return Optional.of("pod " + pod.name() + " would have to wait for the operator. A dry run starts no maintenance");
         }
         DrainMemory known = memory.of(disruption.namespace()).drains();
-        String cause = Optional.ofNullable(known.causes().get(pod))
-                .or(() -> known.obstacle().map(why -> "its maintenance cannot start: " + why))
-                .orElseGet(() -> HoldCause.starting(disruption.namespace()));
-        return "pod " + pod + " waits because " + cause;
+        return waits(
+                disruption,
+                Optional.ofNullable(known.causes().get(pod.name()))
+                        .or(() -> known.obstacle().map(why -> "its maintenance cannot start: " + why))
+                        .orElseGet(() -> HoldCause.starting(disruption.namespace())));
+    }
+
+    private static Optional<String> waits(Disruption disruption, String cause) {
+        return Optional.of("pod " + disruption.pod() + " waits because " + cause);
     }
 }

@@ -80,20 +80,10 @@ final class RequestedDrains {
                 .filter(this::isCurrent)
                 .map(m -> running.of(m, lapsed(m)))
                 .toList();
-        List<DrainAction> actions = new ArrayList<>();
-        asked.stream()
-                .filter(this::servesNoCluster)
-                .forEach(one -> actions.add(new DrainAction.Release(one.pod().name())));
-        actions.addAll(
-                DrainPlanner.next(targets.stream().map(this::leaving).toList(), current, declined, Duration.ZERO));
-        requests.lapsed().stream()
+        List<DrainAction> actions = new ArrayList<>(DrainPlanner.next(targets.stream().map(this::leaving).toList(), current, declined, Duration.ZERO));
+requests.lapsed().stream()
                 .filter(pod -> paused.stream().noneMatch(m -> PausedDrains.isHeldOn(pod, m)))
                 .forEach(pod -> actions.add(new DrainAction.Withdraw(pod.name())));
-        // only its maintenance would notice that the pod is needed again; the next attempt starts another one
-        asked.stream()
-                .filter(one -> one.pod().leave().unneeded()
-                        && maintenanceOf(one).filter(Automatic::is).isEmpty())
-                .forEach(one -> actions.add(new DrainAction.Withdraw(one.pod().name())));
         return actions;
     }
 
@@ -196,19 +186,6 @@ final class RequestedDrains {
                 "the StatefulSet " + one.pod().reach().statefulSet().orElse("") + " updates pod "
                         + one.pod().name();
         };
-    }
-
-    /** Returns whether the maintenance of a worker has found that the pod is no cluster node. */
-    private boolean servesNoCluster(Asked one) {
-        PodFacts pod = one.pod();
-        // a pod that the last observation does not mention may have opted in since
-        return !pod.leave().drainable()
-                && pod.mark().isEmpty()
-                && maintenanceOf(one)
-                        .filter(m -> Intent.hasNodeName(m) && Reported.answered(m))
-                        .flatMap(m -> running.namespace().find(m.getMetadata().getName()))
-                        .filter(memory -> memory.ignoredPods().get().contains(pod.name()))
-                        .isPresent();
     }
 
     private Optional<NodeMaintenance> maintenanceOf(Asked one) {

@@ -41,7 +41,7 @@ final class DecisionDependencies {
             return HARMLESS.contains(act.step().kind()) ? Optional.empty() : Optional.of(pods(s, nodes(act.step())));
         }
         boolean releasesWorker = decision.reason() == Reason.InMaintenance && !StageReader.releases(r.resource());
-        boolean releasesPod = DrainableLabeler.change(r, s, decision).orElse(false);
+        boolean releasesPod = DrainableLabeler.grants(r, s, decision);
         return releasesWorker || releasesPod ? Optional.of(pods(s, Stream.empty())) : Optional.empty();
     }
 
@@ -63,7 +63,7 @@ final class DecisionDependencies {
     /** The copies of the own shard always count, because the safety checks rely on them. */
     private static Set<String> pods(Situation s, Stream<NodeId> nodes) {
         Stream<Member> shard =
-                s.ownersOfShard().stream().flatMap(primary -> s.view().shardOf(primary.id()));
+                Stream.concat(s.node().flatMap(s.view()::primaryOf).stream(), s.ownersOfShard().stream()).flatMap(primary -> s.view().shardOf(primary.id()));
         return Stream.concat(nodes.flatMap(id -> s.view().member(id).stream()), shard)
                 .flatMap(member -> member.pod().stream())
                 .map(PodFacts::name)

@@ -19,6 +19,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.DrainForecast;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
+import dev.redismaintenance.plan.pod.ReleaseRequest;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -102,7 +103,7 @@ public final class DrainPreview {
     }
 
     /**
-     * Returns how a stalled drain ends by itself, if it does. {@link WorkerPodReleaser} lets the pods go that have nothing to hand over,
+     * Returns how a stalled drain ends by itself, if it does. {@link PodsWithoutMaintenance} lets the pods go that have nothing to hand over,
      * and an empty node can be a spare once it runs on another worker. The webhook does not hold a pod that has never started.
      */
     private Optional<DrainForecast> afterReleases(
@@ -116,8 +117,8 @@ public final class DrainPreview {
         List<PodFacts> released = new ArrayList<>();
         for (PodFacts pod : held) {
             PendingPods.Look look = survey.lookAt(pod.name(), drain, seen, clock.instant());
-            Decision own = WorkerPodReleaser.ownDecision(look.maintenance(), look.observation(), clock.instant());
-            if (ReleasePlanner.leavesStalledDrain(look.observation().situation(), own.reason())) {
+            Decision own = PodsWithoutMaintenance.ownDecision(look.maintenance(), look.observation(), clock.instant());
+            if (ReleasePlanner.decide(look.observation().situation(), ReleaseRequest.ofStalledDrain(own.reason())).granted()) {
                 released.add(pod);
             }
         }

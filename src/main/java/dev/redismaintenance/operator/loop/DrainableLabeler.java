@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Peer;
@@ -14,56 +15,98 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.pod.DeletionCost;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
+import dev.redismaintenance.plan.pod.ReleaseRequest;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Labels a pod that may be evicted: its server serves nothing, and its shard has another copy. A PodDisruptionBudget that excludes this
- * label lets programs drain only such pods. A recreated pod does not have the label. A maintenance that cannot advance also
- * labels a pod that has nothing to hand over ({@link ReleasePlanner}).
+ * Writes the label that lets a pod go, as {@link ReleasePlanner} decides. No other class does. A PodDisruptionBudget that excludes the
+ * label lets programs drain only such pods. A release takes the Lease, because its holder may be giving the node a shard. A withdrawal is
+ * always safe, and needs none.
  */
-final class DrainableLabeler {
+record DrainableLabeler(Kubernetes kubernetes) {
+
     /** The StatefulSet controller deletes a pod 0.1 seconds after its label (measured). Clients need it longer, to get their MOVED. */
     private static final Duration REDIRECT_TIME = Duration.ofSeconds(2);
 
-    private DrainableLabeler() {}
-
     /** Runs before the status is written, so that a program that waits for Ready can evict the pod at once. */
-    static void update(Kubernetes kubernetes, Reconciliation r, Situation seen, Decision decision)
-            throws KubernetesException {
-        Optional<Boolean> change = change(r, seen, decision);
-        // another holder of the Lease may be giving the node its shard back, and sets the label itself
-        if (change.isPresent() && r.lease().take(r.name()).isEmpty()) {
-            // the pod may have been recreated under another name
-            PodFacts pod = seen.pod().orElseThrow();
-            if (seen.mark().isPresent()) {
-                kubernetes.sayDrainable(r.namespace().name(), pod.name(), change.get());
-            } else {
-                kubernetes.sayUnneeded(r.namespace().name(), pod, change.get());
+    void grant(Reconciliation r, Situation seen, Decision decision) throws KubernetesException {
+        if (grants(r, seen, decision)) {
+            grant(r, seen.pod().orElseThrow());
+        }
+    }
+
+    void grant(Reconciliation r, PodFacts pod) throws KubernetesException {
+        if (r.lease().take(r.name()).isEmpty()) {
+            kubernetes.sayDrainable(r.namespace().name(), pod, true);
+        }
+    }
+
+    /** Runs before anything else is done with an observation, also in a process that only stands by. */
+    void withdrawUnlessGranted(Reconciliation r, Situation seen, Decision decision) throws KubernetesException {
+        Optional<PodFacts> released = seen.pod().filter(pod -> pod.leave().released() && answersFor(r, pod));
+        if (released.isPresent() && !ReleasePlanner.decide(seen, request(r, seen, decision)).granted()) {
+            withdraw(r.namespace().name(), released.get());
+        }
+    }
+
+    /** Runs if nothing could be observed. An operator that may not read or patch pods says so in the status. */
+    void withdrawUnobserved(Reconciliation r) throws KubernetesException {
+        try {
+            Optional<PodFacts> pod = kubernetes.pod(r.namespace().name(), r.resource().getSpec().getPodName());
+            if (pod.filter(found -> Children.isMarkedBy(r.name(), found)).isPresent()) {
+                withdraw(r.namespace().name(), pod.get());
             }
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
         }
     }
 
-    /** Returns the new state of the label, or empty if it stays. */
-    static Optional<Boolean> change(Reconciliation r, Situation seen, Decision decision) {
-        if (seen.mark().isEmpty() && isHolding(r, seen)) {
-            return changeWithoutMark(seen, obstacle(r, decision));
+    /** A person's label stays. */
+    void withdraw(String namespace, PodFacts pod) throws KubernetesException {
+        if (pod.leave().released()) {
+            kubernetes.sayDrainable(namespace, pod, false);
         }
-        return seen.mark()
-                .filter(mark -> !mark.open() && !Intent.dryRun(r.resource()))
-                .flatMap(mark -> mayGo(r, seen, decision).filter(may -> may != mark.drainable()))
-                .filter(may -> !may || !(redirectsClients(r, seen) || awaitsFailoverOfSibling(seen)));
     }
 
-    /** A person's label on a pod without a mark is left alone. */
-    static Optional<Boolean> changeWithoutMark(Situation seen, ReleasePlanner.Obstacle obstacle) {
-        return seen.pod()
-                .flatMap(pod -> (pod.outlivedRelease() ? Optional.of(false) : ReleasePlanner.mayGo(seen, obstacle))
-                        .filter(may ->
-                                may ? !pod.leave().drainable() : pod.leave().unneeded()));
+    /** Returns whether the pod is to get the label now. */
+    static boolean grants(Reconciliation r, Situation seen, Decision decision) {
+        return seen.pod().filter(pod -> !pod.leave().drainable()).isPresent()
+                && !Intent.dryRun(r.resource())
+                && (seen.mark().isEmpty() || !(redirectsClients(r, seen) || awaitsFailoverOfSibling(seen)))
+                && ReleasePlanner.decide(seen, request(r, seen, decision)).granted();
+    }
+
+    private static boolean answersFor(Reconciliation r, PodFacts pod) {
+        return !Intent.dryRun(r.resource()) || Children.isMarkedBy(r.name(), pod);
+    }
+
+    private static ReleaseRequest request(Reconciliation r, Situation seen, Decision decided) {
+        // the worker may wait for another pod or for copies of this shard, so the pod is judged as if it left alone
+        Decision decision = decided.reason() == Reason.WaitingForRelease
+                ? EnterPlanner.decide(seen, Reported.request(r.resource(), r.now()).in(Scope.MOVE))
+                : decided;
+        Optional<LeaveRequest.Kind> kind = seen.pod()
+                .flatMap(pod -> pod.leave().request())
+                .map(LeaveRequest::kind)
+                .filter(asked -> isHolding(r, seen));
+        return new ReleaseRequest(kind, progress(r, seen, decision), decision.reason().hold(), r.memory().phases().waited(r.now()));
+    }
+
+    private static ReleaseRequest.Progress progress(Reconciliation r, Situation seen, Decision decision) {
+        boolean returns = !Intent.wants(r.resource()) && seen.mark().isPresent() && decision.changes();
+        if (returns || isProtectedAgain(r, seen)) {
+            return ReleaseRequest.Progress.ENDING;
+        }
+        boolean atRest = decision.reason() == Reason.InMaintenance || decision.reason() == Reason.WaitingForRelease;
+        if (atRest && seen.pod().filter(PodFacts::closed).isPresent()) {
+            return ReleaseRequest.Progress.PREPARED;
+        }
+        return decision instanceof Decision.Refuse || Reported.stalledBy(r.resource(), decision.reason())
+                ? ReleaseRequest.Progress.STALLED
+                : ReleaseRequest.Progress.UNDER_WAY;
     }
 
     private static boolean isHolding(Reconciliation r, Situation seen) {
@@ -71,12 +114,6 @@ final class DrainableLabeler {
                 && Intent.wants(r.resource())
                 && !Intent.dryRun(r.resource())
                 && seen.alsoHeldBy().isEmpty();
-    }
-
-    private static ReleasePlanner.Obstacle obstacle(Reconciliation r, Decision decision) {
-        boolean stalled = decision instanceof Decision.Refuse || Reported.stalledBy(r.resource(), decision.reason());
-        return new ReleasePlanner.Obstacle(
-                decision.reason(), stalled, r.memory().phases().waited(r.now()));
     }
 
     /** The pods of a worker are released together. A pod that stops or starts makes the servers disagree, which delays a failover. */
@@ -90,16 +127,14 @@ final class DrainableLabeler {
     private static boolean redirectsClients(Reconciliation r, Situation seen) {
         return Automatic.ofSinglePod(r.resource())
                 && r.memory().phases().waited(r.now()).compareTo(REDIRECT_TIME) < 0
-                && seen.recorded()
-                        .filter(recorded -> !recorded.placement().own().slots().isEmpty())
-                        .isPresent();
+                && seen.recorded().filter(recorded -> !recorded.placement().own().slots().isEmpty()).isPresent();
     }
 
     /** A drained pod that is ready on another worker is a replica like any other. Its next eviction has to be asked for again. */
-    private static boolean protectedAgain(Reconciliation r, Situation seen) {
+    private static boolean isProtectedAgain(Reconciliation r, Situation seen) {
         NodeMaintenance self = r.resource();
         boolean elsewhere = seen.pod()
-                .filter(PodFacts::ready)
+                .filter(pod -> pod.ready() && pod.mark().isPresent())
                 .flatMap(PodFacts::kubernetesNode)
                 .filter(worker -> !seen.began().orElse(worker).equals(worker))
                 .isPresent();
@@ -108,29 +143,5 @@ final class DrainableLabeler {
                 && Automatic.requestedBy(self).isPresent()
                 && Children.owner(self, r.all()).filter(Intent::wants).isPresent()
                 && Children.scope(self) == Scope.PART;
-    }
-
-    /** Returns empty while that is unknown, for example while the nodes disagree. The label then stays as it is. */
-    private static Optional<Boolean> mayGo(Reconciliation r, Situation seen, Decision decided) {
-        if (protectedAgain(r, seen)) {
-            return Optional.of(false);
-        }
-        // the machine may wait for another pod or for copies of this shard, so the pod is judged as if it left alone
-        Decision decision = decided.reason() == Reason.WaitingForRelease
-                ? EnterPlanner.decide(
-                        seen, Reported.request(r.resource(), r.now()).in(Scope.MOVE))
-                : decided;
-        if (decision.reason() == Reason.InMaintenance || decision.reason() == Reason.WaitingForRelease) {
-            return Optional.of(true);
-        }
-        boolean serves = seen.target().filter(Member::voter).isPresent();
-        Optional<Boolean> unneeded =
-                isHolding(r, seen) ? ReleasePlanner.mayGo(seen, obstacle(r, decision)) : Optional.of(false);
-        if (unneeded.orElse(true)) {
-            return unneeded;
-        }
-        // the return of a pod that is down only waits, also when the rest of its shard fails meanwhile
-        boolean lastVolume = !Intent.wants(r.resource()) && DeletionCost.of(seen) == DeletionCost.VOLUME;
-        return serves || lastVolume || decision instanceof Decision.Refuse ? Optional.of(false) : Optional.empty();
     }
 }

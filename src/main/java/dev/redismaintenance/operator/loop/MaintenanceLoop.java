@@ -16,6 +16,7 @@ import dev.redismaintenance.operator.observe.DrainSurvey;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.observe.PasswordCheck;
 import dev.redismaintenance.operator.observe.PodClassifier;
+import dev.redismaintenance.operator.observe.ReleaseSurvey;
 import dev.redismaintenance.operator.observe.SlotCounts;
 import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
@@ -72,6 +73,7 @@ public final class MaintenanceLoop {
     private final ReadyMonitor readyMonitor;
     private final PasswordCheck passwords;
     private final DrainPreview preview;
+    private final ReleaseCheck releases;
     private final ErrorReporter errors;
     private final LoopListener listener;
     private final Clock clock;
@@ -107,11 +109,14 @@ public final class MaintenanceLoop {
         this.pods = new PodLoop(kubernetes, new PodPlanner(kubernetes, observer, clock, pace, settings), runner,
                 new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()), new SubscriberCloser(kubernetes, servers),
                 leases, wakeups, listener, pace, settings);
+        PodClassifier classifier = new PodClassifier(kubernetes, discovery);
         this.workers = new WorkerLoop(kubernetes,
-                new WorkerObserver(kubernetes, observer, new PodClassifier(kubernetes, discovery), memory, questions, pace.waitsTooLong(),
-                        settings.evictions()),
+                new WorkerObserver(kubernetes, observer, classifier, memory, questions, pace.waitsTooLong(), settings.evictions()),
                 new WorkerStepRunner(kubernetes, () -> new PodEvictor(kubernetes, observer, settings.evictions(), wakeups, clock), runner),
-                new WorkerPodReleaser(kubernetes, observer, wakeups), leases, listener, pace, settings);
+                new PodsWithoutMaintenance(kubernetes, new ReleaseSurvey(kubernetes, observer, classifier), wakeups), leases, listener,
+                pace, settings);
+        this.releases = new ReleaseCheck(kubernetes,
+                () -> new ReleaseSurvey(kubernetes, Observer.ofRelease(kubernetes, servers, emptyMemory.get(), discovery), classifier), clock);
         this.reports = new ClusterReportLoop(kubernetes, new ClusterOverview(kubernetes, servers, questions), clock);
     }
 
@@ -256,6 +261,10 @@ public final class MaintenanceLoop {
     /** Prepares the end of the process: slots that are on their way arrive, no others are sent, and the Leases are released. */
     public void end(Duration patience) {
         leases.releaseAll(memory, patience);
+    }
+
+    public ReleaseCheck releases() {
+        return releases;
     }
 
     public OperatorMemory memory() {

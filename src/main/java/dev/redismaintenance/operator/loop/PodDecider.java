@@ -17,6 +17,7 @@ import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.FailoverPacing;
 import dev.redismaintenance.plan.pod.LeavePlanner;
 import dev.redismaintenance.plan.pod.Promotion;
+import dev.redismaintenance.plan.pod.ReadyCheck;
 import dev.redismaintenance.plan.pod.RepeatedCopies;
 import dev.redismaintenance.plan.pod.SnapshotPlanner;
 import dev.redismaintenance.plan.pod.UpgradePlanner;
@@ -71,7 +72,7 @@ record PodDecider(
             return PodDecision.of(reverted.get());
         }
         Decision planned = blocked.orElseGet(() -> Intent.wants(resource)
-                ? EnterPlanner.decide(situation, request)
+                ? ReadyCheck.apply(EnterPlanner.decide(situation, request), situation, request)
                 : LeavePlanner.decide(situation, request, outOfPatience));
         Decision decided = seen.wanted()
                 .map(w -> SnapshotPlanner.decide(planned, situation, request, w, seen.blocked()))

@@ -30,6 +30,7 @@ import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.WorkerPod;
 import dev.redismaintenance.plan.machine.WorkerSituation;
 import dev.redismaintenance.plan.pod.EnterPlanner;
+import dev.redismaintenance.plan.pod.ReadyCheck;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashSet;
@@ -124,7 +125,7 @@ final class PodEvictor implements AutoCloseable {
         // the eviction must not wait for a setting that the pod's own loop has stopped making
         Remembered.Reverted reverted = r.namespace().of(child).reverted().observe(child, seen.situation(), r.now());
         Situation s = seen.situation().with(Remembered.only(reverted));
-        Decision left = seen.blocked().map(Trouble::refusal).orElseGet(() -> EnterPlanner.decide(s, move));
+        Decision left = seen.blocked().map(Trouble::refusal).orElseGet(() -> ReadyCheck.apply(EnterPlanner.decide(s, move), s, move));
         if (left.reason() != Reason.WaitingForRelease) {
             String message = "pod " + step.pod() + " is not evicted yet: " + left.message();
             return Optional.of(

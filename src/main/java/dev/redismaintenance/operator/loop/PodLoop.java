@@ -59,6 +59,12 @@ record PodLoop(
     }
 
     private ReconcileResult carryOut(Reconciliation r, PodPlan decided) throws KubernetesException {
+        DrainableLabeler labeler = new DrainableLabeler(kubernetes);
+        if (decided.seen().isPresent()) {
+            labeler.withdrawUnlessGranted(r, decided.situation(), decided.decision());
+        } else {
+            labeler.withdrawUnobserved(r);
+        }
         if (decided.details().stopMove()) {
             r.namespace().workers().stop(r.resource().getSpec().getPodName());
         }

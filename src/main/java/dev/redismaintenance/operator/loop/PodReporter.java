@@ -15,6 +15,8 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.pod.ReleasePlanner;
+import dev.redismaintenance.plan.pod.ReleaseRequest;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,7 +50,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     /** Returns whether the API server has the status now. */
     boolean publish(Reconciliation r, Report report) throws KubernetesException {
         PodPlan plan = report.plan();
-        DrainableLabeler.update(kubernetes, r, plan.situation(), plan.decision());
+        new DrainableLabeler(kubernetes).grant(r, plan.situation(), plan.decision());
         PlacementWarning.publish(kubernetes, r, plan.situation(), plan.decision());
         StatusWriter writer = new StatusWriter(kubernetes);
         writer.store(r.resource(), LostKeysReport.ofPod(r.resource(), plan.situation(), plan.decision()));
@@ -75,7 +77,8 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         return phase.waited(r.now()).compareTo(pace.gossip()) < 0
                 && !ownsSlots
                 && !owners.isEmpty()
-                && owners.stream().allMatch(Member::reachable);
+                && owners.stream().allMatch(Member::reachable)
+ && ReleasePlanner.decide(s, ReleaseRequest.prepared()).granted();
     }
 
     private boolean isStalled(Reconciliation r, PodPlan plan, Phase phase) {

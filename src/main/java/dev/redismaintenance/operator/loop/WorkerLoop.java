@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +39,7 @@ record WorkerLoop(
         Kubernetes kubernetes,
         WorkerObserver observer,
         WorkerStepRunner runner,
-        WorkerPodReleaser releaser,
+        PodsWithoutMaintenance heldPods,
         LeaseGuard leases,
         LoopListener listener,
         Pace pace,
@@ -56,10 +55,10 @@ record WorkerLoop(
                     .retainAll(seen.situation().parts().stream()
                             .map(WorkerPod::pod)
                             .toList());
-            r.memory().ignoredPods().set(Set.copyOf(seen.situation().ignored()));
+            
             List<Decision> decided = decide(r.resource(), seen.situation());
             Decision checked = new WriteCheck(kubernetes).ofWorker(r, seen, decided.get(0));
-            releaser.update(r, seen, checked);
+            heldPods.review(r, seen, checked);
             return carryOut(r, seen, checked.equals(decided.get(0)) ? decided : List.of(checked));
         } catch (KubernetesException e) {
             e.unlessForbidden();

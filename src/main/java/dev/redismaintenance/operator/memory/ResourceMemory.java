@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param automatic an automatic drain has created the resource
  * @param pods the pods whose slots are counted or moved for it
  * @param cluster that of its pod; the maintenance of a worker has none
- * @param ignoredPods the pods on its worker in which the last observation found no cluster node
  * @param standingBy when it was last observed while another operator process was at work
  */
 public record ResourceMemory(
@@ -22,7 +21,7 @@ public record ResourceMemory(
         boolean automatic,
         Set<String> pods,
         AtomicReference<Optional<ClusterMemory>> cluster,
-        AtomicReference<Set<String>> ignoredPods,
+        
         AtomicReference<Optional<Instant>> standingBy,
         PhaseTracker phases,
         RevertedChanges reverted,
@@ -41,7 +40,7 @@ public record ResourceMemory(
                 Automatic.is(resource),
                 ConcurrentHashMap.newKeySet(),
                 new AtomicReference<>(Optional.empty()),
-                new AtomicReference<>(Set.of()),
+                
                 new AtomicReference<>(Optional.empty()),
                 new PhaseTracker(),
                 new RevertedChanges(),

@@ -54,7 +54,7 @@ public final class ClusterDiscovery {
         List<PodFacts> begin(Map<String, PodFacts> pods);
 
         /** Asks the first servers, and follows their answers. */
-        void ask(MemberSearch members);
+        void ask(MemberSearch members, ConnectionChoice chosen);
 
         /** Returns the pods that the result rests on or lacks. */
         PodQuery leads(MemberSearch members);
@@ -103,7 +103,7 @@ public final class ClusterDiscovery {
                     answers,
                     passwords.with(route.chosen()));
             if (route.invalid().isEmpty()) {
-                start.ask(members);
+                start.ask(members, route.chosen());
                 passwords.requireSecretsRead();
             }
             found = new Found(pods, members, route.chosen(), route.invalid());

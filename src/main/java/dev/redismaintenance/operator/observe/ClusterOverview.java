@@ -101,7 +101,7 @@ public final class ClusterOverview {
         }
 
         @Override
-        public void ask(MemberSearch members) {
+        public void ask(MemberSearch members, ConnectionChoice chosen) {
             members.ask(selected);
             members.follow();
         }

@@ -76,6 +76,9 @@ final class MemberSearch {
     /** The controller of the silent pod whose cluster was looked for. */
     private Optional<Reach.Controller> around = Optional.empty();
 
+    /** The nodes that are sought. */
+    private Predicate<NodeRow> sought = row -> true;
+
     private record Asked(Probe probe, Endpoint endpoint, Optional<ServerException> error) {
         Optional<NodeReport> report() {
             return probe.report();
@@ -113,6 +116,22 @@ final class MemberSearch {
         askAll(some.stream().map(p -> new Question(p, Stream.concat(p.ip().stream(), p.reach().ips().stream()).distinct().toList(),
                 Stream.concat(Stream.of(port), p.reach().listening().port().filter(own -> strangers).stream()).distinct().toList(),
                 Optional.empty(), strangers)).toList());
+    }
+
+    /**
+     * Asks only the primary of the pod's server and the replicas that have not failed. Returns false if the pod's own answer does not say
+     * where its data is.
+     */
+    boolean followShardOf(String pod) {
+        Optional<NodeId> primary = report(pod).filter(r -> !r.alone())
+                .flatMap(r -> r.row(r.own().primary().orElse(r.id())).filter(row -> !row.slots().isEmpty() || r.keys() == 0))
+                .map(NodeRow::id);
+        if (primary.isPresent()) {
+            sought = row -> row.id().equals(primary.get()) || (row.primary().equals(primary) && !row.failing());
+            told = Optional.empty();
+            follow();
+        }
+        return primary.isPresent();
     }
 
     /** Asks what the answers name, until they name nothing new. */
@@ -258,7 +277,7 @@ final class MemberSearch {
             List<NodeRow> rows = new ArrayList<>();
             for (Asked one : asked.values()) {
                 for (NodeRow row : one.report().map(NodeReport::rows).orElse(List.of())) {
-                    if (seen.add(row)) {
+                    if (sought.test(row) && seen.add(row)) {
                         rows.add(row);
                     }
                 }
@@ -397,13 +416,13 @@ final class MemberSearch {
      * @param recorded the nodes whose pods are known by name; looking for a pod by its address costs a request
      */
     PodQuery leads(Set<NodeId> recorded) {
-        List<NodeRow> sought = silent().values().stream().filter(r -> !r.handshake() && !(r.failed() && r.slots().isEmpty())).toList();
-        List<String> addresses = sought.stream().filter(r -> !r.addressUnknown() && !recorded.contains(r.id()))
+        List<NodeRow> absent = silent().values().stream().filter(r -> !r.handshake() && !(r.failed() && r.slots().isEmpty())).toList();
+        List<String> addresses = absent.stream().filter(r -> !r.addressUnknown() && !recorded.contains(r.id()))
                 .filter(r -> at(r.address().host(), r.address().port()).filter(PodFacts::running).isEmpty())
                 .map(r -> r.address().host()).toList();
         return PodQuery.named(asked.keySet()).and(PodQuery.ownedBy(controllers())).and(PodQuery.at(addresses))
                 .and(PodQuery.ownedBy(around.stream().toList()))
-                .and(PodQuery.named(sought.stream().flatMap(r -> r.podByHostname().stream()).toList()));
+                .and(PodQuery.named(absent.stream().flatMap(r -> r.podByHostname().stream()).toList()));
     }
 
     Optional<NodeReport> report(String pod) {

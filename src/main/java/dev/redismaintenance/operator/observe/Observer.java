@@ -46,7 +46,6 @@ import dev.redismaintenance.plan.TargetNode;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
-import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
 import dev.redismaintenance.snapshot.NodeLocator;
 import dev.redismaintenance.snapshot.Snapshot;
@@ -90,23 +89,30 @@ public final class Observer {
     private final OperatorMemory operatorMemory;
     private final RequestedSnapshots requested;
     private final AnnouncedNames names;
-    private final boolean preview;
+    private final Purpose purpose;
+
+    private enum Purpose { MAINTENANCE, PREVIEW, RELEASE }
 
     /**
      * @param snapshotsKept how many snapshots that were made ahead of one pod are kept; 0: all
      */
     public Observer(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery, int snapshotsKept) {
-        this(kubernetes, servers, memory, discovery, snapshotsKept, false);
+        this(kubernetes, servers, memory, discovery, snapshotsKept, Purpose.MAINTENANCE);
     }
 
     /** Returns one for a drain that nobody has begun. No step follows, so cached pods suffice, and it waits for no absent server. */
     static Observer ofPreview(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery) {
-        return new Observer(kubernetes, servers, memory, discovery, 0, true);
+        return new Observer(kubernetes, servers, memory, discovery, 0, Purpose.PREVIEW);
+    }
+
+    /** Returns one that confirms a release. If the pod's server answers, it asks only that shard, so that no other one can delay it. */
+    public static Observer ofRelease(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery) {
+        return new Observer(kubernetes, servers, memory, discovery, 0, Purpose.RELEASE);
     }
 
     private Observer(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery, int snapshotsKept,
-                     boolean preview) {
-        this.preview = preview;
+                     Purpose purpose) {
+        this.purpose = purpose;
         this.kubernetes = kubernetes;
         this.servers = servers;
         this.discovery = discovery;
@@ -204,7 +210,8 @@ public final class Observer {
             SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> memory.workers().seen(podName, left, now));
             Situation plain = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
             Situation situation = new AutomaticSurvey(self, all, members, chosen)
-                    .addTo(PasswordSurvey.addTo(plain, endpoints), pods.values(), preview ? new Absences(FOR_LONG) : cluster.absences(), now);
+                    .addTo(PasswordSurvey.addTo(plain, endpoints), pods.values(),
+                            purpose == Purpose.PREVIEW ? new Absences(FOR_LONG) : cluster.absences(), now);
             Situation withClients = new ClientSurvey(servers, memory.listedClients(), self, now).addTo(situation, endpoints);
             return new Observation(UsersAndModulesInUse.addTo(withClients, servers, endpoints, preflight), endpoints, ofOtherPods(),
                     going(), guests(view), requested.look(self, all), members.copies(),
@@ -221,7 +228,7 @@ public final class Observer {
         }
 
         private PodQuery own(String name) {
-            return preview ? PodQuery.named(List.of(name)) : PodQuery.fresh(List.of(name));
+            return purpose != Purpose.MAINTENANCE ? PodQuery.named(List.of(name)) : PodQuery.fresh(List.of(name));
         }
 
         @Override
@@ -239,12 +246,16 @@ public final class Observer {
         }
 
         @Override
-        public void ask(MemberSearch started) {
+        public void ask(MemberSearch started, ConnectionChoice connection) {
             members = started;
+            chosen = connection;
             // a pod that is still down costs a timeout, and so do the others on its worker: they are waited for together
             boolean down = begun().flatMap(Snapshot::placement).filter(Placement::wasDown).isPresent()
                     && pod.filter(PodFacts::ready).isEmpty();
             members.ask(Stream.concat(pod.stream(), podsOfSnapshots().filter(p -> down)).toList());
+            if (purpose == Purpose.RELEASE && members.followShardOf(called())) {
+                return;
+            }
             members.ask(down ? List.of() : rememberedPods());
             members.follow();
             members.askMembers(podsOfSnapshots().toList());
@@ -269,7 +280,11 @@ public final class Observer {
 
         /** The other nodes may know that a server which refuses the operator is only a replica. Its pod then need not be held. */
         private boolean isHeldUnread(PodFacts p) {
-            return Automatic.requestedBy(self).isPresent() && members.error(p.name()).filter(e -> !e.noClusterNode()).isPresent();
+            return Automatic.requestedBy(self).isPresent() && members.error(p.name()).isPresent() && !runsNoClusterNode(p);
+        }
+
+        private boolean runsNoClusterNode(PodFacts p) {
+            return members.error(p.name()).filter(e -> chosen.showsNoClusterNode(p, e)).isPresent();
         }
 
         /** The pod that the request names; of a maintenance that has begun, the one in which its node is now. */
@@ -420,7 +435,7 @@ public final class Observer {
             if (!begun && isIgnored()) {
                 return ofIgnoredPod(failure.ofPod(view, node));
             }
-            if (!begun && Automatic.ofSinglePod(self) && members.error(called()).filter(ServerException::noClusterNode).isPresent()) {
+            if (!begun && Automatic.ofSinglePod(self) && pod.filter(this::runsNoClusterNode).isPresent()) {
                 return failure.ofPod(view, node).map(cause -> new Trouble(Reason.NotAClusterMember, cause.message()));
             }
             return begun && view.blind() ? Optional.of(failure.ofCluster()) : failure.ofPod(view, node);

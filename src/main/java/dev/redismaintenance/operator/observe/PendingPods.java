@@ -11,6 +11,7 @@ import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
@@ -110,11 +111,14 @@ public final class PendingPods {
         for (String pod :
                 Stream.concat(found.nodes().stream(), found.suspects().stream()).toList()) {
             Look look = looks.containsKey(pod) ? looks.get(pod) : look(e, pod, answers);
-            if (found.suspects().contains(pod)
-                    && look.observation().situation().target().isEmpty()) {
+            Situation s = look.observation().situation();
+            if (!found.suspects().contains(pod) || s.target().isPresent()) {
+                looks.put(pod, look);
+            } else if (SilentPod.isRuledOut(s)) {
                 ignored.add(pod);
             } else {
-                looks.put(pod, look);
+                troubles.put(pod, new Trouble(Reason.NodeUnreachable, "it does not answer, and it may be a node that the cluster misses. "
+                        + "Bring its server back, or wait until a replica has taken over"));
             }
         }
         return rehearse(e, looks, ignored, troubles);

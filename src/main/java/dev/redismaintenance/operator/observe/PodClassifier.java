@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * <li>A person has to decide about a pod whose server cannot be read, for example because of a password or TLS. The same holds for a silent
  * pod if no cluster node of the namespace answers, if its own cluster may be unreadable or silent too, or if its port is unknown. A manual
  * maintenance asks this only before it begins, because the pods are silent while the worker is down.</li>
- * <li>A pod that is not ready or does not run may hold a node that is down. It is a suspect if its controller has other members, or a
+ * <li>A pod that is silent or does not run may hold a node that is down. It is a suspect if its controller has other members, or a
  * server names it. The {@link Observer} then decides.</li>
  * <li>All other pods are ignored: nothing listens there, or no server in cluster mode, or one that belongs to no cluster.</li>
  * </ol>
@@ -77,6 +77,8 @@ public final class PodClassifier {
         CLOSED,
         /** Nothing listens where its server was looked for, and that was a guess. */
         LOST,
+        /** Another program answers at a port that may not be the server's. */
+        OTHER_PROGRAM,
         /** It does not answer, for whatever reason. */
         SILENT
     }
@@ -115,6 +117,10 @@ public final class PodClassifier {
 
         boolean closed() {
             return lost() || silence.filter(Silence.CLOSED::equals).isPresent();
+        }
+
+        boolean otherProgram() {
+            return silence.filter(Silence.OTHER_PROGRAM::equals).isPresent();
         }
 
         boolean silent() {
@@ -187,6 +193,7 @@ public final class PodClassifier {
         if (!silent.isEmpty()) {
             all.addAll(ask(resource, unrecognised(resource, silent, all), round));
             judge(silent, all, resource, found);
+            doubt(silent, all, resource, found);
         }
         stopped.stream()
                 .filter(p -> ofKnownCluster(p, all))
@@ -262,7 +269,7 @@ public final class PodClassifier {
                     || named.contains(pod)
                     || !another && failed.stream().anyMatch(a.pod()::at)) {
                 found.nodes().add(pod);
-            } else if (!a.pod().ready() && ofKnownCluster(a.pod(), all) && !another) {
+            } else if (ofKnownCluster(a.pod(), all) && !another) {
                 found.suspects().add(pod);
             } else if (blind
                     || !a.closed() && !judged && reticent.stream().anyMatch(r -> !complete || alike(r, a.pod()))) {
@@ -289,6 +296,25 @@ public final class PodClassifier {
                                                 + a.blame()));
             } else {
                 found.ignored().add(pod);
+            }
+        }
+    }
+
+    /**
+     * A silent server may be a node that announces an address of no pod, even if its controller has no other pod. It is not ignored while
+     * such a node, with slots, has not answered.
+     */
+    private static void doubt(List<Answer> silent, List<Answer> all, NodeMaintenance resource, Found found) {
+        Set<NodeId> answered = all.stream().flatMap(a -> a.report().stream()).map(NodeReport::id).collect(Collectors.toSet());
+        boolean missing = rows(all)
+                .filter(row -> !row.slots().isEmpty() && !answered.contains(row.id()))
+                .anyMatch(row -> all.stream().noneMatch(a -> SilentPod.names(row, a.pod())));
+        boolean judged = Reported.closed(resource) && !Automatic.is(resource);
+        for (Answer a : silent) {
+            boolean server = !a.pod().reach().ignored() && all.stream().anyMatch(other -> other.member() && alike(a.pod(), other.pod()));
+            if (missing && server && !judged && found.ignored().remove(a.pod().name())) {
+                String why = "it does not answer, and it may be a primary that the other nodes name by another address";
+                found.troubles().put(a.pod().name(), new Trouble(Reason.NodeUnreachable, why + a.blame()));
             }
         }
     }
@@ -410,7 +436,7 @@ public final class PodClassifier {
             return answers;
         }
         List<PodFacts> closed =
-                answers.stream().filter(Answer::closed).map(Answer::pod).toList();
+                answers.stream().filter(a -> a.closed() || a.otherProgram()).map(Answer::pod).toList();
         Map<PodFacts, Answer> others =
                 ask(resource, Optional.empty(), closed, round).stream().collect(Collectors.toMap(Answer::pod, a -> a));
         return answers.stream().map(a -> others.getOrDefault(a.pod(), a)).toList();
@@ -452,7 +478,9 @@ public final class PodClassifier {
 
     private Answer unanswered(NodeMaintenance resource, PodFacts pod, ConnectionChoice chosen, ServerException e) {
         return switch (e.kind()) {
-            case NotClusterMode, NotRedis, Sentinel -> Answer.of(pod, Silence.NO_SERVER, "");
+            case NotClusterMode, NotRedis, Sentinel -> chosen.showsNoClusterNode(pod, e)
+                    ? Answer.of(pod, Silence.NO_SERVER, "")
+                    : new Answer(pod, Optional.empty(), Optional.of(chosen.trouble(e)), Optional.of(Silence.OTHER_PROGRAM), "", false);
             case Unreachable -> Answer.of(pod, silence(pod, chosen, e), chosen.blame(e.kind()));
             case AuthenticationFailed, TlsMismatch ->
                 Answer.of(pod, ConnectionDiagnosis.of(e, chosen, hints(resource, pod, e)), e);

@@ -6,6 +6,8 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Probe;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.pod.DeletionCost;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +25,12 @@ final class SilentPod {
 
     static Optional<NodeId> nodeOf(PodFacts pod, ClusterView view, List<Probe> probes) {
         return listed(pod, view).or(() -> onlyMissing(pod, view, probes)).map(Member::id);
+    }
+
+    /** Returns whether the answers of its siblings show that a pod without a known node has nothing that their cluster needs. */
+    static boolean isRuledOut(Situation s) {
+        boolean allFound = !s.view().blind() && s.view().all().stream().allMatch(node -> node.pod().isPresent());
+        return allFound || DeletionCost.areShardsServed(s);
     }
 
     /** The address of a failed node may belong to another program by now, or to a node that is alive. */

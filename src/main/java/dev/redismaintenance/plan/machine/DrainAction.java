@@ -59,15 +59,6 @@ public sealed interface DrainAction {
         }
     }
 
-    /** Lets a pod go that no maintenance will release, because it serves no cluster. */
-    record Release(String pod) implements DrainAction {
-
-        @Override
-        public String text() {
-            return "pod " + pod + " may leave, because it is no cluster node";
-        }
-    }
-
     /** Removes the note that a person has declined the maintenance, because the cordon has ended. */
     record Forget(String machine) implements DrainAction {
 

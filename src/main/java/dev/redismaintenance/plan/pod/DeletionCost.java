@@ -1,18 +1,21 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/** What a cluster loses if a pod stops now, without a handover. */
+/** What a cluster loses if a pod stops now, without a handover. A cost is low only if servers or the container's state show that. */
 public enum DeletionCost {
-    /** Its server is stopped while its shard is served, or is an empty primary. */
+    /** Its server is of no cluster, is an empty primary, or is stopped while its shard is served. */
     NOTHING,
     /** It is a replica of a primary that goes on serving. */
     COPY,
@@ -20,24 +23,88 @@ public enum DeletionCost {
     VOLUME,
     /** Its primary would have fewer replicas than {@code min-replicas-to-write}. */
     WRITES,
+    /** A primary without another copy has failed to write to its disk, and may end when this pod returns with a new address. */
+    PRIMARY_CRASH,
     /** It is a primary with a replica that can be elected. */
     ELECTION,
-    /** Its server runs, and no other copy of its shard is known to be as new. */
+    /** Its server runs, and no other copy of its shard is known to be as new and to stay. */
     LAST_COPY,
     UNKNOWN;
 
     /** Each server's own word counts, so the result also holds while the nodes disagree. */
     public static DeletionCost of(Situation s) {
-        if (s.pod()
-                .filter(pod ->
-                        s.automatic().filter(request -> request.isStopped(pod)).isPresent())
-                .isPresent()) {
-            return ofStopped(s.view(), s.target());
+        if (isNoClusterNode(s)) {
+            return NOTHING;
         }
-        if (s.target().isEmpty() || s.view().blind()) {
+        if (isStopped(s)) {
+            return areServed(s, possibleShards(s)) ? NOTHING : VOLUME;
+        }
+        if (s.view().blind()) {
             return UNKNOWN;
         }
-        Member node = s.target().get();
+        DeletionCost own = s.target().map(node -> ofRunning(s, node)).orElse(UNKNOWN);
+        return own.isHarmless() && endangeredPrimary(s).isPresent() ? PRIMARY_CRASH : own;
+    }
+
+    /** Returns the cost of another pod, whose server is stopped. */
+    static DeletionCost ofStopped(Situation s, PodFacts pod) {
+        List<Member> shards = shardOf(s.view(), s.view().ofPod(pod.name())).orElseGet(() -> s.view().voters().toList());
+        return areServed(s, shards) ? NOTHING : VOLUME;
+    }
+
+    public boolean isHarmless() {
+        return this == NOTHING || this == COPY;
+    }
+
+    /** Returns whether the server's own answer, its peers or the annotation ignore show that the pod is of no cluster. */
+    static boolean isNoClusterNode(Situation s) {
+        boolean alone = s.target().filter(node -> node.isolated() && !node.voter()).isPresent();
+        return s.trouble().filter(cause -> cause.reason() == Reason.NotAClusterMember).isPresent() && (!s.begun() || alone);
+    }
+
+    /** Returns whether every shard that the pod may have data of is served by another pod that stays. */
+    public static boolean areShardsServed(Situation s) {
+        return areServed(s, possibleShards(s));
+    }
+
+    /** Returns whether a shard that the pod may have data of has no other server that answers and stays. */
+    static boolean mayHaveLastCopy(Situation s) {
+        return s.view().blind()
+                || possibleShards(s).stream()
+                        .anyMatch(primary -> s.view().shardOf(primary.id()).noneMatch(m -> m.reachable() && stays(s, m)));
+    }
+
+    /** Returns a primary that the pod's return may end. One that still accepts writes counts only if this pod is its copy. */
+    static Optional<Member> endangeredPrimary(Situation s) {
+        return s.view().voters()
+                .filter(primary -> primary.diskTrouble().isPresent()
+                        || (primary.mayEndAtChange() && s.target().filter(node -> node.replicaOf(primary.id())).isPresent()))
+                .filter(primary -> otherReplicas(s, primary) == 0)
+                .findFirst();
+    }
+
+    private static boolean isStopped(Situation s) {
+        return s.pod()
+                .map(pod -> !pod.running() || s.automatic().filter(request -> request.isStopped(pod)).isPresent())
+                .orElse(true);
+    }
+
+    /** A node without a known primary may be of any shard, like a primary that has failed over, unless a snapshot names its slots. */
+    private static List<Member> possibleShards(Situation s) {
+        return shardOf(s.view(), s.target())
+                .or(() -> Optional.of(s.ownersOfShard()).filter(owners -> s.begun() && !owners.isEmpty()))
+                .orElseGet(() -> s.view().voters().toList());
+    }
+
+    private static Optional<List<Member>> shardOf(ClusterView view, Optional<Member> node) {
+        return node.flatMap(m -> view.primaryOf(m.id())).filter(Member::voter).map(List::of);
+    }
+
+    private static boolean areServed(Situation s, List<Member> primaries) {
+        return !s.view().blind() && primaries.stream().allMatch(primary -> serves(primary) && stays(s, primary));
+    }
+
+    private static DeletionCost ofRunning(Situation s, Member node) {
         Optional<NodeRow> own = node.report().map(NodeReport::own);
         if (node.voter() || own.filter(row -> !row.slots().isEmpty()).isPresent()) {
             return ofPrimary(s.view(), node);
@@ -48,15 +115,6 @@ public enum DeletionCost {
                 .orElseGet(() -> ofEmpty(s, node));
     }
 
-    /** @param node empty if it is not known which node the pod holds. Like a primary that has failed over, it may be of any shard */
-    static DeletionCost ofStopped(ClusterView view, Optional<Member> node) {
-        Stream<Member> shards = node.flatMap(m -> view.primaryOf(m.id()))
-                .filter(Member::voter)
-                .map(Stream::of)
-                .orElseGet(view::voters);
-        return !view.blind() && shards.allMatch(DeletionCost::serves) ? NOTHING : VOLUME;
-    }
-
     private static DeletionCost ofPrimary(ClusterView view, Member node) {
         if (!node.reachable()) {
             return UNKNOWN;
@@ -65,29 +123,38 @@ public enum DeletionCost {
     }
 
     private static DeletionCost ofReplica(Situation s, Member node, NodeId followed) {
-        Optional<Member> primary =
-                s.view().member(followed).filter(p -> serves(p) && stays(s, p) && !hasLostKeysOf(p, node));
+        Optional<Member> source = s.view().member(followed);
+        if (source.filter(p -> !p.voter() && p.role() == Role.PRIMARY).isPresent() && s.begun()) {
+            return ofEmpty(s, node);
+        }
+        Optional<Member> primary = source.filter(p -> serves(p) && stays(s, p) && !hasLostKeysOf(p, node));
         if (primary.isEmpty()) {
             return node.reachable() ? LAST_COPY : UNKNOWN;
         }
-        long others = s.view().replicasOf(followed).stream()
-                .filter(r -> !r.id().equals(node.id()) && r.receivesStream() && stays(s, r))
-                .count();
-        int demanded = primary.get()
-                .setting(Setting.MIN_REPLICAS_TO_WRITE)
-                .map(Integer::parseInt)
-                .orElse(0);
+        int demanded = primary.get().setting(Setting.MIN_REPLICAS_TO_WRITE).map(Integer::parseInt).orElse(0);
         boolean counts = node.receivesStream() || (!node.reachable() && !node.failing());
-        return counts && others < demanded ? WRITES : COPY;
+        return counts && otherReplicas(s, primary.get()) < demanded ? WRITES : COPY;
     }
 
-    /** A node that has given its slots away still redirects clients, and any empty one may be about to receive some. */
+    private static long otherReplicas(Situation s, Member primary) {
+        return s.view().replicasOf(primary.id()).stream()
+                .filter(r -> !s.node().equals(Optional.of(r.id())) && r.receivesStream() && stays(s, r))
+                .count();
+    }
+
+    /**
+     * A node that has given its slots away still redirects clients, and any empty one may be about to receive some. Nothing moves to a
+     * node in maintenance, and the primaries that have its slots vouch for it while it is silent.
+     */
     private static DeletionCost ofEmpty(Situation s, Member node) {
+        if (s.mark().filter(mark -> !mark.open()).isPresent()) {
+            boolean moving = s.view().openSlots().stream()
+                    .anyMatch(slot -> slot.source().equals(node.id()) || slot.target().equals(node.id()));
+            boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
+            return !moving && (empty || areShardsServed(s)) ? COPY : UNKNOWN;
+        }
         boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
-        if (!empty
-                || !s.view().openSlots().isEmpty()
-                || !s.view().activeJobs().isEmpty()
-                || s.lent().contains(node.id())) {
+        if (!empty || !s.view().openSlots().isEmpty() || !s.view().activeJobs().isEmpty() || s.lent().contains(node.id())) {
             return UNKNOWN;
         }
         return s.begun() ? COPY : NOTHING;
@@ -96,23 +163,17 @@ public enum DeletionCost {
     private static boolean serves(Member primary) {
         return primary.voter()
                 && !primary.failing()
-                && primary.report()
-                        .filter(r ->
-                                !r.own().slots().isEmpty() && !r.replication().failingOver())
-                        .isPresent();
+                && primary.report().filter(r -> !r.own().slots().isEmpty() && !r.replication().failingOver()).isPresent();
     }
 
     private static boolean stays(Situation s, Member node) {
         return !s.released().contains(node.id())
-                && node.pod()
-                        .filter(pod -> pod.terminating() || pod.leave().drainable())
-                        .isEmpty();
+                && node.pod().filter(pod -> pod.terminating() || pod.leave().drainable()).isEmpty();
     }
 
     /** A primary without persistence keeps its slots if it restarts before an election. */
     private static boolean hasLostKeysOf(Member primary, Member replica) {
         long own = primary.report().map(NodeReport::keys).orElse(0L);
-        return !replica.receivesStream()
-                && replica.report().filter(r -> r.keys() > 2 * own).isPresent();
+        return !replica.receivesStream() && replica.report().filter(r -> r.keys() > 2 * own).isPresent();
     }
 }

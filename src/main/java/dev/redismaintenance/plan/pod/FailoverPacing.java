@@ -2,6 +2,8 @@ package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
@@ -13,6 +15,7 @@ import dev.redismaintenance.plan.Step;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Holds a step back while a failover is pending, or while the servers would refuse another election.
@@ -69,12 +72,27 @@ public final class FailoverPacing {
                 .orElse(SHORTEST_WAIT);
     }
 
+    private static Stream<NodeId> takers(Step step) {
+        if (step instanceof Step.MoveSlots move) {
+            return move.transfers().stream().map(Transfer::to);
+        }
+        return step instanceof Step.Handover handover ? Stream.of(handover.to()) : Stream.empty();
+    }
+
     private static Decision unlessTooSoon(Decision.Act act, Situation s, Instant now) {
         ElectionPause elections = s.remembered().elections();
         if (act.step() instanceof Step.LetGo letGo && elections.stillAsked(letGo.node(), now)) {
             String message = "clients still send commands to " + s.view().nameOf(letGo.node())
                     + ", which redirects them to the new primary";
             return new Decision.Wait(Reason.WaitingForClients, message, act.gates());
+        }
+        Optional<PodFacts> evicted = takers(act.step())
+                .flatMap(id -> s.view().member(id).flatMap(Member::pod).stream())
+                .filter(pod -> pod.leave().mayBeEvicted(now))
+                .findFirst();
+        if (evicted.isPresent()) {
+            String message = "pod " + evicted.get().name() + " takes nothing over for a few seconds, because its eviction may be under way";
+            return new Decision.Wait(Reason.WaitingForPod, message, act.gates());
         }
         if (act.step() instanceof Step.Handover h && elections.lasts(h, s.view(), now)) {
             String message = s.view().nameOf(h.to()) + " cannot take over from "

@@ -102,11 +102,11 @@ final class HoldAdvice {
     private boolean isSafeToUpdate(PodFacts pod) {
         boolean outdated =
                 s.rollouts().stream().anyMatch(rollout -> rollout.toCome().contains(pod.name()));
-        return outdated && (!pod.volumes().isEmpty() || isDispensable(pod));
+        return outdated && (isDispensable(pod) || (!pod.volumes().isEmpty() && !pod.reach().restartsWithData()));
     }
 
     private boolean isDispensable(PodFacts pod) {
-        return DeletionCost.ofStopped(s.view(), s.view().ofPod(pod.name())) == DeletionCost.NOTHING;
+        return DeletionCost.ofStopped(s, pod) == DeletionCost.NOTHING;
     }
 
     /** A server that is down cannot say where its data is, and a claim may be there for logs or a side container. */
@@ -142,7 +142,10 @@ final class HoldAdvice {
     private Optional<String> cost() {
         String pod = "pod " + s.pod().orElseThrow().name();
         return switch (DeletionCost.of(s)) {
-            case NOTHING, COPY -> Optional.empty();
+            case NOTHING -> Optional.empty();
+            case COPY -> ReleasePlanner.updatedWithoutCopy(s).filter(replica -> request.isUpdate())
+                    .map(replica -> "The update takes no further replica until " + replica.name() + " has a copy of its shard");
+            case PRIMARY_CRASH -> Optional.of("Do not delete " + pod + ": " + HoldText.of(s, DeletionCost.PRIMARY_CRASH));
             case VOLUME -> Optional.of("Keep the volume of " + pod + ": it may hold the last copy of a shard");
             case WRITES ->
                 Optional.of("Deleting " + pod + " now would stop the writes of its shard until a replica is back");

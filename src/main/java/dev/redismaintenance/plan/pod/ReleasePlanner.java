@@ -1,79 +1,103 @@
 package dev.redismaintenance.plan.pod;
 
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Revision;
 import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.plan.AutomaticRequest;
+import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.plan.Hold;
-import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
-import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 
-/** Decides whether a pod that the webhook holds may go although its maintenance does not advance. A hold has to protect something. */
+/**
+ * Decides between hold and release. The label, the webhook's answer, {@code Ready} and {@code Drainable} all come from this pure function.
+ *
+ * <ol>
+ * <li>A pod that the cluster needs is held, and so is one of which that is unknown ({@link DeletionCost}).</li>
+ * <li>A pod whose maintenance has done its work is released.</li>
+ * <li>A release lasts while the first rule allows it, and the pod is still to leave.</li>
+ * <li>A hold has to protect something. So the webhook's pods are also released if their maintenance does not advance.</li>
+ * </ol>
+ */
 public final class ReleasePlanner {
-    /** Most refusals last only while gossip spreads. The maintenance is the better way then, because it waits for the pod's return. */
-    private static final Duration STEADY = Duration.ofSeconds(3);
 
     private ReleasePlanner() {}
 
-    /**
-     * What keeps a maintenance from advancing.
-     *
-     * @param stalled it is a refusal, or a wait that has lasted too long
-     */
-    public record Obstacle(Reason reason, boolean stalled, Duration lasted) {}
+    public static Release decide(Situation s, ReleaseRequest request) {
+        DeletionCost cost = DeletionCost.of(s);
+        return new Release(cause(s, request, cost), cost);
+    }
 
-    /** Returns true if the pod may go, false if it is needed, and empty if its release stays as it is. */
-    public static Optional<Boolean> mayGo(Situation s, Obstacle obstacle) {
-        Optional<LeaveRequest.Kind> kind =
-                s.pod().flatMap(pod -> pod.leave().request()).map(LeaveRequest::kind);
-        if (kind.isEmpty() || s.automatic().flatMap(AutomaticRequest::kind).isEmpty()) {
-            return Optional.of(false);
+    private static Release.Cause cause(Situation s, ReleaseRequest request, DeletionCost cost) {
+        if (!isAcceptable(s, request, cost)) {
+            return Release.Cause.NEEDED;
         }
-        return mayGo(s, obstacle, kind.get());
-    }
-
-    /** Returns whether a drain that stays stalled for this reason would get the pod. */
-    public static boolean leavesStalledDrain(Situation s, Reason reason) {
-        return s.pod().isPresent()
-                && mayGo(s, new Obstacle(reason, true, STEADY), LeaveRequest.Kind.Drain)
-                        .orElse(false);
-    }
-
-    private static Optional<Boolean> mayGo(Situation s, Obstacle obstacle, LeaveRequest.Kind kind) {
-        if (obstacle.reason().hold() == Hold.NOTHING) {
-            return Optional.of(true).filter(go -> obstacle.stalled());
+        if (request.progress() == ReleaseRequest.Progress.PREPARED) {
+            return Release.Cause.PREPARED;
         }
-        boolean steady = obstacle.lasted().compareTo(STEADY) >= 0
-                && s.remembered().failover().isEmpty();
-        Optional<Boolean> whenSteady = Optional.of(true).filter(go -> steady);
-        return switch (DeletionCost.of(s)) {
-            case NOTHING -> whenSteady;
-            case VOLUME -> isHeldForUpdate(s.pod().orElseThrow(), kind) ? whenSteady : Optional.of(false);
-            case COPY ->
-                whenSteady.filter(go ->
-                        obstacle.reason().hold() == Hold.SHARD && obstacle.stalled() && !staysForPrimary(s, kind));
-            case WRITES, ELECTION, LAST_COPY, UNKNOWN -> Optional.of(false);
-        };
+        if (request.progress() == ReleaseRequest.Progress.ENDING || s.mark().filter(Mark::open).isPresent()) {
+            return Release.Cause.IN_SERVICE;
+        }
+        boolean stalled = request.progress() == ReleaseRequest.Progress.STALLED;
+        DisruptionApproval approval = s.pod().map(PodFacts::leave).orElse(DisruptionApproval.NONE);
+        // without the webhook, the label says that the safety checks pass
+        if (approval.released() && (!stalled || request.kind().isPresent() || approval.unneeded())) {
+            return Release.Cause.CONFIRMED;
+        }
+        return request.kind().isPresent() ? withoutMaintenance(s, request, cost) : Release.Cause.AWAITS_MAINTENANCE;
     }
 
-    /**
-     * An update keeps the volume, and may be what repairs the server. The webhook lets it pass unless a script keeps the container running.
-     * The label of a pod in maintenance would outlast the server's return.
-     */
-    private static boolean isHeldForUpdate(PodFacts pod, LeaveRequest.Kind kind) {
-        return kind == LeaveRequest.Kind.Update
-                && pod.reach().started().isPresent()
-                && pod.mark().isEmpty();
+    /** An update keeps the volume claims, and may be what repairs the server. An override of the checks never stops a primary. */
+    private static boolean isAcceptable(Situation s, ReleaseRequest request, DeletionCost cost) {
+        boolean repairs = cost == DeletionCost.VOLUME
+                && request.is(LeaveRequest.Kind.Update)
+                && s.pod().filter(pod -> pod.reach().restartsWithData()).isEmpty();
+        boolean overridden = s.target().filter(Member::voter).isEmpty()
+                && !s.view().blind()
+                && !Collections.disjoint(s.rights().overrides().gates(), Set.of(GateName.RedundancyKept, GateName.ClusterHealthy));
+        return cost.isHarmless() || repairs || overridden;
+    }
+
+    private static Release.Cause withoutMaintenance(Situation s, ReleaseRequest request, DeletionCost cost) {
+        if (DeletionCost.isNoClusterNode(s)) {
+            return Release.Cause.UNNEEDED;
+        }
+        if (!request.isSteady() || s.remembered().failover().isPresent()) {
+            return Release.Cause.AWAITS_MAINTENANCE;
+        }
+        if (cost == DeletionCost.NOTHING || cost == DeletionCost.VOLUME) {
+            return Release.Cause.UNNEEDED;
+        }
+        boolean stalled = request.progress() == ReleaseRequest.Progress.STALLED && request.hold() != Hold.TURN;
+        if (!stalled || cost != DeletionCost.COPY || staysForPrimary(s, request)) {
+            return Release.Cause.AWAITS_MAINTENANCE;
+        }
+        return request.is(LeaveRequest.Kind.Update) && updatedWithoutCopy(s).isPresent()
+                ? Release.Cause.AWAITS_COPY
+                : Release.Cause.UNNEEDED;
     }
 
     /** A drain that a primary holds up gains nothing from a replica's eviction, and a local volume would keep that copy down meanwhile. */
-    private static boolean staysForPrimary(Situation s, LeaveRequest.Kind kind) {
-        return kind == LeaveRequest.Kind.Drain
+    private static boolean staysForPrimary(Situation s, ReleaseRequest request) {
+        return request.is(LeaveRequest.Kind.Drain)
                 && s.pod().flatMap(PodFacts::kubernetesNode).stream()
                         .flatMap(worker -> s.view().onMachine(worker).stream())
                         .flatMap(id -> s.view().member(id).stream())
                         .anyMatch(Member::voter);
+    }
+
+    /** Returns a replica that the update has replaced, and that has no copy although its primary works. A bad update would take all. */
+    static Optional<Member> updatedWithoutCopy(Situation s) {
+        Optional<Revision> own = s.pod().flatMap(PodFacts::revision).filter(old -> s.target().filter(Member::receivesStream).isPresent());
+        return own.flatMap(old -> s.view().all().stream()
+                .filter(m -> m.role() == Role.REPLICA && !m.receivesStream())
+                .filter(m -> m.pod().flatMap(PodFacts::revision).filter(r -> r.owner().equals(old.owner()) && !r.equals(old)).isPresent())
+                .filter(m -> s.view().primaryOf(m.id()).filter(p -> p.voter() && p.reachable()).isPresent())
+                .findFirst());
     }
 }

@@ -123,7 +123,7 @@ class RevertedChangesTest {
         world.kubernetes.createMaintenance(Children.make(owner, "cache-3", false, List.of(owner)));
         revertSettingTwice(world, operator, "cache-3");
         // the label may date from before the second revert, so it has to be set once more
-        world.kubernetes.sayDrainable(NAMESPACE, "cache-3", false);
+        world.pods.label("cache-3", false);
         operator.reconcile(NAMESPACE, "patch-cache-3");
         assertTrue(world.pods.marks().get("cache-3").drainable());
     }

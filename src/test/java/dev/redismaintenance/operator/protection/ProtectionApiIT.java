@@ -13,6 +13,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.kubernetes.EvictionProbe;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
+import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.ProtectionApi;
 import dev.redismaintenance.kubernetes.StoredReport;
@@ -25,7 +26,9 @@ import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Sample;
+import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
 import dev.redismaintenance.operator.drains.PodProtection;
+import dev.redismaintenance.operator.drains.ReleaseConfirmations;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.plan.EvictionRecord;
@@ -256,13 +259,16 @@ class ProtectionApiIT {
                 "127.0.0.1",
                 port,
                 WebhookSettings.Timing.DEFAULT);
+        Kubernetes kubernetes = new Fabric8Kubernetes(account);
+        Clock clock = Clock.systemUTC();
         PodProtection policy = new PodProtection(
                 new DrainSource(informers),
-                new Fabric8Kubernetes(account),
-                new OperatorMemory(name -> null, Clock.systemUTC()),
+                kubernetes,
+                new OperatorMemory(name -> null, clock),
+                new LeaveRequestRecorder(kubernetes, Runnable::run, () -> {}, clock),
+                new ReleaseConfirmations((inNamespace, pod, kind) -> Optional.of("no server runs"), clock),
                 Runnable::run,
-                () -> {},
-                Clock.systemUTC());
+                clock);
         try (Webhook webhook = Webhook.start(account, settings, policy, outcome -> {})) {
             await().atMost(PATIENCE)
                     .until(() -> webhook.health().ready() && probe() == EvictionProbe.Answer.HELD_BY_WEBHOOK);

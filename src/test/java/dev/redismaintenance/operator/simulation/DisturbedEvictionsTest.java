@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.operator.drains.Disruption;
-import dev.redismaintenance.operator.simulation.world.WebhookWorld;
+import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.operator.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DisturbedEvictionsTest {
     private static final String NODE = "worker-0";
 
-    private final WebhookWorld w = WebhookWorld.ofThreeWorkers();
+    private final SingleCluster w = SingleCluster.ofThreeWorkers();
     private final World world = w.world;
     private final Set<String> primaries = w.primaries();
 
@@ -44,7 +44,7 @@ class DisturbedEvictionsTest {
     /** Repeats an eviction for twice as long as a request counts, and returns the last refusal. */
     private String refusedForLong(String pod) {
         String refusal = "";
-        for (int i = 0; i < 2 * WebhookWorld.REQUEST_FOR.toSeconds() / 5; i++) {
+        for (int i = 0; i < 2 * SingleCluster.REQUEST_FOR.toSeconds() / 5; i++) {
             refusal = ask(pod).orElseThrow();
             w.seconds(5);
         }
@@ -82,7 +82,7 @@ class DisturbedEvictionsTest {
         ask("cache-0");
         w.until("released", () -> drainable("cache-0"));
         world.foreignHands();
-        world.cluster.kill("cache-3");
+        w.namespace.cluster("cache").fail("cache-3");
         w.seconds(30);
         refusedForLong("cache-0");
         world.cluster.restart("cache-3");

@@ -8,7 +8,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
-import dev.redismaintenance.operator.simulation.world.WebhookWorld;
+import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.operator.support.LogTape;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class DrainOutputTest {
     private static final Pattern JAVA_TEXT = Pattern.compile("\\w\\[(\\w+=|])|Optional[.\\[]|\\w@[0-9a-f]{6}");
 
-    private final WebhookWorld k = WebhookWorld.ofThreeWorkers();
+    private final SingleCluster k = SingleCluster.ofThreeWorkers();
 
     @Test
     void two_drains_at_once_print_only_short_waits() {
@@ -107,7 +107,7 @@ class DrainOutputTest {
             k.world.pods.template("v2");
             k.until("updated", k::updateStep);
             k.untilRestored();
-            WebhookWorld bare = new WebhookWorld(Topology.of(3, 0, 0));
+            SingleCluster bare = new SingleCluster(Topology.of(3, 0, 0));
             bare.until("evicted", () -> bare.evict("cache-1").isEmpty());
             bare.untilRestored();
 

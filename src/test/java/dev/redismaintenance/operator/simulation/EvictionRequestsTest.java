@@ -9,7 +9,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DrainLoop;
-import dev.redismaintenance.operator.simulation.world.WebhookWorld;
+import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EvictionRequestsTest {
     private static final List<String> MACHINES = List.of("worker-0", "worker-1", "worker-2");
 
-    private final WebhookWorld k = WebhookWorld.ofThreeWorkers();
+    private final SingleCluster k = SingleCluster.ofThreeWorkers();
     private final World world = k.world;
 
     @Test
@@ -84,7 +84,7 @@ class EvictionRequestsTest {
             world.pods.cordon("worker-0");
         }
         assertTrue(k.evict("cache-0").isPresent());
-        k.seconds((int) WebhookWorld.REQUEST_FOR.toSeconds() - 5);
+        k.seconds((int) SingleCluster.REQUEST_FOR.toSeconds() - 5);
         assertFalse(k.primaries().contains("cache-0"));
         k.untilRestored();
         k.seconds(100);
@@ -98,7 +98,7 @@ class EvictionRequestsTest {
         k.evict("cache-0");
         k.seconds(15);
         world.pods.uncordon("worker-0");
-        k.seconds((int) WebhookWorld.REQUEST_FOR.toSeconds() + 10);
+        k.seconds((int) SingleCluster.REQUEST_FOR.toSeconds() + 10);
         world.pods.cordon("worker-0");
         k.seconds(10);
         assertEquals(List.of(), world.kubernetes.names());
@@ -139,7 +139,7 @@ class EvictionRequestsTest {
 
     @Test
     void a_worker_with_both_copies_of_a_shard_is_drained() {
-        WebhookWorld together = new WebhookWorld(Topology.of(3, 1, 0)
+        SingleCluster together = new SingleCluster(Topology.of(3, 1, 0)
                 .onMachine("worker-0", "cache-0", "cache-3")
                 .onMachine("worker-1", "cache-1", "cache-5")
                 .onMachine("worker-2", "cache-2", "cache-4"));
@@ -151,7 +151,7 @@ class EvictionRequestsTest {
 
     @Test
     void the_slots_of_a_pod_without_a_replica_move_out_and_back() {
-        WebhookWorld bare = new WebhookWorld(Topology.of(3, 0, 0));
+        SingleCluster bare = new SingleCluster(Topology.of(3, 0, 0));
         String before = bare.world.state();
         bare.until("evicted", () -> bare.evict("cache-1").isEmpty());
         bare.untilRestored();
@@ -160,7 +160,7 @@ class EvictionRequestsTest {
 
     @Test
     void a_refusal_names_its_cause_and_warns_against_deleting_the_only_copy() {
-        WebhookWorld single = new WebhookWorld(Topology.of(1, 0, 0));
+        SingleCluster single = new SingleCluster(Topology.of(1, 0, 0));
         for (int i = 0; i < 30; i++) {
             single.evict("cache-0");
             single.second();

@@ -104,7 +104,7 @@ class HoldsTest {
     void a_server_that_returns_after_its_release_is_held_again_before_the_operator_has_looked() {
         sample(PRIMARIES_FIRST);
         workloads.crash("cache-0", Crash.CONTAINER_STAYS);
-        namespace.pods.labelUnneeded("cache-0");
+        namespace.pods.release("cache-0");
         workloads.repair("cache-0");
         assertFalse(namespace.stop("cache-0", Disruption.Kind.CONTROLLER_DELETION));
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
-import dev.redismaintenance.operator.simulation.world.WebhookWorld;
+import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.server.ServerException;
 import java.util.Optional;
@@ -20,7 +20,7 @@ class ReleasedPodsTest {
     private static final String NODE = "worker-0";
     private static final String OTHER = "cache-6";
 
-    private final WebhookWorld w = new WebhookWorld(Topology.of(3, 1, 1)
+    private final SingleCluster w = new SingleCluster(Topology.of(3, 1, 1)
             .onMachine(NODE, "cache-0", "cache-4", OTHER)
             .onMachine("worker-1", "cache-1", "cache-5")
             .onMachine("worker-2", "cache-2", "cache-3"));
@@ -88,9 +88,12 @@ class ReleasedPodsTest {
     @Test
     void the_label_in_the_request_of_a_deletion_counts_and_not_that_in_the_cache() {
         world.pods.template("v2");
-        assertEquals(Optional.empty(), w.askToDelete("cache-5", true));
-        assertEquals(Optional.empty(), w.insist("cache-5", Disruption.Kind.CONTROLLER_DELETION));
-        assertTrue(w.askToDelete("cache-5", false).isPresent());
+        w.ask("cache-5", Disruption.Kind.CONTROLLER_DELETION, false);
+        w.seconds(1);
+        w.namespace.operators.get(0).lag(60);
+        w.until("released", () -> w.namespace.isDrainable("cache-5"));
+
+        assertEquals(Optional.empty(), w.ask("cache-5", Disruption.Kind.CONTROLLER_DELETION, false));
     }
 
     @Test

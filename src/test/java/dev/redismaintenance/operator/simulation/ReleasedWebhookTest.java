@@ -9,7 +9,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.simulation.world.WebhookWorld;
+import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -28,7 +28,7 @@ class ReleasedWebhookTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_drain_goes_on_and_ends_with_the_cordon(boolean seenBeforeTheUncordon) throws IOException {
-        WebhookWorld k = withFirstShard("cache-0", "cache-5");
+        SingleCluster k = withFirstShard("cache-0", "cache-5");
         World world = k.world;
         String before = world.state();
         ReleasedFiles files = new ReleasedFiles(world, "e41ebef5-drain", Instant.parse("2026-12-29T15:03:05Z"));
@@ -56,7 +56,7 @@ class ReleasedWebhookTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_rolling_update_goes_on_and_the_roles_return(boolean seenBeforeThePodStarts) throws IOException {
-        WebhookWorld k = withFirstShard("cache-5", "cache-0");
+        SingleCluster k = withFirstShard("cache-5", "cache-0");
         World world = k.world;
         String before = world.state();
         ReleasedFiles files = new ReleasedFiles(world, "e41ebef5-update", Instant.parse("2026-12-29T15:04:00Z"));
@@ -87,8 +87,8 @@ class ReleasedWebhookTest {
                 world.pods.scheduler().evictions());
     }
 
-    private static WebhookWorld withFirstShard(String primary, String replica) {
-        return new WebhookWorld(new Topology(
+    private static SingleCluster withFirstShard(String primary, String replica) {
+        return new SingleCluster(new Topology(
                 List.of(List.of(primary, replica), List.of("cache-1", "cache-4"), List.of("cache-2", "cache-3")),
                 List.of(),
                 Map.of(

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
-import dev.redismaintenance.operator.simulation.world.WebhookWorld;
+import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.operator.simulation.world.World;
 import java.util.List;
 import java.util.Optional;
@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A StatefulSet replaces its pods, and the webhook holds each deletion. The loops run in memory. */
 class RollingUpdateTest {
-    private final WebhookWorld k = WebhookWorld.ofThreeWorkers();
+    private final SingleCluster k = SingleCluster.ofThreeWorkers();
     private final World world = k.world;
 
-    private void makePrimary(WebhookWorld in, String replica) {
+    private void makePrimary(SingleCluster in, String replica) {
         in.world.cluster.personFailsOver(replica);
         in.until(replica + " is primary", () -> in.primaries().contains(replica));
         in.seconds(10);
@@ -156,7 +156,7 @@ class RollingUpdateTest {
 
     @Test
     void a_cluster_without_replicas_moves_the_slots_of_each_pod_out_and_back() {
-        WebhookWorld bare = new WebhookWorld(Topology.of(3, 0, 0));
+        SingleCluster bare = new SingleCluster(Topology.of(3, 0, 0));
         String before = bare.world.state();
         bare.world.pods.template("v2");
         bare.until("updated", bare::updateStep);

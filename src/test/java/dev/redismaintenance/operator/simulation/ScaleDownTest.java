@@ -3,7 +3,7 @@ package dev.redismaintenance.operator.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.operator.simulation.world.WebhookWorld;
+import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.operator.simulation.world.World;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of an automatic maintenance whose pod does not return. The loops run in memory. */
 class ScaleDownTest {
-    private final WebhookWorld w = WebhookWorld.ofThreeWorkers();
+    private final SingleCluster w = SingleCluster.ofThreeWorkers();
     private final World world = w.world;
 
     @Test

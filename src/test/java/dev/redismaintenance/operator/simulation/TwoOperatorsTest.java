@@ -177,7 +177,7 @@ class TwoOperatorsTest {
         String version = world.kubernetes.lease(InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME).orElseThrow().version();
         world.kubernetes.writeLease(InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME,
                 new LeaseState("alice", Duration.ofSeconds(50), "2026-01-01T00:00:00Z", version));
-        world.kubernetes.sayDrainable(InMemoryKubernetes.NAMESPACE, POD, false);
+        world.pods.label(POD, false);
         for (int i = 0; i < 10; i++) {
             world.turn(operator);
             assertFalse(drainable(world));

@@ -5,9 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.drains.Disruption;
-import dev.redismaintenance.operator.simulation.world.WebhookWorld;
+import dev.redismaintenance.operator.simulation.world.SingleCluster;
 import dev.redismaintenance.server.ServerException;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class UpdateRemindersTest {
     private static final String POD = "cache-0";
 
-    private final WebhookWorld cluster = WebhookWorld.ofThreeWorkers();
+    private final SingleCluster cluster = SingleCluster.ofThreeWorkers();
 
     @BeforeEach
     void holdAnUpdate() {
@@ -34,11 +33,11 @@ class UpdateRemindersTest {
     }
 
     @Test
-    void a_held_pod_changes_twice_a_minute_and_one_event_names_the_present_cause() throws KubernetesException {
+    void a_held_pod_changes_twice_a_minute_and_one_event_names_the_present_cause()  {
         Set<LeaveRequest> versions = new HashSet<>();
         for (int i = 0; i < 100; i++) {
             cluster.second();
-            cluster.remindUpdates(Set.of("cache"));
+            
             versions.add(request().orElseThrow());
         }
 
@@ -54,8 +53,9 @@ class UpdateRemindersTest {
     }
 
     @Test
-    void a_pod_that_is_no_longer_protected_changes_at_once() throws KubernetesException {
-        cluster.remindUpdates(Set.of());
+    void a_pod_that_is_no_longer_protected_changes_at_once()  {
+        cluster.namespace.protect(false);
+ cluster.second();
 
         assertEquals(Optional.empty(), request());
     }

@@ -228,8 +228,7 @@ public final class InMemoryKubernetes implements Kubernetes {
     @Override
     public synchronized void mark(String namespace, String podName, Mark mark) {
         writes++;
-        pods.label(podName, false);
-        pods.mark(podName, mark);
+        pods.mark(podName, mark.drainable(false));
     }
 
     @Override
@@ -239,23 +238,22 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
-    public synchronized void sayDrainable(String namespace, String podName, boolean drainable) {
-        pods.label(podName, drainable && !pods.marks().containsKey(podName));
-        writes++;
-        pods.find(podName).flatMap(PodFacts::mark).ifPresent(mark -> pods.mark(podName, mark.drainable(drainable)));
-    }
-
-    @Override
-    public synchronized void sayUnneeded(String namespace, PodFacts pod, boolean unneeded) {
+    public synchronized void sayDrainable(String namespace, PodFacts pod, boolean drainable) {
         writes++;
         if (pods.find(pod.name()).filter(now -> now.uid().equals(pod.uid())).isEmpty()) {
             return;
         }
-        if (unneeded) {
-            pods.labelUnneeded(pod.name());
+        if (drainable) {
+            pods.release(pod.name());
         } else {
             pods.label(pod.name(), false);
         }
+    }
+
+    @Override
+    public synchronized void recordAdmission(String namespace, PodFacts pod, Optional<Instant> at) {
+        writes++;
+        pods.find(pod.name()).filter(now -> now.uid().equals(pod.uid())).ifPresent(now -> pods.admitted(pod.name(), at));
     }
 
     @Override

@@ -49,7 +49,7 @@ public final class ProtectionReports implements ProtectionApi {
                 Optional.of(new DrainSettings.Webhook(Duration.ofMinutes(6), Set.of()))
                         .filter(on -> webhook));
         ClusterCheck check = new ClusterCheck(
-                namespace.kubernetes, this, namespace.operator().preview(), settings, namespace.clock());
+                namespace.kubernetes, this, namespace.operator().preview(), settings, namespace.world.clock());
         ProtectionMonitor monitor = new ProtectionMonitor(check, Runnable::run, latest -> samples = latest);
         namespace.start(() -> {
             monitor.tick();

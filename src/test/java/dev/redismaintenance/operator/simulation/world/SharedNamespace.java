@@ -7,6 +7,7 @@ import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Machine;
@@ -21,10 +22,6 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Reason;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -41,14 +38,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Several independent clusters in one namespace, under one operator with the webhook. They share the workers, the Lease and the API. In
- * each second the activities act, each resource is reconciled once, and the servers advance. The rules of {@link WatchedCluster} are
- * checked after each of these steps.
+ * Runs a {@link World} as production does: whole operator processes, which learn of work only through resources and the webhook's requests.
+ * Its clusters share the workers, the Lease and the API. In each second the activities act, each process reconciles each resource once, and
+ * the servers advance. The rules of {@link WatchedCluster} are checked after each of these steps, and whenever a pod stops.
  */
 public final class SharedNamespace {
     /** The names of the clusters and their StatefulSets, in order. */
     private static final List<String> NAMES = List.of("cache", "queue", "store");
 
+    public final World world;
+    public final OperatorPods operators = new OperatorPods(this);
+    public final Set<String> scaledDown = new HashSet<>();
     public final Pods pods;
     public final InMemoryKubernetes kubernetes;
     public final PausedMoves moves = new PausedMoves();
@@ -62,9 +62,8 @@ public final class SharedNamespace {
     private boolean control;
     private final Map<String, Consumer<InMemoryCluster>> defects = new TreeMap<>();
     private final List<Activity> activities = new ArrayList<>();
-    private Supplier<CallCounter> lives = () -> new CallCounter(0);
-    private Optional<OperatorProcess> operator = Optional.empty();
-    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    private boolean annotated = true;
+    private boolean statefulSetDeleted;
 
     public SharedNamespace(Topology... topologies) {
         this(List.of(topologies), Flavour.VALKEY_9, Timing.PROMPT);
@@ -72,22 +71,24 @@ public final class SharedNamespace {
 
     /** The pods of the topologies get the names of their clusters. The scheduler keeps the pods of a shard apart where it can. */
     public SharedNamespace(List<Topology> topologies, Flavour flavour, Timing timing) {
-        InMemoryCluster first = new InMemoryCluster(topologies.get(0), flavour, timing);
-        pods = new Pods(topologies.get(0), first);
+        this(new World(topologies.get(0), flavour, timing));
         pods.lookLikeServers();
-        kubernetes = new InMemoryKubernetes(pods);
-        watch(NAMES.get(0), topologies.get(0), first);
         for (int i = 1; i < topologies.size(); i++) {
             Topology topology = topologies.get(i).named(NAMES.get(i));
-            InMemoryCluster servers = new InMemoryCluster(topology, flavour, timing, i);
-            pods.add(NAMES.get(i), topology, servers);
-            watch(NAMES.get(i), topology, servers);
+            watch(NAMES.get(i), topology, world.add(NAMES.get(i), topology, flavour, timing));
         }
+        clusters.forEach(cluster -> cluster.topology.shards().forEach(pods.scheduler()::keepApart));
+    }
+
+    SharedNamespace(World world) {
+        this.world = world;
+        pods = world.pods;
+        kubernetes = world.kubernetes;
+        watch(NAMES.get(0), world.topology, world.cluster);
     }
 
     private void watch(String name, Topology topology, InMemoryCluster servers) {
         pods.template(name, "v1");
-        topology.shards().forEach(pods.scheduler()::keepApart);
         workers.addAll(topology.machines().values());
         clusters.add(new WatchedCluster(name, topology, servers, pods));
     }
@@ -165,7 +166,28 @@ public final class SharedNamespace {
 
     /** Each operator from now on gets the next counter, which says at which call it dies. */
     public void lives(Supplier<CallCounter> counters) {
-        lives = counters;
+        operators.lives(counters);
+    }
+
+    /** Sets or removes the annotation of all StatefulSets. */
+    public void protect(boolean isSo) {
+        annotated = isSo;
+    }
+
+    boolean isProtected() {
+        return annotated;
+    }
+
+    public void deleteStatefulSet(boolean deleted) {
+        statefulSetDeleted = deleted;
+    }
+
+    boolean isStatefulSetDeleted() {
+        return statefulSetDeleted;
+    }
+
+    List<Machine> workers() {
+        return workers.stream().filter(pods::machine).map(this::worker).toList();
     }
 
     Machine worker(String name) {
@@ -190,9 +212,14 @@ public final class SharedNamespace {
         return pods.scheduler().evictions().contains(pod);
     }
 
+    /** Returns the API server's refusal of a request. Only a deletion shows the pod to the webhook. */
+    Optional<String> refusal(String pod, Disruption.Kind kind, boolean dryRun) {
+        boolean drainable = kind == Disruption.Kind.CONTROLLER_DELETION && isDrainable(pod);
+        return operators.refusal(new Disruption(InMemoryKubernetes.NAMESPACE, pod, Optional.empty(), kind, dryRun, drainable));
+    }
+
     boolean admits(String pod, Disruption.Kind kind) {
-        Optional<String> refusal =
-                control ? Optional.empty() : operator().refusal(pods.find(pod).orElseThrow(), kind);
+        Optional<String> refusal = control ? Optional.empty() : refusal(pod, kind, false);
         refusals.compute(pod, (name, before) -> refusal.orElse(null));
         return refusal.isEmpty();
     }
@@ -200,8 +227,11 @@ public final class SharedNamespace {
     /** Stops the pod if the webhook lets it go, and returns whether it has. The test fails if a running pod is still needed. */
     public boolean stop(String pod, Disruption.Kind kind) {
         WatchedCluster cluster = clusterOf(pod);
-        if (!admits(pod, kind) || cluster.isSurprised(pod)) {
+        if (pods.isTerminating(pod) || !admits(pod, kind)) {
             return false;
+        }
+        if (!control) {
+            cluster.assertCanDoWithout(pod);
         }
         if (kind == Disruption.Kind.EVICTION && pods.find(pod).orElseThrow().running() && cluster.hasLastVolume(pod)) {
             harm.add("pod " + pod + " was evicted with the last copy of its shard");
@@ -224,10 +254,7 @@ public final class SharedNamespace {
     }
 
     OperatorProcess operator() {
-        if (operator.isEmpty()) {
-            operator = Optional.of(new OperatorProcess(this, lives.get()));
-        }
-        return operator.orElseThrow();
+        return operators.get(0);
     }
 
     public void start(Activity activity) {
@@ -248,30 +275,24 @@ public final class SharedNamespace {
     }
 
     private void operate() {
-        operator().checkPasswords();
-        operator().checkDrains(workers.stream().map(this::worker).toList());
-        check();
-        for (String name : kubernetes.names()) {
-            boolean deleted = kubernetes
-                    .get(name)
-                    .filter(m -> m.getMetadata().getDeletionTimestamp() != null)
-                    .isPresent();
-            if (operator().reconcile(name) && deleted) {
-                kubernetes.released(name);
-            }
-            moves.startQueued();
+        for (OperatorProcess process : operators.all()) {
+            process.check();
             check();
+            for (String name : kubernetes.names()) {
+                process.reconcile(name);
+                moves.startQueued();
+                check();
+            }
         }
-        operator = operator.filter(process -> !process.isDead());
+        operators.replaceDead();
     }
 
     private void advance() {
-        clusters.forEach(cluster -> cluster.servers.tick());
-        pods.scheduler().tick();
+        world.passUnchecked();
         defects.keySet().stream()
                 .filter(this::wasEvicted)
                 .forEach(pod -> defects.get(pod).accept(clusterOf(pod).servers));
-        now = now.plusSeconds(1);
+        
         check();
     }
 
@@ -303,8 +324,7 @@ public final class SharedNamespace {
                 () -> kubernetes.names().isEmpty()
                         && pods.all().stream()
                                 .allMatch(pod -> pod.ready()
-                                        && pod.leave().request().isEmpty()
-                                        && !pod.leave().drainable()));
+                                        && pod.leave().equals(DisruptionApproval.NONE)));
         assertEquals(Map.of(), pods.marks());
         assertEquals(List.of(), kubernetes.snapshotNames());
         workers.forEach(
@@ -318,9 +338,7 @@ public final class SharedNamespace {
         }
         // an update may replace a pod whose server is down, whatever it owns
         Set<String> released = new HashSet<>(pods.all().stream()
-                .filter(pod -> pod.leave().drainable()
-                        && !pod.outlivedRelease()
-                        && !(isUpdated(pod) && !clusterOf(pod.name()).servers.up(pod.name())))
+                .filter(pod -> pod.leave().released() && !(isUpdated(pod) && !clusterOf(pod.name()).servers.up(pod.name())))
                 .map(PodFacts::name)
                 .toList());
         List<NodeMaintenance> ofWorkers = kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream()
@@ -367,25 +385,6 @@ public final class SharedNamespace {
                 .isPresent();
     }
 
-    Clock clock() {
-        return new Clock() {
-            @Override
-            public ZoneId getZone() {
-                return ZoneOffset.UTC;
-            }
-
-            @Override
-            public Clock withZone(ZoneId zone) {
-                return this;
-            }
-
-            @Override
-            public Instant instant() {
-                return now;
-            }
-        };
-    }
-
     /** Describes the workers and the maintenances, for the message of a failure. */
     @Override
     public String toString() {
@@ -398,6 +397,6 @@ public final class SharedNamespace {
                                 .orElse(""));
         return Stream.concat(places, resources)
                 .collect(Collectors.joining(
-                        "\n", now + "\n", "\nevicted: " + pods.scheduler().evictions()));
+                        "\n", world.clock().instant() + "\n", "\nevicted: " + pods.scheduler().evictions()));
     }
 }

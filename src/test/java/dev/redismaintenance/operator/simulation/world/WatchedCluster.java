@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.simulation.world;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.SlotRanges;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -90,14 +92,27 @@ public final class WatchedCluster {
 
     /** Kills the server. Its pod stays. */
     public void fail(String pod) {
-        failed = true;
-        releasedBeforeFailure.addAll(released);
+        disturb();
         servers.kill(pod);
     }
 
-    /** Returns whether the failure has made a released pod needed, and the operator has yet to take the release back. */
-    boolean isSurprised(String pod) {
-        return releasedBeforeFailure.contains(pod) && pods.needed(pod);
+    /** Announces an event that may make released pods needed again. Their labels may then lag, but no such pod may stop. */
+    public void disturb() {
+        failed = true;
+        releasedBeforeFailure.addAll(released);
+    }
+
+    /** Fails unless the pod's shard keeps a working copy without it. Only the servers' true state counts, not what they answer. */
+    void assertCanDoWithout(String pod) {
+        if (!servers.up(pod)) {
+            return;
+        }
+        assertFalse(ownsSlots(pod), () -> "the primary " + pod + " stops\n" + servers.placement());
+        Optional<String> primary = servers.primaryOf(pod).filter(this::ownsSlots);
+        boolean anotherCopy = topology.pods().stream()
+                .filter(other -> !other.equals(pod) && servers.up(other) && !pods.isTerminating(other) && !servers.cannotSave(other))
+                .anyMatch(other -> primary.equals(Optional.of(other)) || (servers.primaryOf(other).equals(primary) && servers.inSync(other)));
+        assertTrue(primary.isEmpty() || anotherCopy, () -> pod + " stops with the last copy that would stay\n" + servers.placement());
     }
 
     /**

@@ -247,7 +247,8 @@ public final class Workloads {
                 read.reach().standstill(),
                 false,
                 false,
-                read.reach().passwords());
+                read.reach().passwords(),
+ false);
         return new PodFacts(
                 pod.name(),
                 pod.uid(),

@@ -15,6 +15,7 @@ import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Knife;
 import dev.redismaintenance.memory.MemorySlotWork;
+import dev.redismaintenance.memory.Network;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
@@ -25,6 +26,7 @@ import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
 import dev.redismaintenance.operator.underway.NamespaceLease;
+import dev.redismaintenance.server.SlotWork;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -32,6 +34,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +42,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * An in-memory cluster with its pods and Kubernetes around it, and the operator's loop over both. Time is the cluster's: a
- * second a tick, one tick a turn, so that a run is the same every time.
+ * In-memory clusters with their pods and Kubernetes around them, and the operator's loop over both. Time is the clusters': a
+ * second a tick, one tick a turn, so that a run is the same every time. A test turns the loop by hand, or lets a {@link SharedNamespace}
+ * run whole operator processes and send them requests.
  */
 public final class World {
     public static final Duration LEASE = Duration.ofSeconds(4);
@@ -50,6 +56,7 @@ public final class World {
     public final InMemoryCluster cluster;
     public final Pods pods;
     public final InMemoryKubernetes kubernetes;
+    private final List<InMemoryCluster> clusters = new ArrayList<>();
     private final Map<MaintenanceLoop, InServiceKeeper> keepers = new IdentityHashMap<>();
     private boolean served;
     private boolean overrides;
@@ -68,6 +75,15 @@ public final class World {
         this.cluster = new InMemoryCluster(topology, flavour, timing);
         this.pods = new Pods(topology, cluster);
         this.kubernetes = new InMemoryKubernetes(pods);
+        clusters.add(cluster);
+    }
+
+    /** Adds a cluster that shares the workers. Its pods must have the name of its StatefulSet. */
+    InMemoryCluster add(String statefulSet, Topology other, Flavour flavour, Timing timing) {
+        InMemoryCluster servers = new InMemoryCluster(other, flavour, timing, clusters.size());
+        pods.add(statefulSet, other, servers);
+        clusters.add(servers);
+        return servers;
     }
 
     public World(Topology topology) {
@@ -160,8 +176,17 @@ public final class World {
      * @param labour    runs work on slots
      */
     public MaintenanceLoop operator(CallCounter counter, Kubernetes port, Executor questions, Executor labour) {
-        MaintenanceLoop loop = new MaintenanceLoop(port, new Knife(cluster, counter),
-                new MemorySlotWork(cluster, counter, this::tick), questions, labour, watcher, clock(), Pace.DEFAULT,
+        return operator(counter, port, questions, labour, servers -> tick());
+    }
+
+    /** @param afterGroup runs after each group of slots that has moved in a cluster */
+    MaintenanceLoop operator(CallCounter counter, Kubernetes port, Executor questions, Executor labour,
+            Consumer<InMemoryCluster> afterGroup) {
+        Function<InMemoryCluster, SlotWork> work = servers -> new MemorySlotWork(servers, counter, () -> afterGroup.accept(servers));
+        Network network = new Network(clusters);
+        boolean single = clusters.size() == 1;
+        MaintenanceLoop loop = new MaintenanceLoop(port, new Knife(single ? cluster : network.servers(), counter),
+                single ? work.apply(cluster) : network.slotWork(work), questions, labour, watcher, clock(), Pace.DEFAULT,
                 new OperatorSettings(overrides, heals, snapshotsKept),
                 NamespaceLease.Candidate.named("process", LEASE, () -> Duration.between(Instant.EPOCH, now).toNanos()));
         keepers.put(loop, new InServiceKeeper(port));
@@ -176,16 +201,21 @@ public final class World {
     public void turn(MaintenanceLoop operator) {
         for (String name : kubernetes.names()) {
             try {
-                boolean deleting = kubernetes.get(name).filter(m -> m.getMetadata().getDeletionTimestamp() != null).isPresent();
-                if (operator.reconcile(InMemoryKubernetes.NAMESPACE, name).released() && deleting) {
-                    kubernetes.released(name);
-                }
+                reconcile(operator, name);
             } catch (KubernetesException e) {
                 failed(e);
             }
         }
         keepGates(operator);
         pass();
+    }
+
+    /** Reconciles one resource, and removes the finalizer of a deleted one that the operator has let go. */
+    void reconcile(MaintenanceLoop operator, String name) throws KubernetesException {
+        boolean deleting = kubernetes.get(name).filter(m -> m.getMetadata().getDeletionTimestamp() != null).isPresent();
+        if (operator.reconcile(InMemoryKubernetes.NAMESPACE, name).released() && deleting) {
+            kubernetes.released(name);
+        }
     }
 
     /** As at the change of a pod or a maintenance, and when the process starts. */
@@ -217,6 +247,16 @@ public final class World {
     /** A second in which no process runs: who was marked last is taken out of service by the next one, as it starts. */
     public void passWithoutOperator() {
         tick();
+        schedule();
+    }
+
+    /** A second whose rules the caller checks. */
+    void passUnchecked() {
+        clusters.forEach(InMemoryCluster::tick);
+        schedule();
+    }
+
+    private void schedule() {
         pods.scheduler().tick();
         now = now.plus(Duration.ofSeconds(1));
     }
@@ -227,7 +267,7 @@ public final class World {
     }
 
     private void tick() {
-        cluster.tick();
+        clusters.forEach(InMemoryCluster::tick);
         cluster.assertInvariants(foreignHands ? List.of() : ReleasedPods.pods(this));
         eachSecond.run();
     }

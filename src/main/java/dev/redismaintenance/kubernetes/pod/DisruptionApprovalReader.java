@@ -1,0 +1,60 @@
+package dev.redismaintenance.kubernetes.pod;
+
+import dev.redismaintenance.cluster.pod.DisruptionApproval;
+import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.kubernetes.ApiCalls;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Reads from a pod whether it was asked to leave, and who has let it go. */
+final class DisruptionApprovalReader {
+
+    private DisruptionApprovalReader() {}
+
+    static DisruptionApproval read(ObjectMeta pod) {
+        Map<String, String> annotations = Objects.requireNonNullElse(pod.getAnnotations(), Map.of());
+        return new DisruptionApproval(
+                Optional.ofNullable(annotations.get(LeaveRequestText.ANNOTATION)).flatMap(LeaveRequestText::read),
+                label(pod, annotations),
+                Optional.ofNullable(annotations.get(MarkText.ADMITTED)).map(DisruptionApprovalReader::time));
+    }
+
+    /** A garbled time counts as long ago, so that the annotation is removed. */
+    private static Instant time(String text) {
+        return TimeText.isTime(text) ? Instant.parse(text) : Instant.EPOCH;
+    }
+
+    /**
+     * The API server records who has set each label, also for earlier versions of the operator. If the mark has lost that record, as in a
+     * copy of the pod, the label counts as the operator's, and so it is checked.
+     */
+    private static DisruptionApproval.Label label(ObjectMeta pod, Map<String, String> annotations) {
+        Map<String, String> labels = Objects.requireNonNullElse(pod.getLabels(), Map.of());
+        if (!"true".equals(labels.get(MarkText.DRAINABLE))) {
+            return DisruptionApproval.Label.NONE;
+        }
+        if (annotations.containsKey(MarkText.UNNEEDED)) {
+            return DisruptionApproval.Label.UNNEEDED;
+        }
+        boolean own = isOwn(pod, "labels", MarkText.DRAINABLE);
+        if (MarkText.read(labels, annotations).isEmpty()) {
+            return own ? DisruptionApproval.Label.UNNEEDED : DisruptionApproval.Label.OVERRIDE;
+        }
+        return own || !isOwn(pod, "annotations", MarkText.ANNOTATION)
+                ? DisruptionApproval.Label.MAINTENANCE
+                : DisruptionApproval.Label.OVERRIDE;
+    }
+
+    private static boolean isOwn(ObjectMeta pod, String map, String key) {
+        return Optional.ofNullable(pod.getManagedFields()).stream()
+                .flatMap(List::stream)
+                .filter(entry -> ApiCalls.FIELD_MANAGER.equals(entry.getManager()) && entry.getFieldsV1() != null)
+                .anyMatch(entry -> entry.getFieldsV1().getAdditionalProperties().get("f:metadata") instanceof Map<?, ?> metadata
+                        && metadata.get("f:" + map) instanceof Map<?, ?> keys
+                        && keys.containsKey("f:" + key));
+    }
+}

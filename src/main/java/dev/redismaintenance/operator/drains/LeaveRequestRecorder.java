@@ -1,0 +1,69 @@
+package dev.redismaintenance.operator.drains;
+
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records on a pod that it was asked to leave, where every operator pod sees it. It writes in the background. */
+public final class LeaveRequestRecorder {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaveRequestRecorder.class);
+
+    /** Each write wakes the StatefulSet controller, which asks again at once. kubectl repeats an eviction after 5 seconds. */
+    private static final Duration REFRESH = Duration.ofSeconds(4);
+
+    private final Kubernetes kubernetes;
+    private final Executor writer;
+    private final Runnable onFirstRequest;
+    private final Clock clock;
+
+    /** The UIDs of the pods with a write that is queued. They bound the queue by the number of protected pods. */
+    private final Set<String> queued = ConcurrentHashMap.newKeySet();
+
+    /** @param onFirstRequest runs when a request is recorded on a pod that had none */
+    public LeaveRequestRecorder(Kubernetes kubernetes, Executor writer, Runnable onFirstRequest, Clock clock) {
+        this.kubernetes = kubernetes;
+        this.writer = writer;
+        this.onFirstRequest = onFirstRequest;
+        this.clock = clock;
+    }
+
+    /** Does nothing if the pod has a recent request. */
+    void record(String namespace, PodFacts pod, LeaveRequest.Kind kind) {
+        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        if (pod.leave().request().filter(last -> Duration.between(last.at(), now).abs().compareTo(REFRESH) < 0).isEmpty()) {
+            renew(namespace, pod, kind);
+        }
+    }
+
+    void renew(String namespace, PodFacts pod, LeaveRequest.Kind kind) {
+        LeaveRequest request = new LeaveRequest(kind, clock.instant().truncatedTo(ChronoUnit.SECONDS));
+        if (queued.add(pod.uid())) {
+            writer.execute(() -> write(namespace, pod, request));
+        }
+    }
+
+    private void write(String namespace, PodFacts pod, LeaveRequest request) {
+        try {
+            kubernetes.recordLeaveRequest(namespace, pod, Optional.of(request));
+            if (pod.leave().request().isEmpty()) {
+                onFirstRequest.run();
+            }
+        } catch (KubernetesException e) {
+            LOG.warn("the request that pod {}/{} should leave is not recorded until it is repeated: {}", namespace, pod.name(), e.getMessage());
+        } finally {
+            queued.remove(pod.uid());
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.observe.ReleaseSurvey;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.pod.HoldText;
+import dev.redismaintenance.plan.pod.Release;
+import dev.redismaintenance.plan.pod.ReleasePlanner;
+import dev.redismaintenance.plan.pod.ReleaseRequest;
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Confirms a release at the moment of a request, so that the operator's label alone lets no pod go. Any operator process can do this, with
+ * or without the Lease. It asks the servers of the pod's shard, and reads their pods.
+ */
+public final class ReleaseCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReleaseCheck.class);
+
+    private final Kubernetes kubernetes;
+    private final Supplier<ReleaseSurvey> surveys;
+    private final Clock clock;
+
+    /** @param surveys each has an empty memory, because its partial view must not count as an observation of the cluster */
+    ReleaseCheck(Kubernetes kubernetes, Supplier<ReleaseSurvey> surveys, Clock clock) {
+        this.kubernetes = kubernetes;
+        this.surveys = surveys;
+        this.clock = clock;
+    }
+
+    /** Returns why the released pod has to stay, as a clause after "because". It may wait for silent servers. */
+    public Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind) throws KubernetesException {
+        Optional<NodeMaintenance> maintenance = maintenanceOf(namespace, pod);
+        if (maintenance.isEmpty()) {
+            return Optional.of("the maintenance that released it has ended");
+        }
+        Situation seen = surveys.get()
+                .look(maintenance.get(), pod.name(), kubernetes.maintenances(namespace), clock.instant(), new ServerAnswers())
+                .observation()
+                .situation();
+        if (seen.pod().filter(cached -> cached.uid().equals(pod.uid()) && cached.reach().started().equals(pod.reach().started())).isEmpty()) {
+            return Optional.of("it has just changed");
+        }
+        Situation s = withFreshPods(namespace, seen, pod);
+        Release release = ReleasePlanner.decide(s, ReleaseRequest.toConfirm(Optional.of(kind)));
+        return release.granted() ? Optional.empty() : Optional.of(HoldText.of(s, release.cost()));
+    }
+
+    /**
+     * Withdraws each release that no maintenance watches over any more, and removes old notes of admissions.
+     *
+     * @param pods by namespace, as they are cached
+     */
+    public void removeLeftovers(Map<String, List<PodFacts>> pods) {
+        pods.forEach((namespace, all) -> all.forEach(pod -> {
+            try {
+                removeLeftovers(namespace, pod);
+            } catch (KubernetesException e) {
+                LOG.warn("an outdated release of pod {}/{} is not removed yet: {}", namespace, pod.name(), e.getMessage());
+            }
+        }));
+    }
+
+    private void removeLeftovers(String namespace, PodFacts pod) throws KubernetesException {
+        if (pod.leave().released() && maintenanceOf(namespace, pod).isEmpty()) {
+            new DrainableLabeler(kubernetes).withdraw(namespace, pod);
+        }
+        if (pod.leave().admitted().isPresent() && !pod.leave().mayBeEvicted(clock.instant())) {
+            // the webhook may have renewed the note since the pod was cached
+            Optional<PodFacts> fresh = kubernetes.pod(namespace, pod.name()).filter(p -> !p.leave().mayBeEvicted(clock.instant()));
+            if (fresh.isPresent()) {
+                kubernetes.recordAdmission(namespace, fresh.get(), Optional.empty());
+            }
+        }
+    }
+
+    /** The cache may not show yet that another pod of the shard is terminating, or has the label. */
+    private Situation withFreshPods(String namespace, Situation s, PodFacts own) throws KubernetesException {
+        ClusterView view = s.view();
+        List<Member> others = s.node().flatMap(view::primaryOf).stream()
+                .flatMap(primary -> s.view().shardOf(primary.id()))
+                .filter(m -> m.reachable() && m.pod().filter(pod -> !pod.name().equals(own.name())).isPresent())
+                .toList();
+        for (Member member : others) {
+            Optional<PodFacts> fresh = kubernetes.pod(namespace, member.name());
+            view = fresh.filter(pod -> pod.uid().equals(member.pod().orElseThrow().uid())).isPresent()
+                    ? view.with(member.id(), cached -> fresh.get())
+                    : view.without(member.id());
+        }
+        return s.with(view).with(s.subject().in(Optional.of(own)));
+    }
+
+    /** A miss is read again, because another process may have created the maintenance a moment ago. */
+    private Optional<NodeMaintenance> maintenanceOf(String namespace, PodFacts pod) throws KubernetesException {
+        Optional<NodeMaintenance> cached = maintenanceOf(pod, kubernetes.maintenances(namespace));
+        if (cached.isPresent()) {
+            return cached;
+        }
+        kubernetes.refreshPodsAndMaintenances(namespace);
+        return maintenanceOf(pod, kubernetes.maintenances(namespace));
+    }
+
+    /** A pod without a mark is released only for the automatic maintenance that its request has started. */
+    private static Optional<NodeMaintenance> maintenanceOf(PodFacts pod, List<NodeMaintenance> all) {
+        Stream<NodeMaintenance> candidates = pod.mark().isPresent()
+                ? all.stream().filter(m -> names(m, pod) && (StageReader.holds(m) || Children.isMarkedBy(m.getMetadata().getName(), pod)))
+                : all.stream()
+                        .filter(m -> pod.leave().request().isPresent() && Automatic.requestedBy(m).isPresent() && StageReader.holds(m))
+                        .filter(m -> names(m, pod) || (Intent.hasNodeName(m) && pod.kubernetesNode().equals(Optional.of(m.getSpec().getNodeName()))));
+        return candidates.min(Comparator.comparing(Intent::hasNodeName).thenComparing(m -> !StageReader.holds(m)));
+    }
+
+    private static boolean names(NodeMaintenance m, PodFacts pod) {
+        return !Intent.hasNodeName(m)
+                && (pod.name().equals(m.getSpec().getPodName()) || Children.isMarkedBy(m.getMetadata().getName(), pod));
+    }
+}

@@ -1,0 +1,49 @@
+package dev.redismaintenance.plan.pod;
+
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Request;
+import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.Situation;
+import java.util.Set;
+
+/** Keeps a maintenance from saying that its pod may stop while {@link ReleasePlanner} holds it. */
+public final class ReadyCheck {
+
+    private static final Set<Reason> AT_REST = Set.of(Reason.InMaintenance, Reason.WaitingForRelease, Reason.WaitingForViews);
+
+    private ReadyCheck() {}
+
+    /** The situation must be observed, because the servers' own answers count, and a rehearsal does not foresee those. */
+    public static Decision apply(Decision decided, Situation s, Request request) {
+        if (!s.begun() || !AT_REST.contains(decided.reason())) {
+            return decided;
+        }
+        Release release = ReleasePlanner.decide(s, ReleaseRequest.prepared());
+        if (release.granted()) {
+            return decided;
+        }
+        String pod = "pod " + request.podName();
+        if (request.scope() == Scope.PART && hasLastCopyOnOldWorker(s)) {
+            return new Decision.Refuse(
+                    Reason.LastCopy,
+                    pod + " runs nowhere, and no other server of its shard answers. Its volume may hold the last copy, so keep it and its "
+                            + "worker. Bring back another server of the shard, or let this pod start again",
+                    decided.gates());
+        }
+        boolean saysSo = decided.reason() == Reason.InMaintenance
+                || (decided.reason() == Reason.WaitingForRelease && request.scope() == Scope.MOVE);
+        if (!saysSo) {
+            return decided;
+        }
+        String message = pod + " must not stop yet, because " + HoldText.of(s, release.cost());
+        return request.scope() == Scope.PART
+                ? new Decision.Wait(Reason.WaitingForRelease, message, decided.gates())
+                : new Decision.Refuse(Reason.NoLongerSafe, message, decided.gates());
+    }
+
+    private static boolean hasLastCopyOnOldWorker(Situation s) {
+        return s.pod().filter(pod -> pod.kubernetesNode().isPresent() || pod.volumes().isEmpty()).isEmpty()
+                && DeletionCost.mayHaveLastCopy(s);
+    }
+}

@@ -1,0 +1,198 @@
+package dev.redismaintenance.operator.simulation.world;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.UpdatePlan;
+import dev.redismaintenance.kubernetes.DrainInput;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.Machine;
+import dev.redismaintenance.kubernetes.PodQuery;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * What one operator process knows of Kubernetes from its informers: the pods and workers as they were some seconds ago. As in production, a
+ * pod that the process has written or read itself is newer, and a list of NodeMaintenances is kept until it is refreshed.
+ */
+final class LaggingCache implements DrainInput {
+
+    private static final String NAMESPACE = InMemoryKubernetes.NAMESPACE;
+
+    private final SharedNamespace namespace;
+    private final Deque<Moment> pending = new ArrayDeque<>();
+    private final Map<String, Read> read = new HashMap<>();
+    private Optional<List<NodeMaintenance>> listed = Optional.empty();
+    private Optional<Moment> delivered = Optional.empty();
+    private int lag;
+
+    private record Moment(Instant at, List<PodFacts> pods, List<Machine> workers, List<NodeMaintenance> maintenances) {}
+
+    private record Read(Instant at, Optional<PodFacts> pod) {}
+
+    LaggingCache(SharedNamespace namespace) {
+        this.namespace = namespace;
+    }
+
+    void lag(int seconds) {
+        lag = seconds;
+    }
+
+    /** Receives the events that are old enough. A process that does not run receives none. */
+    void receive() {
+        if (lag == 0) {
+            pending.clear();
+            delivered = Optional.empty();
+            listed = Optional.empty();
+            return;
+        }
+        Moment present = present();
+        pending.add(present);
+        while (!pending.isEmpty() && (delivered.isEmpty() || !pending.element().at().plusSeconds(lag).isAfter(present.at()))) {
+            Moment next = pending.remove();
+            listed = listed.filter(kept -> delivered.map(Moment::maintenances).equals(Optional.of(next.maintenances())));
+            delivered = Optional.of(next);
+        }
+    }
+
+    private Moment present() {
+        return new Moment(now(), namespace.pods.all(), namespace.workers(), namespace.kubernetes.maintenances(NAMESPACE));
+    }
+
+    private Instant now() {
+        return namespace.world.clock().instant();
+    }
+
+    /** Returns the API as the process uses it. */
+    Kubernetes before(Kubernetes api) {
+        return (Kubernetes) Proxy.newProxyInstance(
+                Kubernetes.class.getClassLoader(), new Class<?>[] {Kubernetes.class}, (proxy, method, arguments) -> {
+                    try {
+                        return delivered.isEmpty() ? method.invoke(api, arguments) : lagging(api, method, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    private Object lagging(Kubernetes api, Method method, Object[] arguments) throws ReflectiveOperationException, KubernetesException {
+        switch (method.getName()) {
+            case "selectsPods":
+                return true;
+            case "pods":
+                return selected(arguments.length > 1 ? (PodQuery) arguments[1] : PodQuery.NONE);
+            case "maintenances":
+                listed = listed.isPresent() ? listed : Optional.of(api.maintenances(NAMESPACE));
+                return listed.orElseThrow();
+            case "refresh", "refreshPodsAndMaintenances":
+                boolean kept = listed.isPresent();
+                listed = Optional.empty();
+                return kept;
+            case "mark", "unmark", "sayDrainable", "recordAdmission", "evict", "deletePod":
+                Object answer = method.invoke(api, arguments);
+                readAgain(arguments[1] instanceof PodFacts pod ? pod.name() : (String) arguments[1]);
+                return answer;
+            default:
+                return method.invoke(api, arguments);
+        }
+    }
+
+    private void readAgain(String pod) {
+        read.put(pod, new Read(now(), namespace.pods.find(pod)));
+    }
+
+    private List<PodFacts> selected(PodQuery query) {
+        query.fresh().forEach(this::readAgain);
+        Map<String, PodFacts> pods = new TreeMap<>();
+        pods(NAMESPACE).forEach(pod -> pods.put(pod.name(), pod));
+        read.values().removeIf(one -> one.at().isBefore(delivered.orElseThrow().at()));
+        read.forEach((name, one) -> pods.compute(name, (key, cached) -> one.pod().orElse(null)));
+        return List.copyOf(pods.values());
+    }
+
+    @Override
+    public List<PodFacts> pods(String inNamespace) {
+        return delivered.map(Moment::pods).orElseGet(namespace.pods::all);
+    }
+
+    @Override
+    public Optional<List<Machine>> machines() {
+        return Optional.of(delivered.map(Moment::workers).orElseGet(namespace::workers));
+    }
+
+    @Override
+    public Optional<PodFacts> find(String inNamespace, String name) {
+        return pods(inNamespace).stream().filter(pod -> pod.name().equals(name) && expects(inNamespace, name)).findFirst();
+    }
+
+    @Override
+    public boolean expects(String inNamespace, String name) {
+        return inNamespace.equals(NAMESPACE) && namespace.isProtected();
+    }
+
+    @Override
+    public boolean isKept(String inNamespace, PodFacts pod) {
+        return !isScaledAway(inNamespace, pod.name());
+    }
+
+    @Override
+    public boolean isLeaving(String worker) {
+        return Machine.leaving(machines().orElseThrow()).contains(worker);
+    }
+
+    @Override
+    public Map<String, Set<String>> askingPods() {
+        return namespace.isProtected() ? Map.of(NAMESPACE, Set.copyOf(namespace.pods.known())) : Map.of();
+    }
+
+    @Override
+    public Map<String, Set<String>> askingSets() {
+        return namespace.isProtected() ? Map.of(NAMESPACE, statefulSets(pod -> true)) : Map.of();
+    }
+
+    private Set<String> statefulSets(Predicate<PodFacts> of) {
+        return pods(NAMESPACE).stream().filter(of).flatMap(pod -> pod.reach().statefulSet().stream()).collect(Collectors.toSet());
+    }
+
+    @Override
+    public Map<String, Set<String>> requestedPods() {
+        Set<String> names = pods(NAMESPACE).stream()
+                .filter(pod -> pod.leave().request().isPresent())
+                .map(PodFacts::name)
+                .collect(Collectors.toSet());
+        return names.isEmpty() ? Map.of() : Map.of(NAMESPACE, names);
+    }
+
+    @Override
+    public Map<String, UpdatePlan> updates(String inNamespace, Set<String> pods) {
+        return statefulSets(pod -> pods.contains(pod.name())).stream()
+                .collect(Collectors.toMap(set -> set, set -> namespace.pods.update(set).orElseThrow()));
+    }
+
+    @Override
+    public boolean isScaledAway(String inNamespace, String pod) {
+        return namespace.scaledDown.contains(pod);
+    }
+
+    @Override
+    public boolean lacksStatefulSet(String inNamespace, String pod) {
+        return namespace.isStatefulSetDeleted();
+    }
+
+    @Override
+    public boolean knows(String inNamespace) {
+        return true;
+    }
+}
