@@ -7,10 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.LonePod;
 import dev.redismaintenance.tools.image.OperatorRun;
-import dev.redismaintenance.tools.image.PodAccess;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhookConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,10 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged operator serves the webhook. No Redis server runs. */
 class WebhookProcessIT {
-    private static final Path JAR = Path.of(System.getProperty("operator.jar", "target/quarkus-app/quarkus-run.jar"));
-    private static final String PREFIX = "REDIS_MAINTENANCE_WEBHOOK_";
+    private static final String PREFIX = PackagedOperator.PREFIX;
 
-    private final int port = InstalledWebhook.freePort();
+private final int port = InstalledWebhook.freePort();
     private final ConditionFactory patiently =
             Awaitility.await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(200));
 
@@ -94,20 +91,8 @@ class WebhookProcessIT {
 
     private OperatorRun start(Ground ground, InstalledWebhook installed, Path directory, Map<String, String> more)
             throws IOException {
-        Map<String, String> environment =
-                new HashMap<>(PodAccess.admin(ground.api).elsewhere(directory));
-        environment.put("QUARKUS_OPERATOR_SDK_NAMESPACES", ground.namespace);
-        environment.put("QUARKUS_LOG_LEVEL", "DEBUG");
-        environment.put("REDIS_MAINTENANCE_AUTOMATIC", "true");
-        environment.putAll(Map.of(
-                PREFIX + "ENABLED", "true",
-                PREFIX + "NAMESPACE", installed.home,
-                PREFIX + "CONFIGURATION", installed.name(ValidatingWebhookConfiguration.class),
-                PREFIX + "SERVICE", installed.name(Service.class),
-                PREFIX + "SECRET", installed.name(Secret.class),
-                PREFIX + "HOST", ServiceProxy.HOST,
-                PREFIX + "PORT", String.valueOf(port)));
-        environment.putAll(more);
-        return OperatorRun.startJar(JAR, directory, environment);
+        Map<String, String> environment = new HashMap<>(more);
+        environment.putAll(Map.of("QUARKUS_LOG_LEVEL", "DEBUG", PREFIX + "PORT", String.valueOf(port)));
+        return PackagedOperator.start(ground, installed, directory, environment);
     }
 }

@@ -2,6 +2,7 @@ package dev.redismaintenance.kubernetes.client;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.FreshOptIns;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PagedList;
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
@@ -17,23 +18,20 @@ import java.util.Set;
  *
  * @param served the namespaces that the operator serves; none stands for all
  */
-public record OptInReader(KubernetesClient client, List<String> served) {
-    public boolean serves(String namespace) {
+public record OptInReader(KubernetesClient client, List<String> served) implements FreshOptIns {
+    @Override
+ public boolean serves(String namespace) {
         return served.isEmpty() || served.contains(namespace);
     }
 
-    /** Returns the names of the StatefulSets that have the annotation. */
+    @Override
     public Set<String> statefulSets(String namespace) throws KubernetesException {
         return Set.copyOf(PagedList.list(
                 "statefulsets", client.apps().statefulSets().inNamespace(namespace), OptInReader::ifAnnotated));
     }
 
-    /**
-     * Returns the pods that have opted in. A recorded request counts too, because an inherited opt-in shows in no annotation.
-     *
-     * @param sets the result of {@link #statefulSets}
-     */
-    public List<PodFacts> pods(String namespace, Set<String> sets) throws KubernetesException {
+    @Override
+public List<PodFacts> pods(String namespace, Set<String> sets) throws KubernetesException {
         boolean allServers = isAnnotated(namespace);
         return PagedList.list(
                 "pods",
@@ -48,7 +46,8 @@ public record OptInReader(KubernetesClient client, List<String> served) {
                                 || (allServers && pod.reach().listening().server())));
     }
 
-    public List<NodeMaintenance> maintenances(String namespace) throws KubernetesException {
+    @Override
+ public List<NodeMaintenance> maintenances(String namespace) throws KubernetesException {
         return PagedList.list(
                 "nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace), Optional::of);
     }

@@ -62,8 +62,8 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
                             Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)))
                     .addToAnnotations(begin.deadline() ? Map.of(Automatic.DEADLINE, "true") : Map.of());
         } else {
-            Optional<PodFacts> pod =
-                    pod(name).filter(found -> found.leave().request().isPresent());
+            // a drain may have asked since the pod was cached, and nothing would end the maintenance of a single pod with its label
+            Optional<PodFacts> pod = pod(name).filter(found -> found.leave().request().filter(last -> last.kind() != LeaveRequest.Kind.Drain).isPresent());
             if (pod.isEmpty()) {
                 return;
             }

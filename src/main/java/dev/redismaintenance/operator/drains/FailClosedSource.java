@@ -2,10 +2,10 @@ package dev.redismaintenance.operator.drains;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.DrainInput;
+import dev.redismaintenance.kubernetes.FreshOptIns;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.kubernetes.client.DrainSource;
-import dev.redismaintenance.kubernetes.client.OptInReader;
 import dev.redismaintenance.operator.resource.Automatic;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Gives {@link FailClosed} its input. The caches are enough to add a workload. A removal also needs a fresh read, because another operator
  * pod may have added the workload for a request that the caches of this one still lack.
  */
-public record FailClosedSource(FailClosed mode, DrainSource cache, Kubernetes kubernetes, OptInReader fresh)
+public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kubernetes, FreshOptIns fresh)
         implements FailClosedWorkloads {
     private static final Logger LOG = LoggerFactory.getLogger(FailClosedSource.class);
 

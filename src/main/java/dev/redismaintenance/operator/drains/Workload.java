@@ -12,7 +12,7 @@ public record Workload(String namespace, String name, boolean statefulSet) {
                 .orElseGet(() -> new Workload(namespace, pod.name(), false));
     }
 
-    boolean has(String pod) {
+    public boolean has(String pod) {
         return statefulSet ? pod.matches(Pattern.quote(name) + "-[0-9]+") : pod.equals(name);
     }
 }

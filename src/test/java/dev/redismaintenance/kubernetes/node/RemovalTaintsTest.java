@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.NodeBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -18,6 +19,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RemovalTaintsTest {
+    @ParameterizedTest
+    @CsvSource({"spot, true", "on-demand, false"})
+    void karpenter_has_a_deadline_only_on_a_spot_instance(String capacity, boolean deadline) {
+        Node node = tainted("karpenter.sh/disrupted", "", "NoSchedule");
+        node.getMetadata().setLabels(Map.of("karpenter.sh/capacity-type", capacity));
+        assertEquals(deadline, RemovalTaints.hasDeadline(node, Set.of()));
+    }
+
     private static Node tainted(String key, String value, String effect) {
         return new NodeBuilder()
                 .withNewMetadata()

@@ -51,6 +51,15 @@ class UpdatePlanReaderTest {
         assertEquals(Optional.empty(), read(new StatefulSetBuilder().withNewSpec().endSpec().build()));
     }
 
+    @ParameterizedTest
+    @CsvSource({"Recreate, false", "SomethingNew, true"})
+    void a_strategy_that_stops_all_pods_at_once_is_no_rolling_update(String type, boolean rolling) {
+        StatefulSet set = new StatefulSetBuilder().withNewMetadata().endMetadata().withNewSpec().withNewUpdateStrategy().withType(type)
+                .endUpdateStrategy().endSpec().withNewStatus().withUpdateRevision("v2").endStatus().build();
+        assertEquals(rolling, read(set).orElseThrow().rolling());
+        assertEquals(!rolling, StatefulSetFacts.of(set).recreates());
+    }
+
     private static Optional<UpdatePlan> read(StatefulSet whole) {
         return UpdatePlanReader.read(whole);
     }

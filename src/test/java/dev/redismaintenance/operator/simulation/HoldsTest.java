@@ -110,6 +110,17 @@ class HoldsTest {
     }
 
     @Test
+    void an_update_waits_for_a_restarting_primary_whose_empty_dir_has_the_only_copy() {
+        Workloads.StatefulSet set = sample(Topology.of(3, 0, 0));
+        workloads.crash("cache-2", Crash.CONTAINER_RESTARTS);
+        set.apply(CURE);
+        assertSays(refusalAfter(30, "cache-2"), "Keep the volume of pod cache-2");
+
+        workloads.repair("cache-2");
+        finish();
+    }
+
+    @Test
     void an_eviction_is_held_for_the_last_volume_of_a_shard_but_not_for_a_replica_of_another() {
         sample(PRIMARIES_FIRST);
         List.of("cache-0", "cache-3", "cache-1", "cache-4").forEach(pod -> workloads.crash(pod, Crash.CONTAINER_ENDS));

@@ -17,11 +17,13 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Maintenances that the webhook of version e41ebef5 began in a real cluster go on and end, on servers in memory with the same layout. */
+/** Maintenances that the webhook of a released version began in a real cluster go on and end, on servers in memory with the same layout. */
 class ReleasedWebhookTest {
     private static final String WORKER = "n1";
 
@@ -85,6 +87,47 @@ class ReleasedWebhookTest {
         assertEquals(
                 List.of("cache-4", "cache-3", "cache-2", "cache-1", "cache-0"),
                 world.pods.scheduler().evictions());
+    }
+
+    @Test
+    void a_drain_of_76956e47_ends_with_the_cordon() throws IOException {
+        SingleCluster k = new SingleCluster(layoutOf76956e47(List.of("cache-2", "cache-5")));
+        String before = k.world.state();
+        ReleasedFiles files = new ReleasedFiles(k.world, "76956e47-drain", Instant.parse("2026-12-30T11:12:15Z"));
+        k.world.pods.cordon(WORKER);
+        failOver(k.world, "cache-3");
+        putBack(files);
+        k.seconds(30);
+        assertKept(files, k.world);
+
+        k.world.pods.uncordon(WORKER);
+        k.untilRestored();
+        assertEquals(before, k.world.state());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_release_of_76956e47_lets_its_pod_go_or_ends_by_itself(boolean evicted) throws IOException {
+        SingleCluster k = new SingleCluster(layoutOf76956e47(List.of("cache-5", "cache-2")));
+        World world = k.world;
+        ReleasedFiles files = new ReleasedFiles(world, "76956e47-update", Instant.parse("2026-12-30T11:13:00Z"));
+        failOver(world, "cache-2");
+        putBack(files);
+        assertTrue(world.pods.find("cache-5").orElseThrow().leave().released());
+
+        if (evicted) {
+            assertEquals(Optional.empty(), k.evict("cache-5"));
+        }
+        k.untilRestored();
+        assertEquals(Set.of("cache-0", "cache-1", "cache-5"), k.primaries());
+    }
+
+    private static Topology layoutOf76956e47(List<String> lastShard) {
+        return new Topology(
+                List.of(List.of("cache-0", "cache-3"), List.of("cache-1", "cache-4"), lastShard),
+                List.of(),
+                Map.of("cache-0", WORKER, "cache-5", WORKER, "cache-1", "n2", "cache-3", "n2", "cache-2", "n3", "cache-4", "n3"),
+                Map.of());
     }
 
     private static SingleCluster withFirstShard(String primary, String replica) {

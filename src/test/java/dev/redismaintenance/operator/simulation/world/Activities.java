@@ -82,6 +82,14 @@ public final class Activities {
         }));
     }
 
+    /** Like a drain that a budget refuses for so many seconds, and that a person then cancels. */
+    public Activity cancelledDrain(String worker, int seconds) {
+        Activity refused = drainAgainstBudget(worker);
+        Activity time = Activity.pause(seconds);
+        Activity attempts = () -> time.act() || refused.act();
+        return attempts.then(Activity.once(() -> namespace.pods.uncordon(worker)));
+    }
+
     private Activity evictAll(String worker) {
         return every(RETRY, () -> {
             namespace.on(worker).forEach(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));

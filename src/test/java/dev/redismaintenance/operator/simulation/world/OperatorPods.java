@@ -1,25 +1,37 @@
 package dev.redismaintenance.operator.simulation.world;
 
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.drains.FailClosedWorkloads;
+import dev.redismaintenance.operator.drains.Workload;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The operator's pods in a {@link SharedNamespace}, and the API server's calls of their webhook. A pod that dies is replaced. */
 public final class OperatorPods {
 
     private static final Optional<String> FAILED = Optional.of("failed calling webhook");
 
-    private final SharedNamespace namespace;
+    private static final Duration SELECTION_TIME = Duration.ofSeconds(5);
+
+ private final SharedNamespace namespace;
+ private final Map<String, Instant> firstAsked = new HashMap<>();
     private final List<OperatorProcess> running = new ArrayList<>();
     private Supplier<CallCounter> lives = () -> new CallCounter(0);
     private Duration requestFor = Duration.ofMinutes(6);
     private BooleanSupplier callFails = () -> false;
-    private boolean failsOpen;
+    private Set<Workload> failingClosed = Set.of();
+ private boolean failsOpen;
     private int replicas = 1;
     private int calls;
 
@@ -37,11 +49,14 @@ public final class OperatorPods {
     }
 
     /** Later processes count an eviction for this time, instead of the chart's default. */
-    void requestFor(Duration time) {
+    public void requestFor(Duration time) {
         requestFor = time;
     }
 
-    /** From now on the first webhook has the chart's policy Ignore, and calls also fail on their way. */
+    /**
+     * From now on the first webhook has the chart's policy Ignore, and calls also fail on their way. A failed call for a pod that is
+     * not held yet is outside the guarantee, so it counts as a refusal.
+     */
     public void failOpen(BooleanSupplier fails) {
         failsOpen = true;
         callFails = fails;
@@ -64,13 +79,45 @@ public final class OperatorPods {
         return List.copyOf(running);
     }
 
-    void replaceDead() {
+    /** Runs at the end of each second. */
+ void replaceDead() {
+        if (failsOpen) {
+            Set<String> asked = namespace.pods.all().stream().filter(pod -> pod.leave().request().isPresent()).map(PodFacts::uid).collect(Collectors.toSet());
+            firstAsked.keySet().retainAll(asked);
+            asked.forEach(uid -> firstAsked.putIfAbsent(uid, namespace.world.clock().instant()));
+        }
         running.removeIf(OperatorProcess::isDead);
     }
 
-    /** Returns the API server's refusal of a request. */
+    void failClosed(FailClosedWorkloads source) {
+        if (failsOpen) {
+            failingClosed = source.next(failingClosed);
+        }
+    }
+
+    Set<Workload> failingClosed() {
+        return failingClosed;
+    }
+
+    /** Returns the API server's refusal of a request. It calls both webhooks, and any refusal counts. */
     Optional<String> refusal(Disruption request) {
-        return call(request).orElse(failsOpen ? Optional.empty() : FAILED);
+        if (!failsOpen) {
+            return call(request).orElse(FAILED);
+        }
+        boolean selected = failingClosed.stream().anyMatch(workload -> workload.has(request.pod()));
+        Optional<String> second = selected ? call(request).orElse(FAILED) : Optional.empty();
+        Optional<Optional<String>> first = call(request);
+        if (first.isEmpty() && !selected && !isHeld(request.pod())) {
+            return FAILED;
+        }
+        return first.orElse(Optional.empty()).or(() -> second);
+    }
+
+    /** The operator needs a moment to select a pod whose first request it has recorded: here its caches' lag, and one check. */
+    private boolean isHeld(String name) {
+        Instant now = namespace.world.clock().instant();
+        Optional<PodFacts> held = namespace.pods.find(name).filter(pod -> pod.leave().request().isPresent());
+        return held.filter(pod -> !firstAsked.getOrDefault(pod.uid(), now).plus(SELECTION_TIME).isAfter(now)).isPresent();
     }
 
     private Optional<Optional<String>> call(Disruption request) {

@@ -1,6 +1,8 @@
 package dev.redismaintenance.operator.simulation.world;
 
+import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.FreshOptIns;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.memory.CallCounter;
@@ -9,6 +11,8 @@ import dev.redismaintenance.operator.drains.AutomaticDrains;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
+import dev.redismaintenance.operator.drains.FailClosed;
+import dev.redismaintenance.operator.drains.FailClosedSource;
 import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
 import dev.redismaintenance.operator.drains.PodProtection;
 import dev.redismaintenance.operator.drains.ReleaseConfirmations;
@@ -34,6 +38,7 @@ public final class OperatorProcess {
     private final MaintenanceLoop loop;
     private final AutomaticDrains drains;
     private final PodProtection protection;
+ private final FailClosedSource failClosed;
     private Map<DrainLoop.Place, Duration> waiting = Map.of();
     private int firstRequests;
     private boolean frozen;
@@ -51,7 +56,8 @@ public final class OperatorProcess {
         Optional<DrainSettings.Webhook> webhook = Optional.of(new DrainSettings.Webhook(requestFor, Set.of()));
         DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5), webhook);
         drains = new AutomaticDrains(cache, new DrainLoop(api, loop.memory(), settings, clock), loop.memory(), now -> waiting = now);
-        protection = new PodProtection(
+        failClosed = new FailClosedSource(FailClosed.Held, cache, api, new AllOptedIn(namespace));
+ protection = new PodProtection(
                 cache,
                 api,
                 loop.memory(),
@@ -113,11 +119,35 @@ public final class OperatorProcess {
                     InMemoryKubernetes.NAMESPACE, pods.stream().filter(pod -> !pod.reach().passwords().isEmpty()).toList()));
             loop.releases().removeLeftovers(Map.of(InMemoryKubernetes.NAMESPACE, pods));
             drains.check();
-        });
+ namespace.operators.failClosed(failClosed);
+ });
     }
 
     void reconcile(String name) {
         whileRunning(() -> namespace.world.reconcile(loop, name));
+    }
+
+    private record AllOptedIn(SharedNamespace namespace) implements FreshOptIns {
+
+        @Override
+        public boolean serves(String name) {
+            return true;
+        }
+
+        @Override
+        public Set<String> statefulSets(String name) {
+            return Set.of();
+        }
+
+        @Override
+        public List<PodFacts> pods(String name, Set<String> sets) {
+            return namespace.pods.all();
+        }
+
+        @Override
+        public List<NodeMaintenance> maintenances(String name) {
+            return namespace.kubernetes.maintenances(name);
+        }
     }
 
     private interface Work {

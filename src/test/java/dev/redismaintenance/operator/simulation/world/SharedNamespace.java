@@ -266,7 +266,8 @@ public final class SharedNamespace {
     }
 
     public void second() {
-        activities.removeIf(Activity::act);
+        // an activity may start another
+        List.copyOf(activities).stream().filter(Activity::act).toList().forEach(activities::remove);
         check();
         if (!control) {
             operate();
@@ -325,6 +326,7 @@ public final class SharedNamespace {
                         && pods.all().stream()
                                 .allMatch(pod -> pod.ready()
                                         && pod.leave().equals(DisruptionApproval.NONE)));
+        within(seconds, "no pod fails closed", () -> operators.failingClosed().isEmpty());
         assertEquals(Map.of(), pods.marks());
         assertEquals(List.of(), kubernetes.snapshotNames());
         workers.forEach(

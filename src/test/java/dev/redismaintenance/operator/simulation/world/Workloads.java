@@ -58,6 +58,8 @@ public final class Workloads {
     /** How a server fails at each start. */
     public enum Crash {
         CONTAINER_ENDS,
+        /** The container has ended once after it had served, and keeps its data in an emptyDir. */
+        CONTAINER_RESTARTS,
         /** A script keeps the container running. */
         CONTAINER_STAYS
     }
@@ -248,7 +250,7 @@ public final class Workloads {
                 false,
                 false,
                 read.reach().passwords(),
- false);
+ scheduled && crashOf(pod).equals(Optional.of(Crash.CONTAINER_RESTARTS)));
         return new PodFacts(
                 pod.name(),
                 pod.uid(),

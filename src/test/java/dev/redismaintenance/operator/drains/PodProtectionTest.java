@@ -1,0 +1,132 @@
+package dev.redismaintenance.operator.drains;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.cluster.pod.DisruptionApproval;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.ProtectedPods;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.simulation.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The webhook's answers for a released pod whose check is slow or fails. */
+class PodProtectionTest {
+
+    private static final String POD = "cache-3";
+    private static final Duration PATIENCE = Duration.ofMillis(200);
+
+    private final World world = new World(Topology.of(3, 1, 0));
+    private final List<Runnable> queued = new ArrayList<>();
+    private final AtomicInteger checks = new AtomicInteger();
+
+    private final ProtectedPods pods = new ProtectedPods() {
+        @Override
+        public Optional<PodFacts> find(String namespace, String name) {
+            return world.pods.find(name);
+        }
+
+        @Override
+        public boolean expects(String namespace, String name) {
+            return false;
+        }
+
+        @Override
+        public boolean isKept(String namespace, PodFacts pod) {
+            return true;
+        }
+
+        @Override
+        public boolean isLeaving(String kubernetesNode) {
+            return false;
+        }
+    };
+
+    private PodProtection protection(Executor executor, ReleaseConfirmations.Check check) {
+        return new PodProtection(
+                pods,
+                world.kubernetes,
+                world.operator().memory(),
+                new LeaveRequestRecorder(world.kubernetes, Runnable::run, () -> {}, world.clock()),
+                new ReleaseConfirmations(check, world.clock()),
+                executor,
+                world.clock());
+    }
+
+    private PodProtection withChecksOf(int seconds) {
+ world.pods.template("v1");
+        world.pods.release(POD);
+        return protection(Runnable::run, (namespace, pod, kind) -> {
+            checks.incrementAndGet();
+            world.skip(Duration.ofSeconds(seconds));
+            return Optional.empty();
+        });
+    }
+
+    private static Optional<String> ask(PodProtection protection, Disruption.Kind kind) {
+        return protection.refusal(new Disruption("cache", POD, Optional.empty(), kind, false, false), PATIENCE).join();
+    }
+
+    private DisruptionApproval approval() {
+        return world.pods.find(POD).orElseThrow().leave();
+    }
+
+    @Test
+    void a_check_that_does_not_end_in_time_is_a_refusal() {
+        world.pods.release(POD);
+        assertTrue(ask(protection(queued::add, (namespace, pod, kind) -> Optional.empty()), Disruption.Kind.EVICTION).isPresent());
+        assertEquals(1, queued.size());
+    }
+
+    @Test
+    void an_error_of_the_check_is_a_refusal_and_no_failed_call() {
+        world.pods.release(POD);
+        PodProtection broken = protection(Runnable::run, (namespace, pod, kind) -> {
+            throw new IllegalStateException("a fault that the test wants");
+        });
+        assertTrue(ask(broken, Disruption.Kind.EVICTION).isPresent());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, 2", "3, 5, 1", "3, 13, 2"})
+    void only_a_late_result_serves_the_next_attempt_and_only_for_seconds(int takes, int pause, int expectedChecks) {
+        PodProtection protection = withChecksOf(takes);
+        ask(protection, Disruption.Kind.EVICTION);
+        world.skip(Duration.ofSeconds(pause));
+
+        assertEquals(Optional.empty(), ask(protection, Disruption.Kind.EVICTION));
+        assertEquals(expectedChecks, checks.get());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "3, true"})
+    void a_late_result_wakes_the_statefulset_controller(int takes, boolean wakes) {
+        ask(withChecksOf(takes), Disruption.Kind.CONTROLLER_DELETION);
+        assertEquals(wakes, approval().request().isPresent());
+    }
+
+    @Test
+    void a_label_that_is_withdrawn_during_the_check_lets_no_pod_go() {
+        world.pods.release(POD);
+        PodProtection protection = protection(Runnable::run, (namespace, pod, kind) -> {
+            world.pods.label(POD, false);
+            return Optional.empty();
+        });
+        assertTrue(ask(protection, Disruption.Kind.EVICTION).isPresent());
+    }
+
+    @Test
+    void a_dry_run_of_a_released_pod_passes_and_writes_nothing() {
+        Disruption dryRun = new Disruption("cache", POD, Optional.empty(), Disruption.Kind.EVICTION, true, false);
+        assertEquals(Optional.empty(), withChecksOf(0).refusal(dryRun, PATIENCE).join());
+        assertEquals(0, world.kubernetes.writes());
+    }
+}
