@@ -38,6 +38,16 @@ class OutputRuleTest {
     }
 
     @Test
+    void either_webhook_of_the_operator_may_refuse_and_no_other() {
+        List<String> shown = List.of("admission webhook \"disruptions.redis-maintenance.dev\" denied");
+        assertEquals(
+                Optional.empty(),
+                WHOLE.difference(shown, List.of("admission webhook \"held.redis-maintenance.dev\" denied")));
+        assertTrue(WHOLE.difference(shown, List.of("admission webhook \"held.example.com\" denied"))
+                .isPresent());
+    }
+
+    @Test
     void the_number_of_lines_counts_and_their_order_does_not() {
         assertEquals(Optional.empty(), WHOLE.difference(List.of("a", "b"), List.of("b", "a")));
         assertTrue(WHOLE.difference(List.of("a", "b"), List.of("a", "b", "b")).isPresent());

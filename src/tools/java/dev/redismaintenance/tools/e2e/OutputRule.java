@@ -18,6 +18,7 @@ sealed interface OutputRule {
             "|",
             "(\\d{4}-\\d\\d-\\d\\dT)?\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z?",
             "(?<=\\b(worker|cache)-)\\d+",
+            "(?<=webhook \")(disruptions|held)(?=\\.redis-maintenance\\.dev\")",
             "(?<=acknowledged )[1-9]\\d*",
             "\\b\\d+(\\.\\d+){2,3}\\b",
             "\\b([0-9a-f]{40}|[0-9a-f]{8})\\b",

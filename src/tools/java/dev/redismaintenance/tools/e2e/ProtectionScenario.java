@@ -197,7 +197,7 @@ final class ProtectionScenario {
         Kube.in("rollout", "restart", "statefulset/" + locked.name);
         awaitEvent(locked.name, "UpdateHeld", "missing");
         LockSupport.parkNanos(Duration.ofSeconds(35).toNanos());
-        Kube.typed("delete", Installation.webhooks().strip());
+        Installation.webhooks().lines().forEach(configuration -> Kube.typed("delete", configuration));
         Instant began = Instant.now();
         awaitEvent(locked.name, "StoppedWithoutHandover", "The webhook was holding it");
         Polling.require(Duration.between(began, Instant.now()).toSeconds() < 45, "the update has continued late");
