@@ -82,17 +82,26 @@ record Maintenance(KubernetesClient client, String name, String node) {
                 .inNamespace(Kube.NAMESPACE)
                 .list()
                 .getItems();
-        for (NodeMaintenance maintenance : left) {
+        left.forEach(maintenance -> skipRestore(maintenance.getMetadata().getName()));
+        if (!left.isEmpty()) {
+            Kube.in("delete", Installation.DEFINITION, "--all", "--timeout=60s");
+        }
+    }
+
+    /** An automatic maintenance may end by itself at any moment. */
+    private static void skipRestore(String name) {
+        try {
             Kube.in(
                     "patch",
                     Installation.DEFINITION,
-                    maintenance.getMetadata().getName(),
+                    name,
                     "--type=merge",
                     "-p",
                     "{\"spec\":{\"skipShardsRestore\":true}}");
-        }
-        if (!left.isEmpty()) {
-            Kube.in("delete", Installation.DEFINITION, "--all", "--timeout=60s");
+        } catch (IllegalStateException e) {
+            if (!e.getMessage().contains("(NotFound)")) {
+                throw e;
+            }
         }
     }
 
