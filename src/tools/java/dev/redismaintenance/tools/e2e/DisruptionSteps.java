@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** What each {@link DisruptionCase} does to a cluster under traffic. A step throws if Kubernetes does not behave as the case requires. */
@@ -58,7 +57,7 @@ final class DisruptionSteps {
         // A tuned replica is not ready before it is in sync, so the drain waits only for its start and for one more
         // probe.
         await("the start of " + replica, () -> cluster.isRunning(replica));
-        pause(PROBE);
+        Polling.pause(PROBE);
         require(!SampleCluster.inSync(replica), replica + " is in sync before the drain has begun");
         drain(first);
     }
@@ -81,7 +80,7 @@ final class DisruptionSteps {
                 "-p",
                 "[{\"op\":\"add\",\"path\":\"/spec/template/spec/containers/0/args/-\",\"value\":\"--no-such-setting\"}]");
         await("the first pod of the update", () -> watch.restarts() > 0);
-        pause(QUIET);
+        Polling.pause(QUIET);
         require(watch.restarts() == 1, "the bad update has replaced " + watch.restarts() + " pods");
         rollOut("rollout", "undo", SampleCluster.STATEFUL_SET);
         require(
@@ -95,7 +94,7 @@ final class DisruptionSteps {
         int attempts = 1;
         while (Eviction.REAL.refusal(pod).isPresent()) {
             require(since(began).compareTo(TIMEOUT) < 0, "the eviction of " + pod + " is still refused");
-            pause(RETRY);
+            Polling.pause(RETRY);
             attempts++;
         }
         require(attempts > 1, "the primary " + pod + " was evicted at once");
@@ -113,7 +112,7 @@ final class DisruptionSteps {
         String pod = cluster.primaryOn(first);
         Eviction.DRY_RUN_IN_QUERY.refusal(pod);
         Eviction.DRY_RUN_IN_OPTIONS.refusal(pod);
-        pause(QUIET);
+        Polling.pause(QUIET);
         require(watch.markedPods().isEmpty(), "a dry run has marked " + watch.markedPods());
     }
 
@@ -127,13 +126,13 @@ final class DisruptionSteps {
                 .toLowerCase(Locale.ROOT)
                 .contains("memory")) {
             require(since(began).compareTo(TIMEOUT) < 0, "no refusal has named the lack of memory");
-            pause(RETRY);
+            Polling.pause(RETRY);
         }
     }
 
     void cordonTwo() {
         workers.subList(0, 2).forEach(worker -> Kube.typed("cordon", worker));
-        pause(QUIET.multipliedBy(2));
+        Polling.pause(QUIET.multipliedBy(2));
         workers.subList(0, 2).forEach(worker -> Kube.typed("uncordon", worker));
     }
 
@@ -212,12 +211,5 @@ final class DisruptionSteps {
 
     private static Duration since(long nanos) {
         return Duration.ofNanos(System.nanoTime() - nanos);
-    }
-
-    private static void pause(Duration time) {
-        long end = System.nanoTime() + time.toNanos();
-        while (System.nanoTime() < end) {
-            LockSupport.parkNanos(end - System.nanoTime());
-        }
     }
 }

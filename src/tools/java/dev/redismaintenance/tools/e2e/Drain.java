@@ -1,10 +1,12 @@
 package dev.redismaintenance.tools.e2e;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The result of one {@code kubectl drain}.
@@ -20,18 +22,42 @@ record Drain(boolean finished, int attempts) {
 
     static Drain of(String machine, Duration atMost) {
         try {
-            String printed = Kube.typedWithErrors(
-                    "drain",
-                    machine,
-                    "--ignore-daemonsets",
-                    "--delete-emptydir-data",
-                    "--timeout=" + atMost.toSeconds() + "s");
-            printed.lines().filter(REFUSED.asPredicate()).distinct().forEach(line -> Cli.say("#   %s", line));
-            return parse(true, printed);
+            return parse(true, kubectl(machine, atMost));
         } catch (IllegalStateException e) {
             Cli.say("# %s", e.getMessage());
             return parse(false, e.getMessage());
         }
+    }
+
+    /** Starts the drain again after a failed call of a webhook, which kubectl does not repeat. Any other failure is thrown. */
+    static void untilFinished(String machine, Duration atMost, String... options) {
+        Instant end = Instant.now().plus(atMost);
+        while (true) {
+            try {
+                kubectl(machine, Duration.between(Instant.now(), end).plusSeconds(1), options);
+                return;
+            } catch (IllegalStateException e) {
+                if (!e.getMessage().contains("failed calling webhook")
+                        || Instant.now().plus(Evictions.RETRY).isAfter(end)) {
+                    throw e;
+                }
+                Cli.say("# %s", e.getMessage());
+                Polling.pause(Evictions.RETRY);
+            }
+        }
+    }
+
+    private static String kubectl(String machine, Duration atMost, String... options) {
+        Stream<String> command = Stream.of(
+                "drain",
+                machine,
+                "--ignore-daemonsets",
+                "--delete-emptydir-data",
+                "--timeout=" + atMost.toSeconds() + "s");
+        String printed =
+                Kube.typedWithErrors(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+        printed.lines().filter(REFUSED.asPredicate()).distinct().forEach(line -> Cli.say("#   %s", line));
+        return printed;
     }
 
     static Drain parse(boolean finished, String printed) {

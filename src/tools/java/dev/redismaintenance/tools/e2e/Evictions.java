@@ -1,0 +1,119 @@
+package dev.redismaintenance.tools.e2e;
+
+import static dev.redismaintenance.tools.e2e.Polling.require;
+
+import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Evicts pods from this process, with one request for each attempt. {@link Eviction} starts kubectl, which bursts cannot afford. */
+final class Evictions {
+    /** The pause of {@code kubectl drain} between two attempts. */
+    static final Duration RETRY = Duration.ofSeconds(5);
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final KubernetesClient client;
+
+    enum Outcome {
+        EVICTED,
+        /** The pod does not exist, or a successor has its name. */
+        GONE,
+        REFUSED,
+        FAILED_CALL
+    }
+
+    record Answer(Outcome outcome, String message) {
+        static Optional<Answer> ofError(int status, String message) {
+            if (message.contains("failed calling webhook")) {
+                return Optional.of(new Answer(Outcome.FAILED_CALL, message));
+            }
+            return switch (status) {
+                case 429 -> Optional.of(new Answer(Outcome.REFUSED, message));
+                case 404, 409 -> Optional.of(new Answer(Outcome.GONE, message));
+                default -> Optional.empty();
+            };
+        }
+
+        boolean stays() {
+            return outcome == Outcome.REFUSED || outcome == Outcome.FAILED_CALL;
+        }
+    }
+
+    Evictions(KubernetesClient client) {
+        this.client = client.newClient(
+                        new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                                .withRequestRetryBackoffLimit(0)
+                                .withRequestTimeout(30_000)
+                                .build())
+                .adapt(KubernetesClient.class);
+    }
+
+    /** Asks once, for this pod and no successor of it. */
+    Answer ask(Pod pod) {
+        String name = pod.getMetadata().getName();
+        var eviction = new EvictionBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .endMetadata()
+                .withDeleteOptions(new DeleteOptionsBuilder()
+                        .withNewPreconditions()
+                        .withUid(pod.getMetadata().getUid())
+                        .endPreconditions()
+                        .build())
+                .build();
+        try {
+            String status = client.raw(
+                    "/api/v1/namespaces/" + Kube.NAMESPACE + "/pods/" + name + "/eviction", "POST", eviction);
+            // The client turns the status 404 into null.
+            return new Answer(status == null ? Outcome.GONE : Outcome.EVICTED, "");
+        } catch (KubernetesClientException e) {
+            return Answer.ofError(
+                            e.getCode(),
+                            e.getStatus() == null
+                                    ? e.getMessage()
+                                    : e.getStatus().getMessage())
+                    .orElseThrow(() -> e);
+        }
+    }
+
+    Answer askAndShow(Pod pod) {
+        Answer answer = ask(pod);
+        Cli.say("# eviction of %s: %s %s", pod.getMetadata().getName(), answer.outcome(), answer.message());
+        return answer;
+    }
+
+    /** Asks at once, and then every second for this long. */
+    void requireHeld(Pod pod, Duration time, String because) {
+        Instant end = Instant.now().plus(time);
+        Answer answer;
+        do {
+            answer = ask(pod);
+            require(answer.stays(), pod.getMetadata().getName() + " was evicted although " + because);
+            Polling.pause(PAUSE);
+        } while (Instant.now().isBefore(end));
+        Cli.say("# %s is held: %s", pod.getMetadata().getName(), answer.message());
+    }
+
+    /** Repeats refusals and failed calls, as a user would. */
+    void untilGone(List<Pod> pods, Duration atMost) {
+        Instant end = Instant.now().plus(atMost);
+        List<Pod> left = new ArrayList<>(pods);
+        left.removeIf(pod -> !askAndShow(pod).stays());
+        while (!left.isEmpty()) {
+            require(
+                    Instant.now().isBefore(end),
+                    left.get(0).getMetadata().getName() + " is held for over " + atMost.toSeconds() + " s");
+            Polling.pause(RETRY);
+            left.removeIf(pod -> !askAndShow(pod).stays());
+        }
+    }
+}
