@@ -5,6 +5,7 @@
 #   node.sh start NODE          powers it on; a new name, such as worker-4, adds a worker
 #   node.sh ready NODE          waits until it has become Ready after its start
 #   node.sh exec NODE COMMAND   runs the command inside it, such as ctr -n k8s.io images ls
+#   node.sh signal NODE CONTAINER SIGNAL   sends a signal, such as SIGSTOP, to the main process of the container with this ID
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
 [ $# -ge 2 ] || { sed -n '2,/^[^#]/{/^#/p}' "$0" >&2; exit 2; }
 in_network "$0" "$@"
@@ -84,5 +85,6 @@ case $command in
   start | stop) $command ;;
   ready) until_ok 120 "$name" booted ;;
   exec) exec nsenter -t "$(cut -d' ' -f1 "/proc/$(pid_of "$name")/task/$(pid_of "$name")/children")" -a -- "$@" ;;
-  *) die "$command is none of start, stop, ready, exec" ;;
+  signal) exec "$here/node.sh" exec "$name" ctr -n k8s.io tasks kill --signal "${2:?which signal?}" "$1" ;;
+  *) die "$command is none of start, stop, ready, exec, signal" ;;
 esac

@@ -26,6 +26,11 @@ record OperatorPods(KubernetesClient client, List<String> workers) {
         Kube.typed("--namespace", Installation.NAMESPACE, "scale", "deployment/" + Chart.NAME, "--replicas=" + pods);
     }
 
+    static void restart() {
+        Kube.typed("--namespace", Installation.NAMESPACE, "rollout", "restart", "deployment/" + Chart.NAME);
+        Installation.awaitReady();
+    }
+
     /** Gives the pods different workers, as after an installation, whatever an earlier case has done to them. */
     void spread() {
         scale(2);
@@ -60,7 +65,7 @@ record OperatorPods(KubernetesClient client, List<String> workers) {
         }
     }
 
-    private List<Pod> pods() {
+    List<Pod> pods() {
         return client.pods().inNamespace(Installation.NAMESPACE).withLabelSelector(SELECTOR).list().getItems().stream()
                 .filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
                 .toList();
