@@ -45,6 +45,26 @@ final class ClusterWatch implements AutoCloseable {
         pods.addEventHandler(handler);
     }
 
+    void notifyOf(PodStops stops) {
+        pods.addEventHandler(stops);
+        maintenances.addEventHandler(new ResourceEventHandler<>() {
+            @Override
+            public void onAdd(NodeMaintenance maintenance) {
+                stops.noteEvictionsOf(maintenance);
+            }
+
+            @Override
+            public void onUpdate(NodeMaintenance before, NodeMaintenance maintenance) {
+                stops.noteEvictionsOf(maintenance);
+            }
+
+            @Override
+            public void onDelete(NodeMaintenance maintenance, boolean finalStateUnknown) {
+                stops.noteEvictionsOf(maintenance);
+            }
+        });
+    }
+
     int maintenancesSeen() {
         return maintenanceChanges.states.size();
     }

@@ -1,0 +1,57 @@
+package dev.redismaintenance.tools.e2e;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhookConfiguration;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Names what the operator has left in Kubernetes, when all its maintenances should have ended. */
+final class Leftovers {
+    private static final String PREFIX = "redis-maintenance.dev/";
+
+    private Leftovers() {}
+
+    static List<String> in(KubernetesClient client) {
+        List<HasMetadata> objects = new ArrayList<>();
+        objects.addAll(client.resources(NodeMaintenance.class)
+                .inNamespace(Kube.NAMESPACE)
+                .list()
+                .getItems());
+        objects.addAll(client.configMaps()
+                .inNamespace(Kube.NAMESPACE)
+                .withLabel(PREFIX + "snapshot")
+                .list()
+                .getItems());
+        objects.addAll(client.pods().inNamespace(Kube.NAMESPACE).list().getItems());
+        objects.addAll(client.nodes().list().getItems());
+        HeldWebhook.configuration(client).ifPresent(objects::add);
+        return objects.stream().flatMap(Leftovers::of).toList();
+    }
+
+    /** Pods, Nodes and the webhook's configuration must be clean. Any other object must not exist. */
+    static Stream<String> of(HasMetadata object) {
+        String name = object.getKind() + " " + object.getMetadata().getName();
+        if (object instanceof ValidatingWebhookConfiguration held) {
+            return held.getWebhooks().stream().map(entry -> name + " has the entry " + entry.getName());
+        }
+        if (object instanceof Node node && Boolean.TRUE.equals(node.getSpec().getUnschedulable())) {
+            return Stream.of(name + " is cordoned");
+        }
+        if (object instanceof Pod || object instanceof Node) {
+            return Stream.of(
+                            object.getMetadata().getLabels(),
+                            object.getMetadata().getAnnotations())
+                    .filter(Objects::nonNull)
+                    .flatMap(entries -> entries.keySet().stream())
+                    .filter(key -> key.startsWith(PREFIX))
+                    .map(key -> name + " has " + key);
+        }
+        return Stream.of(name + " exists");
+    }
+}
