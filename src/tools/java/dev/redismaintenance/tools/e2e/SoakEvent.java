@@ -1,0 +1,82 @@
+package dev.redismaintenance.tools.e2e;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/**
+ * One event of {@code make soak}. The seed alone determines it, whatever the cluster does.
+ *
+ * @param target the index of a worker, or else the ordinal of a server's pod
+ * @param other the ordinal of a second pod, whose eviction has to take turns with that of the first
+ * @param operatorPod 0 or 1
+ * @param time how long a drain runs until it is cancelled, or an operator pod stays frozen
+ */
+record SoakEvent(Kind kind, int target, int other, int operatorPod, Duration time) {
+    static final int WORKERS = 3;
+    static final int PODS = 6;
+
+    enum Kind {
+        DRAIN,
+        CANCELLED_DRAIN,
+        UNCORDON,
+        EVICTION,
+        ROLLING_UPDATE,
+        KILLED_OPERATOR,
+        FROZEN_OPERATOR;
+
+        boolean cordons() {
+            return this == DRAIN || this == CANCELLED_DRAIN;
+        }
+    }
+
+    /** At most one worker is cordoned, because the cluster cannot do without two of three, and a second drain would rightly never end. */
+    static List<SoakEvent> sequence(long seed, int count) {
+        // The first numbers of Random are alike for small seeds, such as 1, 2 and 3.
+        Random random = new Random(new Random(seed).nextLong());
+        List<SoakEvent> events = new ArrayList<>();
+        Optional<Integer> cordoned = Optional.empty();
+        while (events.size() < count) {
+            SoakEvent event = next(random, cordoned);
+            if (event.kind().cordons()) {
+                cordoned = Optional.of(event.target());
+            } else if (event.kind() == Kind.UNCORDON) {
+                cordoned = Optional.empty();
+            }
+            events.add(event);
+        }
+        return List.copyOf(events);
+    }
+
+    private static SoakEvent next(Random random, Optional<Integer> cordoned) {
+        Kind drawn = Kind.values()[random.nextInt(Kind.values().length)];
+        if (drawn.cordons() || drawn == Kind.UNCORDON) {
+            Kind drain = drawn == Kind.CANCELLED_DRAIN ? drawn : Kind.DRAIN;
+            int worker = cordoned.orElse(random.nextInt(WORKERS));
+            return new SoakEvent(
+                    cordoned.isPresent() ? Kind.UNCORDON : drain,
+                    worker,
+                    0,
+                    0,
+                    Duration.ofSeconds(random.nextInt(2, 9)));
+        }
+        int pod = random.nextInt(PODS);
+        int other = (pod + random.nextInt(1, PODS)) % PODS;
+        return new SoakEvent(drawn, pod, other, random.nextInt(2), Duration.ofSeconds(random.nextInt(15, 26)));
+    }
+
+    String text(List<String> workers) {
+        String evictions = " during the evictions of cache-%d and cache-%d".formatted(target, other);
+        return switch (kind) {
+            case DRAIN -> "drain " + workers.get(target);
+            case CANCELLED_DRAIN -> "drain %s, and cancel after %d s".formatted(workers.get(target), time.toSeconds());
+            case UNCORDON -> "uncordon " + workers.get(target);
+            case EVICTION -> "evict cache-" + target;
+            case ROLLING_UPDATE -> "rolling update";
+            case KILLED_OPERATOR -> "kill an operator pod" + evictions;
+            case FROZEN_OPERATOR -> "freeze an operator pod for " + time.toSeconds() + " s" + evictions;
+        };
+    }
+}
