@@ -45,10 +45,13 @@ lint: ## Run the linters, after test-fast or test
 	@MVN="$(MVN)" hack/lint.sh
 
 ##@ Longer tests
-.PHONY: e2e failure-matrix clients gitops
+.PHONY: e2e soak failure-matrix clients gitops
 
 e2e: ## Drain workers of a real Kubernetes cluster (root)
 	@MVN="$(MVN)" hack/e2e.sh
+
+soak: ## Run random drains, updates and faults in it (root)
+	@MVN="$(MVN)" E2E_STORIES=soak E2E_SERVER_IMAGES=valkey/valkey:9.1 hack/e2e.sh
 
 failure-matrix: servers kube-binaries ## Inject failures into maintenances (root)
 	@$(RUN_JAVA) -XX:TieredStopAtLevel=1 dev.redismaintenance.operator.scenario.matrix.FailureMatrix

@@ -42,9 +42,12 @@ record DirectCluster(List<Pod> pods) {
 
     /** Waits until all servers agree and all replicas are in sync. */
     Placement settled() {
-        Polling.untilNothing(
-                "a healthy cluster", TIMEOUT, () -> problem(this::sickness).or(this::disagreement));
+        Polling.untilNothing("a healthy cluster", TIMEOUT, this::healthProblem);
         return placement(pods.get(0));
+    }
+
+    Optional<String> healthProblem() {
+        return problem(this::sickness).or(this::disagreement);
     }
 
     String seeds() {
@@ -95,7 +98,7 @@ record DirectCluster(List<Pod> pods) {
                 question);
     }
 
-    private static <T> T ask(Pod pod, Function<Jedis, T> question) {
+    static <T> T ask(Pod pod, Function<Jedis, T> question) {
         try (Jedis server = new Jedis(pod.getStatus().getPodIP(), PORT)) {
             return question.apply(server);
         }

@@ -36,6 +36,8 @@ public final class E2e {
         List<ScaleReport> scale;
         List<HoldScenario.Result> holds;
         String verdicts;
+        String releases;
+        String soak;
         try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
             if (options.stories().stream().anyMatch(story -> !story.usesWebhook())) {
@@ -49,10 +51,13 @@ public final class E2e {
             scale = e2e.scale(client, options);
             holds = e2e.holds(client, options);
             verdicts = e2e.verdicts(client, options);
+            releases = e2e.releases(client, options);
+            soak = e2e.soak(client, options);
             failures = e2e.failures;
             installation.show();
         }
         String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds) + verdicts
+                + releases + soak
                 + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients)
                 + scale.stream().map(report -> "\n### " + report.scaleCase().text() + "\n" + report.text()).collect(Collectors.joining());
         Files.writeString(Options.TABLE, text);
@@ -123,6 +128,24 @@ public final class E2e {
         List<HoldScenario.Result> results = new HoldScenario(client).run(options.holdCases(), installation);
         results.forEach(result -> result.failure().ifPresent(failures::add));
         return results;
+    }
+
+    private String releases(KubernetesClient client, Options options) {
+        if (!options.stories().contains(ScenarioKind.RELEASES)) {
+            return "";
+        }
+        List<ReleaseScenario.Result> results = tried("releases", new ReleaseScenario(client, options, installation)::run).orElse(List.of());
+        results.forEach(result -> result.failure().ifPresent(failures::add));
+        return ReleaseScenario.table(results);
+    }
+
+    private String soak(KubernetesClient client, Options options) {
+        if (!options.stories().contains(ScenarioKind.SOAK)) {
+            return "";
+        }
+        Optional<SoakReport> report = tried("SEED=" + options.seed(), () -> new SoakScenario(client, options, installation).run());
+        report.ifPresent(done -> failures.addAll(done.failures()));
+        return report.map(SoakReport::text).orElse("");
     }
 
     private String verdicts(KubernetesClient client, Options options) {

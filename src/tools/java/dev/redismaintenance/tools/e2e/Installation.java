@@ -71,7 +71,30 @@ final class Installation implements AutoCloseable {
             uninstall();
         }
         installed = Optional.of(values);
-        helm(() -> install(values));
+        helm(() -> install(Chart.DIRECTORY, withImage(values, options.operator())));
+    }
+
+    /** Installs an earlier version by its own chart. */
+    void useEarlier(String values) {
+        Path chart = Path.of(options.earlierChart().orElseThrow(() -> new IllegalStateException("an upgrade needs E2E_EARLIER_CHART")));
+        if (installed.isPresent()) {
+            uninstall();
+        }
+        installed = Optional.of(withImage(values, options.earlierImage()));
+        helm(() -> install(chart, installed.orElseThrow()));
+    }
+
+    /** Upgrades to this checkout with the program helm, and returns when no pod of the earlier version can answer any more. */
+    void upgrade(String values) {
+        String[] earlier = Kube.ctl("--namespace", NAMESPACE, "get", "pods", "-o", "name").strip().split("\n");
+        Cli.say("$ helm upgrade %s %s --namespace %s --values values.yaml", RELEASE, Chart.DIRECTORY, NAMESPACE);
+        Cli.given(withImage(values, options.operator()),
+                "helm", "upgrade", RELEASE, Chart.DIRECTORY.toString(), "--namespace", NAMESPACE, "--values", "-");
+        installed = Optional.of(values);
+        awaitReady();
+        for (String pod : earlier) {
+            Kube.ctl("--namespace", NAMESPACE, "wait", "--for=delete", pod, "--timeout=90s");
+        }
     }
 
     void uninstall() {
@@ -110,19 +133,24 @@ final class Installation implements AutoCloseable {
         }
     }
 
-    private void install(String chosen) throws IOException, InterruptedException {
-        int colon = options.operator().lastIndexOf(':');
-        String values = chosen + """
+    private static String withImage(String chosen, String image) {
+        int colon = image.lastIndexOf(':');
+        return chosen + """
                 crds: { keep: false }
                 image: { repository: "%s", tag: "%s" }
-                """.formatted(options.operator().substring(0, colon), options.operator().substring(colon + 1));
+                """.formatted(image.substring(0, colon), image.substring(colon + 1));
+    }
+
+    private void install(Path chart, String values) throws IOException, InterruptedException {
         if (Cli.onPath("helm")) {
             Path file = Files.writeString(Files.createTempFile("values-", ".yaml"), values);
-            Cli.shown("helm", "install", RELEASE, Chart.DIRECTORY.toString(), "--namespace", NAMESPACE, "--create-namespace", "--values", file.toString());
+            Cli.shown("helm", "install", RELEASE, chart.toString(), "--namespace", NAMESPACE, "--create-namespace",
+                    "--values", file.toString());
             Files.delete(file);
         } else {
-            Cli.say("$ helm install %s %s --namespace %s --create-namespace --values values.yaml   # by Helm's library", RELEASE, Chart.DIRECTORY, NAMESPACE);
-            HelmProcess.install(kubeconfig, Chart.DIRECTORY, RELEASE, NAMESPACE, values);
+            Cli.say("$ helm install %s %s --namespace %s --create-namespace --values values.yaml   # by Helm's library",
+                    RELEASE, chart, NAMESPACE);
+            HelmProcess.install(kubeconfig, chart, RELEASE, NAMESPACE, values);
         }
         awaitReady();
     }

@@ -1,6 +1,7 @@
 package dev.redismaintenance.tools.e2e;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +23,12 @@ import java.util.Optional;
  * @param clientCases  {@code E2E_CLIENT_CASES}, of the story with client libraries
  * @param scaleCases   {@code E2E_SCALE_CASES}, of the story with many pods
  * @param holdCases    {@code E2E_HOLD_CASES}, of the story about holds
+ * @param releaseCases {@code E2E_RELEASE_CASES}, of the story about releases
+ * @param bursts       {@code E2E_BURSTS}, of evictions in that story
+ * @param earlierImage {@code E2E_EARLIER_IMAGE}, the operator from which that story upgrades
+ * @param earlierChart {@code E2E_EARLIER_CHART}, the directory of that version's chart
+ * @param seed         {@code SEED}, of the random events
+ * @param events       {@code EVENTS}, their number
  * @param storageClass {@code E2E_STORAGE_CLASS}; empty for the cluster's default
  * @param operations   {@code E2E_OPS}, of the client in a second, half of them writes
  * @param megabytes    {@code E2E_MB}, of data
@@ -29,7 +36,8 @@ import java.util.Optional;
  * @param pause        {@code E2E_PAUSE}, seconds from when the pods are back until the NodeMaintenance is deleted
  * @param keep         {@code E2E_KEEP}, whether everything stays as it is at the end
  * @param write        {@code E2E_WRITE}, whether the results go into the documentation
- * @param power        {@code E2E_POWER}, a program that powers a Node off and on: PROGRAM stop|start|ready NODE
+ * @param power        {@code E2E_POWER}, a program that powers a Node off and on: PROGRAM stop|start|ready NODE; and that
+ *                     signals a container: PROGRAM signal NODE CONTAINER SIGNAL
  * @param disposable   {@code E2E_DISPOSABLE}, whether the Kubernetes cluster itself goes at the end, so that nothing has to be removed from
  *                     it
  * @param shell        {@code E2E_SHELL}, which runs the commands of the quickstart
@@ -37,6 +45,7 @@ import java.util.Optional;
 record Options(String operator, String java, List<ScenarioKind> stories, List<String> images, List<Shape> shapes, List<Route> routes,
         List<Way> ways, List<PodLayout> layouts, List<DisruptionCase> cases, List<Protection> protections, List<ClientCase> clientCases,
         List<ScaleCase> scaleCases, List<HoldCase> holdCases,
+        List<ReleaseCase> releaseCases, int bursts, String earlierImage, Optional<String> earlierChart, long seed, int events,
         Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep,
         boolean write, Optional<String> power, boolean disposable, String shell) {
     static final Path TABLE = Path.of("target", "e2e.md");
@@ -52,6 +61,9 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
                 constants(ClientCase.class, "E2E_CLIENT_CASES", ClientCase.values()),
                 constants(ScaleCase.class, "E2E_SCALE_CASES", ScaleCase.values()),
                 constants(HoldCase.class, "E2E_HOLD_CASES", HoldCase.values()),
+                constants(ReleaseCase.class, "E2E_RELEASE_CASES", ReleaseCase.byDefault()), Integer.parseInt(text("E2E_BURSTS", "100")),
+                text("E2E_EARLIER_IMAGE", "localhost/redis-maintenance-operator:earlier"), maybe("E2E_EARLIER_CHART"),
+                maybe("SEED").map(Long::parseLong).orElseGet(() -> Instant.now().getEpochSecond()), Integer.parseInt(text("EVENTS", "20")),
                 maybe("E2E_STORAGE_CLASS"),
                 Integer.parseInt(text("E2E_OPS", "500")),
                 Integer.parseInt(text("E2E_MB", "50")), Integer.parseInt(text("E2E_UNRELATED_PODS", "0")),

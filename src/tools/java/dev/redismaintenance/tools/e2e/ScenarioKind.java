@@ -18,6 +18,10 @@ enum ScenarioKind {
     SCALE,
     /** Runs each {@link HoldCase}: what the webhook holds, and how that ends. */
     HOLDS,
+    /** Runs each {@link ReleaseCase}: a pod stops only when its cluster can do without it. */
+    RELEASES,
+    /** Runs random events in a {@link SoakScenario}. */
+    SOAK,
     /** Checks the verdicts of ProtectedClusters in a {@link ProtectionScenario}. */
     PROTECTION,
     /** Runs the commands of the quickstart in a {@link TutorialScenario}. */
@@ -30,6 +34,12 @@ enum ScenarioKind {
     }
 
     boolean usesWebhook() {
-        return this == WEBHOOK || this == COMPARISON || this == SCALE || this == HOLDS || this == PROTECTION;
+        return this == WEBHOOK
+                || this == COMPARISON
+                || this == SCALE
+                || this == HOLDS
+                || this == PROTECTION
+                || this == RELEASES
+                || this == SOAK;
     }
 }

@@ -1,0 +1,88 @@
+package dev.redismaintenance.tools.e2e;
+
+import static dev.redismaintenance.tools.e2e.Polling.require;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/** Carries out the {@link SoakEvent}s on the sample cluster. A step returns when its command would, and does not wait for the operator. */
+record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults, List<String> workers) {
+    /** A slow event is no failure, but one that never ends is. This is longer than the six minutes that a cancelled drain can last. */
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    void run(SoakEvent event) {
+        switch (event.kind()) {
+            case DRAIN -> Drain.untilFinished(workers.get(event.target()), TIMEOUT);
+            case CANCELLED_DRAIN -> Drain.of(workers.get(event.target()), event.time());
+            case UNCORDON -> Kube.typed("uncordon", workers.get(event.target()));
+            case EVICTION -> evictions.untilGone(List.of(running(event.target())), TIMEOUT);
+            case ROLLING_UPDATE -> update();
+            case KILLED_OPERATOR -> duringHold(event, held -> kill(event, held));
+            case FROZEN_OPERATOR ->
+                duringHold(
+                        event, held -> faults.whileFrozen(event.operatorPod(), () -> keepAsking(held, event.time())));
+        }
+    }
+
+    private static void update() {
+        Kube.typed("--namespace", Kube.NAMESPACE, "rollout", "restart", SampleCluster.STATEFUL_SET);
+        Kube.typed(
+                "--namespace",
+                Kube.NAMESPACE,
+                "rollout",
+                "status",
+                SampleCluster.STATEFUL_SET,
+                "--timeout=" + TIMEOUT.toSeconds() + "s");
+    }
+
+    /** Two pods are evicted, because the second is held until the first is back. One alone would be released within seconds. */
+    private void duringHold(SoakEvent event, Consumer<List<Pod>> fault) {
+        Installation.awaitReady();
+        List<Pod> held = List.of();
+        // Pods that an earlier event has released go at once, and then their successors are asked.
+        for (int attempt = 0; attempt < 3 && held.isEmpty(); attempt++) {
+            List<Pod> pods = List.of(running(event.target()), running(event.other()));
+            held = pods.stream()
+                    .filter(pod -> evictions.askAndShow(pod).stays())
+                    .toList();
+        }
+        require(!held.isEmpty(), "no eviction was refused");
+        Polling.pause(HeldWebhook.DELAY);
+        fault.accept(held);
+        evictions.untilGone(held, TIMEOUT);
+    }
+
+    private void kill(SoakEvent event, List<Pod> held) {
+        faults.kill(event.operatorPod());
+        keepAsking(held, Evictions.RETRY);
+    }
+
+    private void keepAsking(List<Pod> held, Duration time) {
+        Instant end = Instant.now().plus(time);
+        List<Pod> left = new ArrayList<>(held);
+        while (Instant.now().isBefore(end)) {
+            left.removeIf(pod -> !evictions.askAndShow(pod).stays());
+            Polling.pause(Duration.ofSeconds(2));
+        }
+    }
+
+    /** Waits for the pod's container, because the eviction of a pod that has not started would test nothing. */
+    private Pod running(int ordinal) {
+        String name = servers.name() + "-" + ordinal;
+        AtomicReference<Optional<Pod>> found = new AtomicReference<>(Optional.empty());
+        Polling.untilNothing("the start of " + name, TIMEOUT, () -> {
+            found.set(servers.pods().stream()
+                    .filter(pod -> pod.getMetadata().getName().equals(name))
+                    .filter(PodStops::running)
+                    .findFirst());
+            return found.get().isPresent() ? Optional.empty() : Optional.of("it does not run");
+        });
+        return found.get().orElseThrow();
+    }
+}

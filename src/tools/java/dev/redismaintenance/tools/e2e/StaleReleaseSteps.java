@@ -1,0 +1,86 @@
+package dev.redismaintenance.tools.e2e;
+
+import static dev.redismaintenance.tools.e2e.Polling.require;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The {@link ReleaseCase}s in which a pod has the operator's label after the reason for it has ended. */
+record StaleReleaseSteps(ReleaseRun run) {
+
+    void failback() {
+        ReleaseCluster cluster = run.cluster();
+        cluster.create();
+        cluster.protect();
+        String worker = cluster.workerOf(cluster.primary());
+        Kube.typed("cordon", worker);
+        cancelDrainAfterHandover(cluster);
+        failBackAndEvict(cluster, cluster.primary());
+        Kube.typed("uncordon", worker);
+        run.finish();
+    }
+
+    /** The earlier version releases a primary in each of two clusters. One drain continues, and the other primary gets its role back. */
+    void upgrade() {
+        ReleaseCluster drained = run.cluster();
+        ReleaseCluster cancelled = new ReleaseCluster(run.client(), "cancelled");
+        try {
+            CompletableFuture<Void> created = CompletableFuture.runAsync(cancelled::create);
+            drained.create();
+            created.join();
+            List.of(drained, cancelled).forEach(ReleaseCluster::protect);
+            String worker = drained.workerOf(drained.primary());
+            String other = primaryOn(cancelled, worker);
+            Kube.typed("cordon", worker);
+            cancelDrainAfterHandover(drained);
+            awaitRelease(cancelled, other);
+            run.installation().upgrade(ReleaseScenario.VALUES);
+            Drain.untilFinished(worker, ReleaseRun.TIMEOUT, "--pod-selector=app=" + drained.name);
+            failBackAndEvict(cancelled, other);
+            Kube.typed("uncordon", worker);
+            run.finish();
+            run.on(cancelled).finish();
+        } finally {
+            cancelled.delete();
+        }
+    }
+
+    private static String primaryOn(ReleaseCluster cluster, String worker) {
+        return cluster.shards().stream()
+                .map(Shard::primary)
+                .filter(pod -> cluster.workerOf(pod).equals(worker))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** One eviction from a cordoned worker is a drain that is cancelled before its second attempt. */
+    private void cancelDrainAfterHandover(ReleaseCluster cluster) {
+        require(run.evictions().askAndShow(cluster.pod(cluster.primary())).stays(), "the primary was evicted at once");
+        awaitRelease(cluster, cluster.primary());
+    }
+
+    private static void awaitRelease(ReleaseCluster cluster, String primary) {
+        Polling.untilNothing(
+                "the release of " + primary,
+                ReleaseRun.TIMEOUT,
+                () -> PodStops.released(cluster.pod(primary)) ? Optional.empty() : Optional.of("no label"));
+    }
+
+    /** The eviction follows the failover at once, before any periodic check can have noticed it. */
+    private void failBackAndEvict(ReleaseCluster cluster, String primary) {
+        Evictions evictions = run.evictions();
+        Pod pod = cluster.pod(primary);
+        cluster.awaitInfo(primary, "master_link_status:up");
+        PersonalLease.during(() -> {
+            cluster.promote(primary);
+            evictions.requireHeld(pod, Duration.ofSeconds(8), "it is a primary again");
+            Polling.untilNothing(
+                    "the withdrawal of the release of " + primary,
+                    Duration.ofSeconds(30),
+                    () -> PodStops.released(cluster.pod(primary)) ? Optional.of("it has the label") : Optional.empty());
+        });
+    }
+}
