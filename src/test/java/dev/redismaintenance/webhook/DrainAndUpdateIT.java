@@ -40,7 +40,8 @@ class DrainAndUpdateIT {
     private static final String WORKER = "worker-2";
     private static final String REVISION = "controller-revision-hash";
 
-    private final ConditionFactory patiently = Awaitility.await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(300));
+    private final ConditionFactory patiently =
+            Awaitility.await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(300));
 
     @Core
     @Test
@@ -66,7 +67,14 @@ class DrainAndUpdateIT {
             assertEquals(before, cluster.placement());
 
             update(ground);
-            stop(cluster, "cache-2", () -> controller.pods().inNamespace(ground.namespace).withName("cache-2").delete());
+            stop(
+                    cluster,
+                    "cache-2",
+                    () -> controller
+                            .pods()
+                            .inNamespace(ground.namespace)
+                            .withName("cache-2")
+                            .delete());
             cluster.recreatePod("cache-2");
             label(ground, "cache-2", REVISION, "v2");
             awaitRest(ground, installed);
@@ -92,17 +100,32 @@ class DrainAndUpdateIT {
             PodFacts primary = kubernetes.pod(ground.namespace, "cache-1").orElseThrow();
 
             // 76956e47 released a pod of no cluster in this way, without an annotation
-            ground.client.pods().inNamespace(ground.namespace).withName("cache-1").patch(
-                    new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE).withFieldManager(ApiCalls.FIELD_MANAGER).build(),
-                    "{\"metadata\":{\"labels\":{\"" + MarkText.DRAINABLE + "\":\"true\"}}}");
+            ground.client
+                    .pods()
+                    .inNamespace(ground.namespace)
+                    .withName("cache-1")
+                    .patch(
+                            new PatchContext.Builder()
+                                    .withPatchType(PatchType.JSON_MERGE)
+                                    .withFieldManager(ApiCalls.FIELD_MANAGER)
+                                    .build(),
+                            "{\"metadata\":{\"labels\":{\"" + MarkText.DRAINABLE + "\":\"true\"}}}");
             assertEquals(429, installed.evict("cache-1", true).getCode());
-            patiently.until(() -> !kubernetes.pod(ground.namespace, "cache-1").orElseThrow().leave().drainable());
+            patiently.until(() -> !kubernetes
+                    .pod(ground.namespace, "cache-1")
+                    .orElseThrow()
+                    .leave()
+                    .drainable());
 
             cluster.recreatePod("cache-4");
             PodFacts predecessor = kubernetes.pod(ground.namespace, "cache-4").orElseThrow();
             cluster.recreatePod("cache-4");
             kubernetes.sayDrainable(ground.namespace, predecessor, true);
-            assertFalse(kubernetes.pod(ground.namespace, "cache-4").orElseThrow().leave().drainable());
+            assertFalse(kubernetes
+                    .pod(ground.namespace, "cache-4")
+                    .orElseThrow()
+                    .leave()
+                    .drainable());
 
             label(ground, primary.name(), MarkText.DRAINABLE, "true");
             patiently.until(() -> isAdmitted(() -> evict(person, ground.namespace, primary.name())));
@@ -115,7 +138,11 @@ class DrainAndUpdateIT {
         String id = cluster.nodeId(pod);
         patiently.until(() -> isAdmitted(request));
         try (Jedis peer = cluster.jedis("cache-0")) {
-            String line = peer.clusterNodes().lines().filter(one -> one.startsWith(id)).findFirst().orElseThrow();
+            String line = peer.clusterNodes()
+                    .lines()
+                    .filter(one -> one.startsWith(id))
+                    .findFirst()
+                    .orElseThrow();
             assertTrue(line.contains("slave"), line);
         }
     }
@@ -134,23 +161,33 @@ class DrainAndUpdateIT {
         client.raw(
                 "/api/v1/namespaces/" + namespace + "/pods/" + pod + "/eviction",
                 "POST",
-                new EvictionBuilder().withNewMetadata().withName(pod).endMetadata().build());
+                new EvictionBuilder()
+                        .withNewMetadata()
+                        .withName(pod)
+                        .endMetadata()
+                        .build());
     }
 
     private void awaitRest(Ground ground, InstalledWebhook installed) {
         Kubernetes kubernetes = new Fabric8Kubernetes(ground.client);
         patiently.until(() -> kubernetes.maintenances(ground.namespace).isEmpty()
-                && kubernetes.pods(ground.namespace).stream().allMatch(pod -> pod.leave().equals(DisruptionApproval.NONE))
+                && kubernetes.pods(ground.namespace).stream()
+                        .allMatch(pod -> pod.leave().equals(DisruptionApproval.NONE))
                 && installed.second().get().getWebhooks().isEmpty());
     }
 
     /** No controller runs, so the test gives the StatefulSet a new revision, which all pods but one have. */
     private static void update(Ground ground) {
         Stream.of(0, 1, 3, 4, 5).forEach(ordinal -> label(ground, "cache-" + ordinal, REVISION, "v2"));
-        ground.client.apps().statefulSets().inNamespace(ground.namespace).withName("cache").editStatus(set -> {
-            set.getStatus().setUpdateRevision("v2");
-            return set;
-        });
+        ground.client
+                .apps()
+                .statefulSets()
+                .inNamespace(ground.namespace)
+                .withName("cache")
+                .editStatus(set -> {
+                    set.getStatus().setUpdateRevision("v2");
+                    return set;
+                });
     }
 
     private static void label(Ground ground, String name, String key, String value) {
@@ -160,18 +197,28 @@ class DrainAndUpdateIT {
     }
 
     private static void cordon(Ground ground, boolean unschedulable) {
-        Ground.edit(ground.client.nodes().withName(WORKER), node -> node.edit().editSpec().withUnschedulable(unschedulable).and().build());
+        Ground.edit(
+                ground.client.nodes().withName(WORKER),
+                node -> node.edit()
+                        .editSpec()
+                        .withUnschedulable(unschedulable)
+                        .and()
+                        .build());
     }
 
     /** @param user null for the administrator */
     private static KubernetesClient as(Ground ground, String user) {
         return new KubernetesClientBuilder()
-                .withConfig(new ConfigBuilder(ground.api.config()).withImpersonateUsername(user).withRequestRetryBackoffLimit(0).build())
+                .withConfig(new ConfigBuilder(ground.api.config())
+                        .withImpersonateUsername(user)
+                        .withRequestRetryBackoffLimit(0)
+                        .build())
                 .build();
     }
 
     private static RedisCluster annotatedCluster(Ground ground) {
-        HasMetadata set = ground.client.resource("""
+        HasMetadata set =
+                ground.client.resource("""
                 apiVersion: apps/v1
                 kind: StatefulSet
                 metadata: {name: cache, annotations: {redis-maintenance.dev/automatic: "true"}}

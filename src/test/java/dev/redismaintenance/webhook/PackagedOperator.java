@@ -27,17 +27,25 @@ final class PackagedOperator {
         return start(ground, installed, directory, Map.of(PREFIX + "PORT", String.valueOf(port)));
     }
 
-    static OperatorRun start(Ground ground, InstalledWebhook installed, Path directory, Map<String, String> more) throws IOException {
-        Map<String, String> environment = new HashMap<>(PodAccess.admin(ground.api).elsewhere(directory));
+    static OperatorRun start(Ground ground, InstalledWebhook installed, Path directory, Map<String, String> more)
+            throws IOException {
+        Map<String, String> environment =
+                new HashMap<>(PodAccess.admin(ground.api).elsewhere(directory));
         environment.put("QUARKUS_OPERATOR_SDK_NAMESPACES", ground.namespace);
         environment.put("REDIS_MAINTENANCE_AUTOMATIC", "true");
         environment.putAll(Map.of(
-                PREFIX + "ENABLED", "true",
-                PREFIX + "NAMESPACE", installed.home,
-                PREFIX + "CONFIGURATION", installed.name(ValidatingWebhookConfiguration.class),
-                PREFIX + "SERVICE", installed.name(Service.class),
-                PREFIX + "SECRET", installed.name(Secret.class),
-                PREFIX + "HOST", ServiceProxy.HOST));
+                PREFIX + "ENABLED",
+                "true",
+                PREFIX + "NAMESPACE",
+                installed.home,
+                PREFIX + "CONFIGURATION",
+                installed.name(ValidatingWebhookConfiguration.class),
+                PREFIX + "SERVICE",
+                installed.name(Service.class),
+                PREFIX + "SECRET",
+                installed.name(Secret.class),
+                PREFIX + "HOST",
+                ServiceProxy.HOST));
         environment.putAll(more);
         return OperatorRun.startJar(JAR, directory, environment);
     }

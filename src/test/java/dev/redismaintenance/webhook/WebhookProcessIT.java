@@ -8,7 +8,6 @@ import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.LonePod;
 import dev.redismaintenance.tools.image.OperatorRun;
 import io.fabric8.kubernetes.api.model.Secret;
-import io.fabric8.kubernetes.api.model.Service;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WebhookProcessIT {
     private static final String PREFIX = PackagedOperator.PREFIX;
 
-private final int port = InstalledWebhook.freePort();
+    private final int port = InstalledWebhook.freePort();
     private final ConditionFactory patiently =
             Awaitility.await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(200));
 

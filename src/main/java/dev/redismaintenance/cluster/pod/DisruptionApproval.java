@@ -11,7 +11,8 @@ import java.util.Optional;
  */
 public record DisruptionApproval(Optional<LeaveRequest> request, Label label, Optional<Instant> admitted) {
 
-    public static final DisruptionApproval NONE = new DisruptionApproval(Optional.empty(), Label.NONE, Optional.empty());
+    public static final DisruptionApproval NONE =
+            new DisruptionApproval(Optional.empty(), Label.NONE, Optional.empty());
 
     /**
      * The API server asks the webhook once, and may then repeat a conflict at a budget 20 times, half a second apart ({@code EvictionsRetry}
@@ -49,6 +50,7 @@ public record DisruptionApproval(Optional<LeaveRequest> request, Label label, Op
 
     /** Returns whether an eviction that the webhook has admitted may still delete the pod. */
     public boolean mayBeEvicted(Instant now) {
-        return admitted.filter(at -> Duration.between(at, now).abs().compareTo(EVICTION_TIME) < 0).isPresent();
+        return admitted.filter(at -> Duration.between(at, now).abs().compareTo(EVICTION_TIME) < 0)
+                .isPresent();
     }
 }

@@ -95,7 +95,8 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
         int ordinal = name.lastIndexOf('-');
         return ordinal > 0
                 && informers.pods().get(namespace, name).isEmpty()
-                && informers.statefulSet(namespace, name.substring(0, ordinal))
+                && informers
+                        .statefulSet(namespace, name.substring(0, ordinal))
                         .filter(set -> set.keeps(name) && (set.automatic() || set.says(true)))
                         .isPresent();
     }

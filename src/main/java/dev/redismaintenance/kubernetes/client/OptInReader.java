@@ -20,7 +20,7 @@ import java.util.Set;
  */
 public record OptInReader(KubernetesClient client, List<String> served) implements FreshOptIns {
     @Override
- public boolean serves(String namespace) {
+    public boolean serves(String namespace) {
         return served.isEmpty() || served.contains(namespace);
     }
 
@@ -31,7 +31,7 @@ public record OptInReader(KubernetesClient client, List<String> served) implemen
     }
 
     @Override
-public List<PodFacts> pods(String namespace, Set<String> sets) throws KubernetesException {
+    public List<PodFacts> pods(String namespace, Set<String> sets) throws KubernetesException {
         boolean allServers = isAnnotated(namespace);
         return PagedList.list(
                 "pods",
@@ -47,7 +47,7 @@ public List<PodFacts> pods(String namespace, Set<String> sets) throws Kubernetes
     }
 
     @Override
- public List<NodeMaintenance> maintenances(String namespace) throws KubernetesException {
+    public List<NodeMaintenance> maintenances(String namespace) throws KubernetesException {
         return PagedList.list(
                 "nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace), Optional::of);
     }

@@ -51,7 +51,8 @@ public final class RemovalTaints {
      * instance. Its taint is the same then.
      */
     public static boolean hasDeadline(Node node, Set<String> further) {
-        Map<String, String> labels = Objects.requireNonNullElse(node.getMetadata().getLabels(), Map.of());
+        Map<String, String> labels =
+                Objects.requireNonNullElse(node.getMetadata().getLabels(), Map.of());
         boolean spot = "spot".equals(labels.get("karpenter.sh/capacity-type"));
         return keys(node, further).anyMatch(key -> spot || !key.startsWith("karpenter.sh/"));
     }

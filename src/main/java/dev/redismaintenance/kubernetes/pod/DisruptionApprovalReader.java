@@ -18,7 +18,8 @@ final class DisruptionApprovalReader {
     static DisruptionApproval read(ObjectMeta pod) {
         Map<String, String> annotations = Objects.requireNonNullElse(pod.getAnnotations(), Map.of());
         return new DisruptionApproval(
-                Optional.ofNullable(annotations.get(LeaveRequestText.ANNOTATION)).flatMap(LeaveRequestText::read),
+                Optional.ofNullable(annotations.get(LeaveRequestText.ANNOTATION))
+                        .flatMap(LeaveRequestText::read),
                 label(pod, annotations),
                 Optional.ofNullable(annotations.get(MarkText.ADMITTED)).map(DisruptionApprovalReader::time));
     }
@@ -53,8 +54,9 @@ final class DisruptionApprovalReader {
         return Optional.ofNullable(pod.getManagedFields()).stream()
                 .flatMap(List::stream)
                 .filter(entry -> ApiCalls.FIELD_MANAGER.equals(entry.getManager()) && entry.getFieldsV1() != null)
-                .anyMatch(entry -> entry.getFieldsV1().getAdditionalProperties().get("f:metadata") instanceof Map<?, ?> metadata
-                        && metadata.get("f:" + map) instanceof Map<?, ?> keys
-                        && keys.containsKey("f:" + key));
+                .anyMatch(entry ->
+                        entry.getFieldsV1().getAdditionalProperties().get("f:metadata") instanceof Map<?, ?> metadata
+                                && metadata.get("f:" + map) instanceof Map<?, ?> keys
+                                && keys.containsKey("f:" + key));
     }
 }

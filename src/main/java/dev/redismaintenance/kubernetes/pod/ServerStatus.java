@@ -33,6 +33,7 @@ record ServerStatus(boolean started, Optional<Instant> runningSince, List<String
 
     /** A server that ends sooner crashes at its start, so its next restart brings no data back either. The time is an estimate. */
     private static final Duration SHORTEST_SERVICE = Duration.ofSeconds(10);
+
     private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
     /** The restart policy of an init container that keeps running as a sidecar. */
     private static final String ALWAYS = "Always";
@@ -56,7 +57,8 @@ record ServerStatus(boolean started, Optional<Instant> runningSince, List<String
         boolean ready = servers.size() == 1 && statuses.stream().anyMatch(ServerStatus::isReady);
         Optional<Instant> since =
                 statuses.stream().flatMap(c -> runningSince(c).stream()).min(Comparator.naturalOrder());
-        boolean restarts = since.isEmpty() && statuses.stream().anyMatch(ServerStatus::hasServed) && mountsEmptyDir(pod, names);
+        boolean restarts =
+                since.isEmpty() && statuses.stream().anyMatch(ServerStatus::hasServed) && mountsEmptyDir(pod, names);
         return new ServerStatus(started, since, ready ? unreadySidecars(pod, names) : List.of(), restarts);
     }
 

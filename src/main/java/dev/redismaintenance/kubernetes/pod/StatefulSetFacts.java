@@ -26,7 +26,7 @@ public record StatefulSetFacts(
         Optional<UpdatePlan> update,
         Optional<String> connection,
         List<PasswordSource> passwords,
- boolean recreates) {
+        boolean recreates) {
     public static StatefulSetFacts of(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         return new StatefulSetFacts(
@@ -43,7 +43,7 @@ public record StatefulSetFacts(
                         .map(template -> template.getSpec())
                         .map(PasswordReader::read)
                         .orElse(List.of()),
- UpdatePlanReader.recreates(set));
+                UpdatePlanReader.recreates(set));
     }
 
     /** Returns whether the annotation, on it or in its template, has this value. */

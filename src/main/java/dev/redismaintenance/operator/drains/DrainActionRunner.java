@@ -62,8 +62,13 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
                             Optional.of(LeaveRequest.Kind.Drain).filter(kind -> webhook)))
                     .addToAnnotations(begin.deadline() ? Map.of(Automatic.DEADLINE, "true") : Map.of());
         } else {
-            // a drain may have asked since the pod was cached, and nothing would end the maintenance of a single pod with its label
-            Optional<PodFacts> pod = pod(name).filter(found -> found.leave().request().filter(last -> last.kind() != LeaveRequest.Kind.Drain).isPresent());
+            // a drain may have asked since the pod was cached, and nothing would end the maintenance of a single pod
+            // with its label
+            Optional<PodFacts> pod = pod(name)
+                    .filter(found -> found.leave()
+                            .request()
+                            .filter(last -> last.kind() != LeaveRequest.Kind.Drain)
+                            .isPresent());
             if (pod.isEmpty()) {
                 return;
             }
@@ -109,7 +114,6 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
                         () -> new KubernetesException("NodeMaintenance " + name + " no longer exists", false, null));
     }
 
-    
     private void withdraw(String name) throws KubernetesException {
         Optional<PodFacts> pod = pod(name);
         if (pod.isPresent()) {

@@ -44,7 +44,7 @@ record HeldUpdates(Kubernetes kubernetes, String namespace, Instant now) {
             throws KubernetesException {
         for (LeaveRequests.Asked asked : new LeaveRequests(pods, Set.of(), updates, Duration.ZERO, now).counting()) {
             PodFacts pod = asked.pod();
-            if ( !now.isBefore(asked.at().plus(REMINDER))) {
+            if (!now.isBefore(asked.at().plus(REMINDER))) {
                 kubernetes.recordLeaveRequest(
                         namespace,
                         pod,

@@ -42,7 +42,10 @@ public final class LeaveRequestRecorder {
     /** Does nothing if the pod has a recent request. */
     void record(String namespace, PodFacts pod, LeaveRequest.Kind kind) {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
-        if (pod.leave().request().filter(last -> Duration.between(last.at(), now).abs().compareTo(REFRESH) < 0).isEmpty()) {
+        if (pod.leave()
+                .request()
+                .filter(last -> Duration.between(last.at(), now).abs().compareTo(REFRESH) < 0)
+                .isEmpty()) {
             renew(namespace, pod, kind);
         }
     }
@@ -61,7 +64,11 @@ public final class LeaveRequestRecorder {
                 onFirstRequest.run();
             }
         } catch (KubernetesException e) {
-            LOG.warn("the request that pod {}/{} should leave is not recorded until it is repeated: {}", namespace, pod.name(), e.getMessage());
+            LOG.warn(
+                    "the request that pod {}/{} should leave is not recorded until it is repeated: {}",
+                    namespace,
+                    pod.name(),
+                    e.getMessage());
         } finally {
             queued.remove(pod.uid());
         }

@@ -41,11 +41,14 @@ public record PodProtection(
     @Override
     public CompletableFuture<Optional<String>> refusal(Disruption disruption, Duration patience) {
         Optional<PodFacts> cached = pods.find(disruption.namespace(), disruption.pod());
-        if (cached.map(pod -> isRemoved(disruption, pod)).orElseGet(() -> !pods.expects(disruption.namespace(), disruption.pod()))) {
+        if (cached.map(pod -> isRemoved(disruption, pod))
+                .orElseGet(() -> !pods.expects(disruption.namespace(), disruption.pod()))) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        // the label wakes the StatefulSet controller, which may ask before the cache has it, and pauses long after a refusal
-        if (cached.filter(pod -> concerns(disruption, pod) && !pod.leave().drainable() && !disruption.drainable()).isPresent()) {
+        // the label wakes the StatefulSet controller, which may ask before the cache has it, and pauses long after a
+        // refusal
+        if (cached.filter(pod -> concerns(disruption, pod) && !pod.leave().drainable() && !disruption.drainable())
+                .isPresent()) {
             return CompletableFuture.completedFuture(hold(disruption, cached.get()));
         }
         Instant deadline = clock.instant().plus(patience);
@@ -61,7 +64,9 @@ public record PodProtection(
             if (fresh.filter(pod -> !pod.leave().overridden()).isEmpty()) {
                 return Optional.empty();
             }
-            return fresh.get().leave().released() ? confirmed(disruption, fresh.get(), deadline) : hold(disruption, fresh.get());
+            return fresh.get().leave().released()
+                    ? confirmed(disruption, fresh.get(), deadline)
+                    : hold(disruption, fresh.get());
         } catch (KubernetesException e) {
             return waits(disruption, "the operator cannot check whether it may go: " + e.getMessage());
         } catch (RuntimeException e) {
@@ -74,7 +79,8 @@ public record PodProtection(
      * The note precedes the last read of the label, and a maintenance withdraws the label before it reads the note. So either the eviction
      * is refused, or the pod takes nothing over while that may be under way.
      */
-    private Optional<String> confirmed(Disruption disruption, PodFacts pod, Instant deadline) throws KubernetesException {
+    private Optional<String> confirmed(Disruption disruption, PodFacts pod, Instant deadline)
+            throws KubernetesException {
         String namespace = disruption.namespace();
         LeaveRequest.Kind kind = kind(disruption, pod);
         boolean evicts = disruption.kind() == Disruption.Kind.EVICTION && !disruption.dryRun();
@@ -92,7 +98,11 @@ public record PodProtection(
             // the controller was refused, and only a change of the pod makes it ask again soon
             requests.renew(namespace, pod, kind);
         }
-        if (evicts && pod.leave().admitted().filter(at -> Duration.between(at, now).abs().compareTo(SAME_EVICTION) < 0).isEmpty()) {
+        if (evicts
+                && pod.leave()
+                        .admitted()
+                        .filter(at -> Duration.between(at, now).abs().compareTo(SAME_EVICTION) < 0)
+                        .isEmpty()) {
             kubernetes.recordAdmission(namespace, pod, Optional.of(now));
         }
         return read(disruption)
@@ -102,7 +112,9 @@ public record PodProtection(
 
     /** Returns the pod from the API server, unless it has nothing to protect. */
     private Optional<PodFacts> read(Disruption disruption) throws KubernetesException {
-        return kubernetes.pod(disruption.namespace(), disruption.pod()).filter(pod -> concerns(disruption, pod) && !isRemoved(disruption, pod));
+        return kubernetes
+                .pod(disruption.namespace(), disruption.pod())
+                .filter(pod -> concerns(disruption, pod) && !isRemoved(disruption, pod));
     }
 
     private boolean isRemoved(Disruption disruption, PodFacts pod) {
@@ -115,14 +127,18 @@ public record PodProtection(
         if (!meant || pod.terminating() || !pod.running()) {
             return false;
         }
-        return disruption.kind() == Disruption.Kind.EVICTION || pod.reach().started().isPresent() || pod.reach().restartsWithData();
+        return disruption.kind() == Disruption.Kind.EVICTION
+                || pod.reach().started().isPresent()
+                || pod.reach().restartsWithData();
     }
 
     private LeaveRequest.Kind kind(Disruption disruption, PodFacts pod) {
         if (disruption.kind() == Disruption.Kind.CONTROLLER_DELETION) {
             return LeaveRequest.Kind.Update;
         }
-        return pod.kubernetesNode().filter(pods::isLeaving).isPresent() ? LeaveRequest.Kind.Drain : LeaveRequest.Kind.Eviction;
+        return pod.kubernetesNode().filter(pods::isLeaving).isPresent()
+                ? LeaveRequest.Kind.Drain
+                : LeaveRequest.Kind.Eviction;
     }
 
     private void record(Disruption disruption, PodFacts pod) {
@@ -134,7 +150,8 @@ public record PodProtection(
     private Optional<String> hold(Disruption disruption, PodFacts pod) {
         record(disruption, pod);
         if (disruption.dryRun()) {
-            return Optional.of("pod " + pod.name() + " would have to wait for the operator. A dry run starts no maintenance");
+            return Optional.of(
+                    "pod " + pod.name() + " would have to wait for the operator. A dry run starts no maintenance");
         }
         DrainMemory known = memory.of(disruption.namespace()).drains();
         return waits(

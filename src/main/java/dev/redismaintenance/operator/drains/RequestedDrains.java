@@ -80,8 +80,9 @@ final class RequestedDrains {
                 .filter(this::isCurrent)
                 .map(m -> running.of(m, lapsed(m)))
                 .toList();
-        List<DrainAction> actions = new ArrayList<>(DrainPlanner.next(targets.stream().map(this::leaving).toList(), current, declined, Duration.ZERO));
-requests.lapsed().stream()
+        List<DrainAction> actions = new ArrayList<>(
+                DrainPlanner.next(targets.stream().map(this::leaving).toList(), current, declined, Duration.ZERO));
+        requests.lapsed().stream()
                 .filter(pod -> paused.stream().noneMatch(m -> PausedDrains.isHeldOn(pod, m)))
                 .forEach(pod -> actions.add(new DrainAction.Withdraw(pod.name())));
         return actions;

@@ -62,8 +62,8 @@ final class DecisionDependencies {
 
     /** The copies of the own shard always count, because the safety checks rely on them. */
     private static Set<String> pods(Situation s, Stream<NodeId> nodes) {
-        Stream<Member> shard =
-                Stream.concat(s.node().flatMap(s.view()::primaryOf).stream(), s.ownersOfShard().stream()).flatMap(primary -> s.view().shardOf(primary.id()));
+        Stream<Member> shard = Stream.concat(s.node().flatMap(s.view()::primaryOf).stream(), s.ownersOfShard().stream())
+                .flatMap(primary -> s.view().shardOf(primary.id()));
         return Stream.concat(nodes.flatMap(id -> s.view().member(id).stream()), shard)
                 .flatMap(member -> member.pod().stream())
                 .map(PodFacts::name)

@@ -118,7 +118,8 @@ public final class DrainPreview {
         for (PodFacts pod : held) {
             PendingPods.Look look = survey.lookAt(pod.name(), drain, seen, clock.instant());
             Decision own = PodsWithoutMaintenance.ownDecision(look.maintenance(), look.observation(), clock.instant());
-            if (ReleasePlanner.decide(look.observation().situation(), ReleaseRequest.ofStalledDrain(own.reason())).granted()) {
+            if (ReleasePlanner.decide(look.observation().situation(), ReleaseRequest.ofStalledDrain(own.reason()))
+                    .granted()) {
                 released.add(pod);
             }
         }

@@ -47,7 +47,8 @@ record DrainableLabeler(Kubernetes kubernetes) {
     /** Runs before anything else is done with an observation, also in a process that only stands by. */
     void withdrawUnlessGranted(Reconciliation r, Situation seen, Decision decision) throws KubernetesException {
         Optional<PodFacts> released = seen.pod().filter(pod -> pod.leave().released() && answersFor(r, pod));
-        if (released.isPresent() && !ReleasePlanner.decide(seen, request(r, seen, decision)).granted()) {
+        if (released.isPresent()
+                && !ReleasePlanner.decide(seen, request(r, seen, decision)).granted()) {
             withdraw(r.namespace().name(), released.get());
         }
     }
@@ -55,7 +56,8 @@ record DrainableLabeler(Kubernetes kubernetes) {
     /** Runs if nothing could be observed. An operator that may not read or patch pods says so in the status. */
     void withdrawUnobserved(Reconciliation r) throws KubernetesException {
         try {
-            Optional<PodFacts> pod = kubernetes.pod(r.namespace().name(), r.resource().getSpec().getPodName());
+            Optional<PodFacts> pod =
+                    kubernetes.pod(r.namespace().name(), r.resource().getSpec().getPodName());
             if (pod.filter(found -> Children.isMarkedBy(r.name(), found)).isPresent()) {
                 withdraw(r.namespace().name(), pod.get());
             }
@@ -86,13 +88,18 @@ record DrainableLabeler(Kubernetes kubernetes) {
     private static ReleaseRequest request(Reconciliation r, Situation seen, Decision decided) {
         // the worker may wait for another pod or for copies of this shard, so the pod is judged as if it left alone
         Decision decision = decided.reason() == Reason.WaitingForRelease
-                ? EnterPlanner.decide(seen, Reported.request(r.resource(), r.now()).in(Scope.MOVE))
+                ? EnterPlanner.decide(
+                        seen, Reported.request(r.resource(), r.now()).in(Scope.MOVE))
                 : decided;
         Optional<LeaveRequest.Kind> kind = seen.pod()
                 .flatMap(pod -> pod.leave().request())
                 .map(LeaveRequest::kind)
                 .filter(asked -> isHolding(r, seen));
-        return new ReleaseRequest(kind, progress(r, seen, decision), decision.reason().hold(), r.memory().phases().waited(r.now()));
+        return new ReleaseRequest(
+                kind,
+                progress(r, seen, decision),
+                decision.reason().hold(),
+                r.memory().phases().waited(r.now()));
     }
 
     private static ReleaseRequest.Progress progress(Reconciliation r, Situation seen, Decision decision) {
@@ -127,7 +134,9 @@ record DrainableLabeler(Kubernetes kubernetes) {
     private static boolean redirectsClients(Reconciliation r, Situation seen) {
         return Automatic.ofSinglePod(r.resource())
                 && r.memory().phases().waited(r.now()).compareTo(REDIRECT_TIME) < 0
-                && seen.recorded().filter(recorded -> !recorded.placement().own().slots().isEmpty()).isPresent();
+                && seen.recorded()
+                        .filter(recorded -> !recorded.placement().own().slots().isEmpty())
+                        .isPresent();
     }
 
     /** A drained pod that is ready on another worker is a replica like any other. Its next eviction has to be asked for again. */

@@ -125,7 +125,9 @@ final class PodEvictor implements AutoCloseable {
         // the eviction must not wait for a setting that the pod's own loop has stopped making
         Remembered.Reverted reverted = r.namespace().of(child).reverted().observe(child, seen.situation(), r.now());
         Situation s = seen.situation().with(Remembered.only(reverted));
-        Decision left = seen.blocked().map(Trouble::refusal).orElseGet(() -> ReadyCheck.apply(EnterPlanner.decide(s, move), s, move));
+        Decision left = seen.blocked()
+                .map(Trouble::refusal)
+                .orElseGet(() -> ReadyCheck.apply(EnterPlanner.decide(s, move), s, move));
         if (left.reason() != Reason.WaitingForRelease) {
             String message = "pod " + step.pod() + " is not evicted yet: " + left.message();
             return Optional.of(

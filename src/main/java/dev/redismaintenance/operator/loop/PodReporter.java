@@ -78,7 +78,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
                 && !ownsSlots
                 && !owners.isEmpty()
                 && owners.stream().allMatch(Member::reachable)
- && ReleasePlanner.decide(s, ReleaseRequest.prepared()).granted();
+                && ReleasePlanner.decide(s, ReleaseRequest.prepared()).granted();
     }
 
     private boolean isStalled(Reconciliation r, PodPlan plan, Phase phase) {

@@ -29,16 +29,24 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey, Wakeu
 
     void review(Reconciliation r, WorkerObservation seen, Decision decided) throws KubernetesException {
         NodeMaintenance worker = r.resource();
-        if (Automatic.requestedBy(worker).isEmpty() || !Intent.wants(worker) || Intent.dryRun(worker) || decided.changes()) {
+        if (Automatic.requestedBy(worker).isEmpty()
+                || !Intent.wants(worker)
+                || Intent.dryRun(worker)
+                || decided.changes()) {
             return;
         }
         boolean stalled = Reported.stalledBy(worker, decided.reason());
         List<PodFacts> pods = kubernetes.pods(r.namespace().name()).stream()
-                .filter(pod -> pod.kubernetesNode().equals(Optional.of(worker.getSpec().getNodeName())))
-                .filter(pod -> pod.mark().isEmpty() && !pod.terminating() && pod.leave().request().isPresent())
+                .filter(pod ->
+                        pod.kubernetesNode().equals(Optional.of(worker.getSpec().getNodeName())))
+                .filter(pod -> pod.mark().isEmpty()
+                        && !pod.terminating()
+                        && pod.leave().request().isPresent())
                 .filter(pod -> pod.leave().released()
-                        || (!pod.leave().drainable() && (stalled || seen.situation().ignored().contains(pod.name()))))
-                .filter(pod -> seen.children().stream().noneMatch(child -> child.getSpec().getPodName().equals(pod.name())))
+                        || (!pod.leave().drainable()
+                                && (stalled || seen.situation().ignored().contains(pod.name()))))
+                .filter(pod -> seen.children().stream()
+                        .noneMatch(child -> child.getSpec().getPodName().equals(pod.name())))
                 .toList();
         ServerAnswers answers = new ServerAnswers();
         for (PodFacts pod : pods) {
@@ -53,7 +61,8 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey, Wakeu
     }
 
     /** The lock keeps other maintenances from promoting the pod between the observation and the label. */
-    private void confirmAndGrant(Reconciliation r, String pod, ClusterMemory cluster, boolean stalled) throws KubernetesException {
+    private void confirmAndGrant(Reconciliation r, String pod, ClusterMemory cluster, boolean stalled)
+            throws KubernetesException {
         if (!cluster.tryLockForWorker(r.name(), r.now())) {
             return;
         }
@@ -63,8 +72,13 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey, Wakeu
             }
             kubernetes.refresh(r.namespace().name());
             PendingPods.Look look = survey.look(r.resource(), pod, r.all(), r.now(), new ServerAnswers());
-            Optional<PodFacts> held = look.observation().situation().pod().filter(p -> p.mark().isEmpty() && !p.leave().drainable());
-            if (held.isPresent() && isGranted(r, look, stalled) && cluster.failovers().pending().isEmpty()) {
+            Optional<PodFacts> held = look.observation()
+                    .situation()
+                    .pod()
+                    .filter(p -> p.mark().isEmpty() && !p.leave().drainable());
+            if (held.isPresent()
+                    && isGranted(r, look, stalled)
+                    && cluster.failovers().pending().isEmpty()) {
                 new DrainableLabeler(kubernetes).grant(r, held.get());
             }
         } finally {
@@ -78,7 +92,9 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey, Wakeu
         ReleaseRequest request = new ReleaseRequest(
                 s.pod().flatMap(pod -> pod.leave().request()).map(LeaveRequest::kind),
                 stalled ? ReleaseRequest.Progress.STALLED : ReleaseRequest.Progress.UNDER_WAY,
-                ownDecision(look.maintenance(), look.observation(), r.now()).reason().hold(),
+                ownDecision(look.maintenance(), look.observation(), r.now())
+                        .reason()
+                        .hold(),
                 r.memory().phases().waited(r.now()));
         return ReleasePlanner.decide(s, request).granted();
     }

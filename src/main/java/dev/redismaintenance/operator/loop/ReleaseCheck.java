@@ -48,16 +48,25 @@ public final class ReleaseCheck {
     }
 
     /** Returns why the released pod has to stay, as a clause after "because". It may wait for silent servers. */
-    public Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind) throws KubernetesException {
+    public Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind)
+            throws KubernetesException {
         Optional<NodeMaintenance> maintenance = maintenanceOf(namespace, pod);
         if (maintenance.isEmpty()) {
             return Optional.of("the maintenance that released it has ended");
         }
         Situation seen = surveys.get()
-                .look(maintenance.get(), pod.name(), kubernetes.maintenances(namespace), clock.instant(), new ServerAnswers())
+                .look(
+                        maintenance.get(),
+                        pod.name(),
+                        kubernetes.maintenances(namespace),
+                        clock.instant(),
+                        new ServerAnswers())
                 .observation()
                 .situation();
-        if (seen.pod().filter(cached -> cached.uid().equals(pod.uid()) && cached.reach().started().equals(pod.reach().started())).isEmpty()) {
+        if (seen.pod()
+                .filter(cached -> cached.uid().equals(pod.uid())
+                        && cached.reach().started().equals(pod.reach().started()))
+                .isEmpty()) {
             return Optional.of("it has just changed");
         }
         Situation s = withFreshPods(namespace, seen, pod);
@@ -75,7 +84,11 @@ public final class ReleaseCheck {
             try {
                 removeLeftovers(namespace, pod);
             } catch (KubernetesException e) {
-                LOG.warn("an outdated release of pod {}/{} is not removed yet: {}", namespace, pod.name(), e.getMessage());
+                LOG.warn(
+                        "an outdated release of pod {}/{} is not removed yet: {}",
+                        namespace,
+                        pod.name(),
+                        e.getMessage());
             }
         }));
     }
@@ -86,7 +99,8 @@ public final class ReleaseCheck {
         }
         if (pod.leave().admitted().isPresent() && !pod.leave().mayBeEvicted(clock.instant())) {
             // the webhook may have renewed the note since the pod was cached
-            Optional<PodFacts> fresh = kubernetes.pod(namespace, pod.name()).filter(p -> !p.leave().mayBeEvicted(clock.instant()));
+            Optional<PodFacts> fresh =
+                    kubernetes.pod(namespace, pod.name()).filter(p -> !p.leave().mayBeEvicted(clock.instant()));
             if (fresh.isPresent()) {
                 kubernetes.recordAdmission(namespace, fresh.get(), Optional.empty());
             }
@@ -98,11 +112,14 @@ public final class ReleaseCheck {
         ClusterView view = s.view();
         List<Member> others = s.node().flatMap(view::primaryOf).stream()
                 .flatMap(primary -> s.view().shardOf(primary.id()))
-                .filter(m -> m.reachable() && m.pod().filter(pod -> !pod.name().equals(own.name())).isPresent())
+                .filter(m -> m.reachable()
+                        && m.pod().filter(pod -> !pod.name().equals(own.name())).isPresent())
                 .toList();
         for (Member member : others) {
             Optional<PodFacts> fresh = kubernetes.pod(namespace, member.name());
-            view = fresh.filter(pod -> pod.uid().equals(member.pod().orElseThrow().uid())).isPresent()
+            view = fresh.filter(pod ->
+                                    pod.uid().equals(member.pod().orElseThrow().uid()))
+                            .isPresent()
                     ? view.with(member.id(), cached -> fresh.get())
                     : view.without(member.id());
         }
@@ -122,15 +139,24 @@ public final class ReleaseCheck {
     /** A pod without a mark is released only for the automatic maintenance that its request has started. */
     private static Optional<NodeMaintenance> maintenanceOf(PodFacts pod, List<NodeMaintenance> all) {
         Stream<NodeMaintenance> candidates = pod.mark().isPresent()
-                ? all.stream().filter(m -> names(m, pod) && (StageReader.holds(m) || Children.isMarkedBy(m.getMetadata().getName(), pod)))
+                ? all.stream()
+                        .filter(m -> names(m, pod)
+                                && (StageReader.holds(m)
+                                        || Children.isMarkedBy(m.getMetadata().getName(), pod)))
                 : all.stream()
-                        .filter(m -> pod.leave().request().isPresent() && Automatic.requestedBy(m).isPresent() && StageReader.holds(m))
-                        .filter(m -> names(m, pod) || (Intent.hasNodeName(m) && pod.kubernetesNode().equals(Optional.of(m.getSpec().getNodeName()))));
+                        .filter(m -> pod.leave().request().isPresent()
+                                && Automatic.requestedBy(m).isPresent()
+                                && StageReader.holds(m))
+                        .filter(m -> names(m, pod)
+                                || (Intent.hasNodeName(m)
+                                        && pod.kubernetesNode()
+                                                .equals(Optional.of(m.getSpec().getNodeName()))));
         return candidates.min(Comparator.comparing(Intent::hasNodeName).thenComparing(m -> !StageReader.holds(m)));
     }
 
     private static boolean names(NodeMaintenance m, PodFacts pod) {
         return !Intent.hasNodeName(m)
-                && (pod.name().equals(m.getSpec().getPodName()) || Children.isMarkedBy(m.getMetadata().getName(), pod));
+                && (pod.name().equals(m.getSpec().getPodName())
+                        || Children.isMarkedBy(m.getMetadata().getName(), pod));
     }
 }

@@ -21,7 +21,7 @@ public record ResourceMemory(
         boolean automatic,
         Set<String> pods,
         AtomicReference<Optional<ClusterMemory>> cluster,
-        
+
         AtomicReference<Optional<Instant>> standingBy,
         PhaseTracker phases,
         RevertedChanges reverted,
@@ -40,7 +40,6 @@ public record ResourceMemory(
                 Automatic.is(resource),
                 ConcurrentHashMap.newKeySet(),
                 new AtomicReference<>(Optional.empty()),
-                
                 new AtomicReference<>(Optional.empty()),
                 new PhaseTracker(),
                 new RevertedChanges(),

@@ -117,8 +117,12 @@ public final class PendingPods {
             } else if (SilentPod.isRuledOut(s)) {
                 ignored.add(pod);
             } else {
-                troubles.put(pod, new Trouble(Reason.NodeUnreachable, "it does not answer, and it may be a node that the cluster misses. "
-                        + "Bring its server back, or wait until a replica has taken over"));
+                troubles.put(
+                        pod,
+                        new Trouble(
+                                Reason.NodeUnreachable,
+                                "it does not answer, and it may be a node that the cluster misses. "
+                                        + "Bring its server back, or wait until a replica has taken over"));
             }
         }
         return rehearse(e, looks, ignored, troubles);

@@ -18,7 +18,8 @@ import java.util.Optional;
 public record ReleaseSurvey(Kubernetes kubernetes, Observer observer, PodClassifier classifier) {
 
     /** @param maintenance that of the pod, or that of its worker */
-    public PendingPods.Look look(NodeMaintenance maintenance, String pod, List<NodeMaintenance> all, Instant now, ServerAnswers answers)
+    public PendingPods.Look look(
+            NodeMaintenance maintenance, String pod, List<NodeMaintenance> all, Instant now, ServerAnswers answers)
             throws KubernetesException {
         if (!Intent.hasNodeName(maintenance)) {
             return new PendingPods.Look(maintenance, observer.look(maintenance, all, false, now, answers));
@@ -30,11 +31,16 @@ public record ReleaseSurvey(Kubernetes kubernetes, Observer observer, PodClassif
             return new PendingPods.Look(own, seen);
         }
         Trouble noNode = new Trouble(Reason.NotAClusterMember, "pod " + pod + " is no cluster node");
-        return new PendingPods.Look(own, seen.with(s.with(new TargetNode(s.pod(), s.node(), Optional.of(noNode), s.subject().machine()))));
+        return new PendingPods.Look(
+                own,
+                seen.with(s.with(new TargetNode(
+                        s.pod(), s.node(), Optional.of(noNode), s.subject().machine()))));
     }
 
-    private boolean isIgnored(NodeMaintenance worker, String pod, Situation s, ServerAnswers answers) throws KubernetesException {
-        PodClassifier.Found found = classifier.on(worker, kubernetes.pods(worker.getMetadata().getNamespace()), answers);
+    private boolean isIgnored(NodeMaintenance worker, String pod, Situation s, ServerAnswers answers)
+            throws KubernetesException {
+        PodClassifier.Found found =
+                classifier.on(worker, kubernetes.pods(worker.getMetadata().getNamespace()), answers);
         return found.ignored().contains(pod) || (found.suspects().contains(pod) && SilentPod.isRuledOut(s));
     }
 }

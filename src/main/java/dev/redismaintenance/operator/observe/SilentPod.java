@@ -29,7 +29,8 @@ final class SilentPod {
 
     /** Returns whether the answers of its siblings show that a pod without a known node has nothing that their cluster needs. */
     static boolean isRuledOut(Situation s) {
-        boolean allFound = !s.view().blind() && s.view().all().stream().allMatch(node -> node.pod().isPresent());
+        boolean allFound = !s.view().blind()
+                && s.view().all().stream().allMatch(node -> node.pod().isPresent());
         return allFound || DeletionCost.areShardsServed(s);
     }
 

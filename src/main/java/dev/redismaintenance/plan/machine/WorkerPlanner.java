@@ -70,7 +70,9 @@ public final class WorkerPlanner {
                                 one(p::closeAgain),
                                 tell,
                                 p::advance,
-                                one(p::awaitRelease), one(p::keepVolumes), evictions::evictAll));
+                                one(p::awaitRelease),
+                                one(p::keepVolumes),
+                                evictions::evictAll));
     }
 
     private static List<Decision> first(Supplier<Decision> otherwise, List<Supplier<List<Decision>>> steps) {
@@ -449,7 +451,8 @@ public final class WorkerPlanner {
     /** A pod that runs nowhere may have left its volume on the worker. Its own maintenance tells whether the cluster needs that. */
     private Optional<Decision> keepVolumes() {
         return s.parts().stream()
-                .filter(p -> p.stage() == Stage.STALLED && p.seat().flatMap(PodLocation::machine).isEmpty())
+                .filter(p -> p.stage() == Stage.STALLED
+                        && p.seat().flatMap(PodLocation::machine).isEmpty())
                 .findFirst()
                 .map(p -> Decisions.refuse(p.reason().orElse(Reason.NoLongerSafe), turn(p, p.message())));
     }

@@ -48,7 +48,8 @@ public enum DeletionCost {
 
     /** Returns the cost of another pod, whose server is stopped. */
     static DeletionCost ofStopped(Situation s, PodFacts pod) {
-        List<Member> shards = shardOf(s.view(), s.view().ofPod(pod.name())).orElseGet(() -> s.view().voters().toList());
+        List<Member> shards = shardOf(s.view(), s.view().ofPod(pod.name()))
+                .orElseGet(() -> s.view().voters().toList());
         return areServed(s, shards) ? NOTHING : VOLUME;
     }
 
@@ -58,8 +59,12 @@ public enum DeletionCost {
 
     /** Returns whether the server's own answer, its peers or the annotation ignore show that the pod is of no cluster. */
     static boolean isNoClusterNode(Situation s) {
-        boolean alone = s.target().filter(node -> node.isolated() && !node.voter()).isPresent();
-        return s.trouble().filter(cause -> cause.reason() == Reason.NotAClusterMember).isPresent() && (!s.begun() || alone);
+        boolean alone =
+                s.target().filter(node -> node.isolated() && !node.voter()).isPresent();
+        return s.trouble()
+                        .filter(cause -> cause.reason() == Reason.NotAClusterMember)
+                        .isPresent()
+                && (!s.begun() || alone);
     }
 
     /** Returns whether every shard that the pod may have data of is served by another pod that stays. */
@@ -71,21 +76,29 @@ public enum DeletionCost {
     static boolean mayHaveLastCopy(Situation s) {
         return s.view().blind()
                 || possibleShards(s).stream()
-                        .anyMatch(primary -> s.view().shardOf(primary.id()).noneMatch(m -> m.reachable() && stays(s, m)));
+                        .anyMatch(
+                                primary -> s.view().shardOf(primary.id()).noneMatch(m -> m.reachable() && stays(s, m)));
     }
 
     /** Returns a primary that the pod's return may end. One that still accepts writes counts only if this pod is its copy. */
     static Optional<Member> endangeredPrimary(Situation s) {
-        return s.view().voters()
+        return s.view()
+                .voters()
                 .filter(primary -> primary.diskTrouble().isPresent()
-                        || (primary.mayEndAtChange() && s.target().filter(node -> node.replicaOf(primary.id())).isPresent()))
+                        || (primary.mayEndAtChange()
+                                && s.target()
+                                        .filter(node -> node.replicaOf(primary.id()))
+                                        .isPresent()))
                 .filter(primary -> otherReplicas(s, primary) == 0)
                 .findFirst();
     }
 
     private static boolean isStopped(Situation s) {
         return s.pod()
-                .map(pod -> !pod.running() || s.automatic().filter(request -> request.isStopped(pod)).isPresent())
+                .map(pod -> !pod.running()
+                        || s.automatic()
+                                .filter(request -> request.isStopped(pod))
+                                .isPresent())
                 .orElse(true);
     }
 
@@ -131,7 +144,10 @@ public enum DeletionCost {
         if (primary.isEmpty()) {
             return node.reachable() ? LAST_COPY : UNKNOWN;
         }
-        int demanded = primary.get().setting(Setting.MIN_REPLICAS_TO_WRITE).map(Integer::parseInt).orElse(0);
+        int demanded = primary.get()
+                .setting(Setting.MIN_REPLICAS_TO_WRITE)
+                .map(Integer::parseInt)
+                .orElse(0);
         boolean counts = node.receivesStream() || (!node.reachable() && !node.failing());
         return counts && otherReplicas(s, primary.get()) < demanded ? WRITES : COPY;
     }
@@ -149,12 +165,16 @@ public enum DeletionCost {
     private static DeletionCost ofEmpty(Situation s, Member node) {
         if (s.mark().filter(mark -> !mark.open()).isPresent()) {
             boolean moving = s.view().openSlots().stream()
-                    .anyMatch(slot -> slot.source().equals(node.id()) || slot.target().equals(node.id()));
+                    .anyMatch(slot ->
+                            slot.source().equals(node.id()) || slot.target().equals(node.id()));
             boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
             return !moving && (empty || areShardsServed(s)) ? COPY : UNKNOWN;
         }
         boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
-        if (!empty || !s.view().openSlots().isEmpty() || !s.view().activeJobs().isEmpty() || s.lent().contains(node.id())) {
+        if (!empty
+                || !s.view().openSlots().isEmpty()
+                || !s.view().activeJobs().isEmpty()
+                || s.lent().contains(node.id())) {
             return UNKNOWN;
         }
         return s.begun() ? COPY : NOTHING;
@@ -163,17 +183,23 @@ public enum DeletionCost {
     private static boolean serves(Member primary) {
         return primary.voter()
                 && !primary.failing()
-                && primary.report().filter(r -> !r.own().slots().isEmpty() && !r.replication().failingOver()).isPresent();
+                && primary.report()
+                        .filter(r ->
+                                !r.own().slots().isEmpty() && !r.replication().failingOver())
+                        .isPresent();
     }
 
     private static boolean stays(Situation s, Member node) {
         return !s.released().contains(node.id())
-                && node.pod().filter(pod -> pod.terminating() || pod.leave().drainable()).isEmpty();
+                && node.pod()
+                        .filter(pod -> pod.terminating() || pod.leave().drainable())
+                        .isEmpty();
     }
 
     /** A primary without persistence keeps its slots if it restarts before an election. */
     private static boolean hasLostKeysOf(Member primary, Member replica) {
         long own = primary.report().map(NodeReport::keys).orElse(0L);
-        return !replica.receivesStream() && replica.report().filter(r -> r.keys() > 2 * own).isPresent();
+        return !replica.receivesStream()
+                && replica.report().filter(r -> r.keys() > 2 * own).isPresent();
     }
 }

@@ -91,7 +91,8 @@ public final class FailoverPacing {
                 .filter(pod -> pod.leave().mayBeEvicted(now))
                 .findFirst();
         if (evicted.isPresent()) {
-            String message = "pod " + evicted.get().name() + " takes nothing over for a few seconds, because its eviction may be under way";
+            String message = "pod " + evicted.get().name()
+                    + " takes nothing over for a few seconds, because its eviction may be under way";
             return new Decision.Wait(Reason.WaitingForPod, message, act.gates());
         }
         if (act.step() instanceof Step.Handover h && elections.lasts(h, s.view(), now)) {

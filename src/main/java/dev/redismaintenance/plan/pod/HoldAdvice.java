@@ -102,7 +102,9 @@ final class HoldAdvice {
     private boolean isSafeToUpdate(PodFacts pod) {
         boolean outdated =
                 s.rollouts().stream().anyMatch(rollout -> rollout.toCome().contains(pod.name()));
-        return outdated && (isDispensable(pod) || (!pod.volumes().isEmpty() && !pod.reach().restartsWithData()));
+        return outdated
+                && (isDispensable(pod)
+                        || (!pod.volumes().isEmpty() && !pod.reach().restartsWithData()));
     }
 
     private boolean isDispensable(PodFacts pod) {
@@ -143,9 +145,13 @@ final class HoldAdvice {
         String pod = "pod " + s.pod().orElseThrow().name();
         return switch (DeletionCost.of(s)) {
             case NOTHING -> Optional.empty();
-            case COPY -> ReleasePlanner.updatedWithoutCopy(s).filter(replica -> request.isUpdate())
-                    .map(replica -> "The update takes no further replica until " + replica.name() + " has a copy of its shard");
-            case PRIMARY_CRASH -> Optional.of("Do not delete " + pod + ": " + HoldText.of(s, DeletionCost.PRIMARY_CRASH));
+            case COPY ->
+                ReleasePlanner.updatedWithoutCopy(s)
+                        .filter(replica -> request.isUpdate())
+                        .map(replica -> "The update takes no further replica until " + replica.name()
+                                + " has a copy of its shard");
+            case PRIMARY_CRASH ->
+                Optional.of("Do not delete " + pod + ": " + HoldText.of(s, DeletionCost.PRIMARY_CRASH));
             case VOLUME -> Optional.of("Keep the volume of " + pod + ": it may hold the last copy of a shard");
             case WRITES ->
                 Optional.of("Deleting " + pod + " now would stop the writes of its shard until a replica is back");

@@ -12,8 +12,9 @@ public final class HoldText {
             case NOTHING, COPY -> "it returns to service";
             case VOLUME -> "its shard has no primary that serves and stays";
             case WRITES -> "min-replicas-to-write needs it";
-            case PRIMARY_CRASH -> DeletionCost.endangeredPrimary(s).orElseThrow().name()
-                    + " has failed to write to its disk, and has no other replica. Repair that, and run BGSAVE on it";
+            case PRIMARY_CRASH ->
+                DeletionCost.endangeredPrimary(s).orElseThrow().name()
+                        + " has failed to write to its disk, and has no other replica. Repair that, and run BGSAVE on it";
             case ELECTION -> "it is a primary";
             case LAST_COPY -> "it may be the last copy of its shard";
             case UNKNOWN -> "no answer shows that its shard is served elsewhere";

@@ -10,7 +10,8 @@ import java.util.Set;
 /** Keeps a maintenance from saying that its pod may stop while {@link ReleasePlanner} holds it. */
 public final class ReadyCheck {
 
-    private static final Set<Reason> AT_REST = Set.of(Reason.InMaintenance, Reason.WaitingForRelease, Reason.WaitingForViews);
+    private static final Set<Reason> AT_REST =
+            Set.of(Reason.InMaintenance, Reason.WaitingForRelease, Reason.WaitingForViews);
 
     private ReadyCheck() {}
 
@@ -27,7 +28,8 @@ public final class ReadyCheck {
         if (request.scope() == Scope.PART && hasLastCopyOnOldWorker(s)) {
             return new Decision.Refuse(
                     Reason.LastCopy,
-                    pod + " runs nowhere, and no other server of its shard answers. Its volume may hold the last copy, so keep it and its "
+                    pod
+                            + " runs nowhere, and no other server of its shard answers. Its volume may hold the last copy, so keep it and its "
                             + "worker. Bring back another server of the shard, or let this pod start again",
                     decided.gates());
         }
@@ -43,7 +45,10 @@ public final class ReadyCheck {
     }
 
     private static boolean hasLastCopyOnOldWorker(Situation s) {
-        return s.pod().filter(pod -> pod.kubernetesNode().isPresent() || pod.volumes().isEmpty()).isEmpty()
+        return s.pod()
+                        .filter(pod -> pod.kubernetesNode().isPresent()
+                                || pod.volumes().isEmpty())
+                        .isEmpty()
                 && DeletionCost.mayHaveLastCopy(s);
     }
 }

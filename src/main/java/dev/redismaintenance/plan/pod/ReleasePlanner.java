@@ -40,7 +40,8 @@ public final class ReleasePlanner {
         if (request.progress() == ReleaseRequest.Progress.PREPARED) {
             return Release.Cause.PREPARED;
         }
-        if (request.progress() == ReleaseRequest.Progress.ENDING || s.mark().filter(Mark::open).isPresent()) {
+        if (request.progress() == ReleaseRequest.Progress.ENDING
+                || s.mark().filter(Mark::open).isPresent()) {
             return Release.Cause.IN_SERVICE;
         }
         boolean stalled = request.progress() == ReleaseRequest.Progress.STALLED;
@@ -59,7 +60,8 @@ public final class ReleasePlanner {
                 && s.pod().filter(pod -> pod.reach().restartsWithData()).isEmpty();
         boolean overridden = s.target().filter(Member::voter).isEmpty()
                 && !s.view().blind()
-                && !Collections.disjoint(s.rights().overrides().gates(), Set.of(GateName.RedundancyKept, GateName.ClusterHealthy));
+                && !Collections.disjoint(
+                        s.rights().overrides().gates(), Set.of(GateName.RedundancyKept, GateName.ClusterHealthy));
         return cost.isHarmless() || repairs || overridden;
     }
 
@@ -93,11 +95,19 @@ public final class ReleasePlanner {
 
     /** Returns a replica that the update has replaced, and that has no copy although its primary works. A bad update would take all. */
     static Optional<Member> updatedWithoutCopy(Situation s) {
-        Optional<Revision> own = s.pod().flatMap(PodFacts::revision).filter(old -> s.target().filter(Member::receivesStream).isPresent());
+        Optional<Revision> own = s.pod()
+                .flatMap(PodFacts::revision)
+                .filter(old -> s.target().filter(Member::receivesStream).isPresent());
         return own.flatMap(old -> s.view().all().stream()
                 .filter(m -> m.role() == Role.REPLICA && !m.receivesStream())
-                .filter(m -> m.pod().flatMap(PodFacts::revision).filter(r -> r.owner().equals(old.owner()) && !r.equals(old)).isPresent())
-                .filter(m -> s.view().primaryOf(m.id()).filter(p -> p.voter() && p.reachable()).isPresent())
+                .filter(m -> m.pod()
+                        .flatMap(PodFacts::revision)
+                        .filter(r -> r.owner().equals(old.owner()) && !r.equals(old))
+                        .isPresent())
+                .filter(m -> s.view()
+                        .primaryOf(m.id())
+                        .filter(p -> p.voter() && p.reachable())
+                        .isPresent())
                 .findFirst());
     }
 }

@@ -43,19 +43,27 @@ class DisruptionApprovalReaderTest {
                                 label,
                                 manager(markBy.equals("operator") ? OWN : markBy, "annotations", MarkText.ANNOTATION));
 
-        assertEquals(expected, DisruptionApprovalReader.read(Serialization.unmarshal(yaml, ObjectMeta.class)).label());
+        assertEquals(
+                expected,
+                DisruptionApprovalReader.read(Serialization.unmarshal(yaml, ObjectMeta.class))
+                        .label());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"true", "while-unready"})
     void the_annotation_of_any_version_shows_that_the_label_is_the_operators(String value) {
-        ObjectMeta pod = new ObjectMetaBuilder().addToLabels(MarkText.DRAINABLE, "true").addToAnnotations(MarkText.UNNEEDED, value).build();
+        ObjectMeta pod = new ObjectMetaBuilder()
+                .addToLabels(MarkText.DRAINABLE, "true")
+                .addToAnnotations(MarkText.UNNEEDED, value)
+                .build();
         assertTrue(DisruptionApprovalReader.read(pod).unneeded());
     }
 
     @Test
     void a_garbled_admission_is_long_over() {
-        DisruptionApproval read = DisruptionApprovalReader.read(new ObjectMetaBuilder().addToAnnotations(MarkText.ADMITTED, "soon").build());
+        DisruptionApproval read = DisruptionApprovalReader.read(new ObjectMetaBuilder()
+                .addToAnnotations(MarkText.ADMITTED, "soon")
+                .build());
         assertTrue(read.admitted().isPresent());
         assertFalse(read.mayBeEvicted(Instant.parse("2026-01-01T00:00:00Z")));
     }

@@ -16,7 +16,8 @@ class ServerStatusTest {
         "'emptyDir: {}', 1970-01-01T00:00:00Z, false",
         "'persistentVolumeClaim: {claimName: data}', 2026-01-01T00:00:00Z, false"
     })
-    void a_server_restarts_with_data_if_it_has_an_empty_dir_and_does_not_crash_at_its_start(String volume, String began, boolean expected) {
+    void a_server_restarts_with_data_if_it_has_an_empty_dir_and_does_not_crash_at_its_start(
+            String volume, String began, boolean expected) {
         Pod pod = Serialization.unmarshal("""
                 apiVersion: v1
                 kind: Pod

@@ -62,7 +62,7 @@ class PodProtectionTest {
     }
 
     private PodProtection withChecksOf(int seconds) {
- world.pods.template("v1");
+        world.pods.template("v1");
         world.pods.release(POD);
         return protection(Runnable::run, (namespace, pod, kind) -> {
             checks.incrementAndGet();
@@ -72,7 +72,9 @@ class PodProtectionTest {
     }
 
     private static Optional<String> ask(PodProtection protection, Disruption.Kind kind) {
-        return protection.refusal(new Disruption("cache", POD, Optional.empty(), kind, false, false), PATIENCE).join();
+        return protection
+                .refusal(new Disruption("cache", POD, Optional.empty(), kind, false, false), PATIENCE)
+                .join();
     }
 
     private DisruptionApproval approval() {
@@ -82,7 +84,8 @@ class PodProtectionTest {
     @Test
     void a_check_that_does_not_end_in_time_is_a_refusal() {
         world.pods.release(POD);
-        assertTrue(ask(protection(queued::add, (namespace, pod, kind) -> Optional.empty()), Disruption.Kind.EVICTION).isPresent());
+        assertTrue(ask(protection(queued::add, (namespace, pod, kind) -> Optional.empty()), Disruption.Kind.EVICTION)
+                .isPresent());
         assertEquals(1, queued.size());
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ReleasePropertyTest {
 
     /** Seed 39 fails if a lagging cache starts the maintenance of a single pod for a drain. */
- private static final Seeds SEEDS = Seeds.from(1, 160, 39L);
+    private static final Seeds SEEDS = Seeds.from(1, 160, 39L);
 
     @Test
     void no_needed_pod_stops_and_every_request_ends_when_the_disturbances_have() {
@@ -48,7 +48,9 @@ class ReleasePropertyTest {
             // the first numbers of java.util.Random are alike for neighbouring seeds
             random = new Random(new Random(seed).nextLong());
             namespace = new SharedNamespace(
-                    random.nextBoolean() ? SharedNamespace.pairs(0, 1, 1, 2, 2, 0) : SharedNamespace.pairs(0, 3, 1, 4, 2, 5));
+                    random.nextBoolean()
+                            ? SharedNamespace.pairs(0, 1, 1, 2, 2, 0)
+                            : SharedNamespace.pairs(0, 3, 1, 4, 2, 5));
             namespace.addWorker("worker-9");
             activities = new Activities(namespace);
             disturbances = new Disturbances(namespace);
@@ -68,10 +70,9 @@ class ReleasePropertyTest {
             disturb();
         }
 
-        
         private void startOperators() {
             namespace.operators.replicas(2);
- namespace.operators.requestFor(SingleCluster.REQUEST_FOR);
+            namespace.operators.requestFor(SingleCluster.REQUEST_FOR);
             for (int i = 0; i < 2; i++) {
                 int lag = random.nextInt(4);
                 story.add("operator " + i + " lags by " + lag + " s");
@@ -81,7 +82,10 @@ class ReleasePropertyTest {
             namespace.operators.failOpen(() -> flaky && oneIn(5));
             if (oneIn(3)) {
                 int index = random.nextInt(2);
-                start("operator " + index + " is frozen", random.nextInt(20), disturbances.freezeOperator(index, 15 + random.nextInt(10)));
+                start(
+                        "operator " + index + " is frozen",
+                        random.nextInt(20),
+                        disturbances.freezeOperator(index, 15 + random.nextInt(10)));
             }
             if (oneIn(4)) {
                 start("operator 0 is killed", random.nextInt(30), Activity.once(() -> namespace.operators.kill(0)));
@@ -95,12 +99,17 @@ class ReleasePropertyTest {
                 case 0, 1 -> start("drain of " + worker, delay, activities.reboot(worker, random.nextInt(20)));
                 case 2 -> start("eviction of " + pod, delay, activities.evict(List.of(pod), Activities.RETRY));
                 case 3 -> start("update", delay, activities.update(namespace.cluster("cache")));
-                default -> start("cancelled drain of " + worker + ", a failover to " + pod + " by hand", delay, cancelledDrain(pod, worker));
+                default ->
+                    start(
+                            "cancelled drain of " + worker + ", a failover to " + pod + " by hand",
+                            delay,
+                            cancelledDrain(pod, worker));
             }
         }
 
         private Activity cancelledDrain(String pod, String worker) {
-            return activities.cancelledDrain(worker, 5 + random.nextInt(15))
+            return activities
+                    .cancelledDrain(worker, 5 + random.nextInt(15))
                     .then(Activity.once(() -> namespace.start(disturbances.blockMaintenances(30))))
                     .then(disturbances.failOver(pod))
                     .then(Activity.pause(random.nextInt(3)))

@@ -29,7 +29,9 @@ class ReleaseTest {
     private final Disturbances disturbances = new Disturbances(namespace);
 
     private Activity evict(String pod, boolean drain) {
-        return drain ? activities.reboot(namespace.pods.machineOf(pod), 5) : activities.evict(List.of(pod), Activities.RETRY);
+        return drain
+                ? activities.reboot(namespace.pods.machineOf(pod), 5)
+                : activities.evict(List.of(pod), Activities.RETRY);
     }
 
     /** The pod stays for most of the disturbance, and leaves after it. */
@@ -248,7 +250,9 @@ class ReleaseTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void another_program_at_the_configured_port_does_not_release_a_primary(boolean drain) {
-        cache.topology.pods().forEach(pod -> cache.servers.trouble(pod, ServerException.Kind.NotRedis, "HTTP/1.1 400 Bad Request"));
+        cache.topology
+                .pods()
+                .forEach(pod -> cache.servers.trouble(pod, ServerException.Kind.NotRedis, "HTTP/1.1 400 Bad Request"));
         namespace.start(evict("cache-0", drain));
         namespace.seconds(90);
         assertTrue(namespace.takeRefusals().get("cache-0").contains("ServerUnsupported"));

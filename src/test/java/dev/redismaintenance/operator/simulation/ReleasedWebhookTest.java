@@ -126,7 +126,9 @@ class ReleasedWebhookTest {
         return new Topology(
                 List.of(List.of("cache-0", "cache-3"), List.of("cache-1", "cache-4"), lastShard),
                 List.of(),
-                Map.of("cache-0", WORKER, "cache-5", WORKER, "cache-1", "n2", "cache-3", "n2", "cache-2", "n3", "cache-4", "n3"),
+                Map.of(
+                        "cache-0", WORKER, "cache-5", WORKER, "cache-1", "n2", "cache-3", "n2", "cache-2", "n3",
+                        "cache-4", "n3"),
                 Map.of());
     }
 

@@ -33,11 +33,11 @@ class UpdateRemindersTest {
     }
 
     @Test
-    void a_held_pod_changes_twice_a_minute_and_one_event_names_the_present_cause()  {
+    void a_held_pod_changes_twice_a_minute_and_one_event_names_the_present_cause() {
         Set<LeaveRequest> versions = new HashSet<>();
         for (int i = 0; i < 100; i++) {
             cluster.second();
-            
+
             versions.add(request().orElseThrow());
         }
 
@@ -53,9 +53,9 @@ class UpdateRemindersTest {
     }
 
     @Test
-    void a_pod_that_is_no_longer_protected_changes_at_once()  {
+    void a_pod_that_is_no_longer_protected_changes_at_once() {
         cluster.namespace.protect(false);
- cluster.second();
+        cluster.second();
 
         assertEquals(Optional.empty(), request());
     }

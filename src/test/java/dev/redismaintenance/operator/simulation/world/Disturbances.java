@@ -22,7 +22,11 @@ public final class Disturbances {
     /** The server answers no client, as after {@code CLIENT PAUSE ALL}. It still answers its peers. */
     public Activity silence(String pod, int seconds) {
         InMemoryCluster servers = namespace.clusterOf(pod).servers;
-        return during(pod, seconds, () -> servers.trouble(pod, ServerException.Kind.Unreachable, "no answer"), () -> servers.noTrouble(pod));
+        return during(
+                pod,
+                seconds,
+                () -> servers.trouble(pod, ServerException.Kind.Unreachable, "no answer"),
+                () -> servers.noTrouble(pod));
     }
 
     public Activity failSave(String pod, int seconds) {
@@ -79,15 +83,24 @@ public final class Disturbances {
 
     private void lease(String holder) {
         try {
-            String version = namespace.kubernetes.lease(InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME).map(LeaseState::version).orElse("");
+            String version = namespace
+                    .kubernetes
+                    .lease(InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME)
+                    .map(LeaseState::version)
+                    .orElse("");
             namespace.kubernetes.writeLease(
-                    InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME, new LeaseState(holder, Duration.ofHours(1), "", version));
+                    InMemoryKubernetes.NAMESPACE,
+                    NamespaceLease.NAME,
+                    new LeaseState(holder, Duration.ofHours(1), "", version));
         } catch (KubernetesException e) {
             throw new IllegalStateException(e);
         }
     }
 
     private Activity during(String pod, int seconds, Runnable begin, Runnable end) {
-        return Activity.once(namespace.clusterOf(pod)::disturb).then(Activity.once(begin)).then(Activity.pause(seconds)).then(Activity.once(end));
+        return Activity.once(namespace.clusterOf(pod)::disturb)
+                .then(Activity.once(begin))
+                .then(Activity.pause(seconds))
+                .then(Activity.once(end));
     }
 }

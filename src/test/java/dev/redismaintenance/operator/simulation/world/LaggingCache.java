@@ -60,15 +60,19 @@ final class LaggingCache implements DrainInput {
         }
         Moment present = present();
         pending.add(present);
-        while (!pending.isEmpty() && (delivered.isEmpty() || !pending.element().at().plusSeconds(lag).isAfter(present.at()))) {
+        while (!pending.isEmpty()
+                && (delivered.isEmpty()
+                        || !pending.element().at().plusSeconds(lag).isAfter(present.at()))) {
             Moment next = pending.remove();
-            listed = listed.filter(kept -> delivered.map(Moment::maintenances).equals(Optional.of(next.maintenances())));
+            listed =
+                    listed.filter(kept -> delivered.map(Moment::maintenances).equals(Optional.of(next.maintenances())));
             delivered = Optional.of(next);
         }
     }
 
     private Moment present() {
-        return new Moment(now(), namespace.pods.all(), namespace.workers(), namespace.kubernetes.maintenances(NAMESPACE));
+        return new Moment(
+                now(), namespace.pods.all(), namespace.workers(), namespace.kubernetes.maintenances(NAMESPACE));
     }
 
     private Instant now() {
@@ -87,7 +91,8 @@ final class LaggingCache implements DrainInput {
                 });
     }
 
-    private Object lagging(Kubernetes api, Method method, Object[] arguments) throws ReflectiveOperationException, KubernetesException {
+    private Object lagging(Kubernetes api, Method method, Object[] arguments)
+            throws ReflectiveOperationException, KubernetesException {
         switch (method.getName()) {
             case "selectsPods":
                 return true;
@@ -118,7 +123,8 @@ final class LaggingCache implements DrainInput {
         Map<String, PodFacts> pods = new TreeMap<>();
         pods(NAMESPACE).forEach(pod -> pods.put(pod.name(), pod));
         read.values().removeIf(one -> one.at().isBefore(delivered.orElseThrow().at()));
-        read.forEach((name, one) -> pods.compute(name, (key, cached) -> one.pod().orElse(null)));
+        read.forEach(
+                (name, one) -> pods.compute(name, (key, cached) -> one.pod().orElse(null)));
         return List.copyOf(pods.values());
     }
 
@@ -134,7 +140,9 @@ final class LaggingCache implements DrainInput {
 
     @Override
     public Optional<PodFacts> find(String inNamespace, String name) {
-        return pods(inNamespace).stream().filter(pod -> pod.name().equals(name) && expects(inNamespace, name)).findFirst();
+        return pods(inNamespace).stream()
+                .filter(pod -> pod.name().equals(name) && expects(inNamespace, name))
+                .findFirst();
     }
 
     @Override
@@ -163,7 +171,10 @@ final class LaggingCache implements DrainInput {
     }
 
     private Set<String> statefulSets(Predicate<PodFacts> of) {
-        return pods(NAMESPACE).stream().filter(of).flatMap(pod -> pod.reach().statefulSet().stream()).collect(Collectors.toSet());
+        return pods(NAMESPACE).stream()
+                .filter(of)
+                .flatMap(pod -> pod.reach().statefulSet().stream())
+                .collect(Collectors.toSet());
     }
 
     @Override
@@ -178,7 +189,8 @@ final class LaggingCache implements DrainInput {
     @Override
     public Map<String, UpdatePlan> updates(String inNamespace, Set<String> pods) {
         return statefulSets(pod -> pods.contains(pod.name())).stream()
-                .collect(Collectors.toMap(set -> set, set -> namespace.pods.update(set).orElseThrow()));
+                .collect(Collectors.toMap(
+                        set -> set, set -> namespace.pods.update(set).orElseThrow()));
     }
 
     @Override

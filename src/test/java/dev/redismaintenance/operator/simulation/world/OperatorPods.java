@@ -24,14 +24,14 @@ public final class OperatorPods {
 
     private static final Duration SELECTION_TIME = Duration.ofSeconds(5);
 
- private final SharedNamespace namespace;
- private final Map<String, Instant> firstAsked = new HashMap<>();
+    private final SharedNamespace namespace;
+    private final Map<String, Instant> firstAsked = new HashMap<>();
     private final List<OperatorProcess> running = new ArrayList<>();
     private Supplier<CallCounter> lives = () -> new CallCounter(0);
     private Duration requestFor = Duration.ofMinutes(6);
     private BooleanSupplier callFails = () -> false;
     private Set<Workload> failingClosed = Set.of();
- private boolean failsOpen;
+    private boolean failsOpen;
     private int replicas = 1;
     private int calls;
 
@@ -80,11 +80,15 @@ public final class OperatorPods {
     }
 
     /** Runs at the end of each second. */
- void replaceDead() {
+    void replaceDead() {
         if (failsOpen) {
-            Set<String> asked = namespace.pods.all().stream().filter(pod -> pod.leave().request().isPresent()).map(PodFacts::uid).collect(Collectors.toSet());
+            Set<String> asked = namespace.pods.all().stream()
+                    .filter(pod -> pod.leave().request().isPresent())
+                    .map(PodFacts::uid)
+                    .collect(Collectors.toSet());
             firstAsked.keySet().retainAll(asked);
-            asked.forEach(uid -> firstAsked.putIfAbsent(uid, namespace.world.clock().instant()));
+            asked.forEach(
+                    uid -> firstAsked.putIfAbsent(uid, namespace.world.clock().instant()));
         }
         running.removeIf(OperatorProcess::isDead);
     }
@@ -116,11 +120,18 @@ public final class OperatorPods {
     /** The operator needs a moment to select a pod whose first request it has recorded: here its caches' lag, and one check. */
     private boolean isHeld(String name) {
         Instant now = namespace.world.clock().instant();
-        Optional<PodFacts> held = namespace.pods.find(name).filter(pod -> pod.leave().request().isPresent());
-        return held.filter(pod -> !firstAsked.getOrDefault(pod.uid(), now).plus(SELECTION_TIME).isAfter(now)).isPresent();
+        Optional<PodFacts> held =
+                namespace.pods.find(name).filter(pod -> pod.leave().request().isPresent());
+        return held.filter(pod -> !firstAsked
+                        .getOrDefault(pod.uid(), now)
+                        .plus(SELECTION_TIME)
+                        .isAfter(now))
+                .isPresent();
     }
 
     private Optional<Optional<String>> call(Disruption request) {
-        return callFails.getAsBoolean() ? Optional.empty() : get(calls++ % replicas).call(request);
+        return callFails.getAsBoolean()
+                ? Optional.empty()
+                : get(calls++ % replicas).call(request);
     }
 }

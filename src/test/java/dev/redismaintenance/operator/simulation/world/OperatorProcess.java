@@ -38,7 +38,7 @@ public final class OperatorProcess {
     private final MaintenanceLoop loop;
     private final AutomaticDrains drains;
     private final PodProtection protection;
- private final FailClosedSource failClosed;
+    private final FailClosedSource failClosed;
     private Map<DrainLoop.Place, Duration> waiting = Map.of();
     private int firstRequests;
     private boolean frozen;
@@ -54,10 +54,12 @@ public final class OperatorProcess {
         Kubernetes api = cache.before(CountedKubernetes.of(namespace.kubernetes, counter));
         loop = namespace.world.operator(counter, api, Runnable::run, namespace.moves, this::afterGroup);
         Optional<DrainSettings.Webhook> webhook = Optional.of(new DrainSettings.Webhook(requestFor, Set.of()));
-        DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5), webhook);
-        drains = new AutomaticDrains(cache, new DrainLoop(api, loop.memory(), settings, clock), loop.memory(), now -> waiting = now);
+        DrainSettings settings =
+                new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5), webhook);
+        drains = new AutomaticDrains(
+                cache, new DrainLoop(api, loop.memory(), settings, clock), loop.memory(), now -> waiting = now);
         failClosed = new FailClosedSource(FailClosed.Held, cache, api, new AllOptedIn(namespace));
- protection = new PodProtection(
+        protection = new PodProtection(
                 cache,
                 api,
                 loop.memory(),
@@ -116,11 +118,14 @@ public final class OperatorProcess {
             cache.receive();
             List<PodFacts> pods = cache.pods(InMemoryKubernetes.NAMESPACE);
             loop.checkPasswords(Map.of(
-                    InMemoryKubernetes.NAMESPACE, pods.stream().filter(pod -> !pod.reach().passwords().isEmpty()).toList()));
+                    InMemoryKubernetes.NAMESPACE,
+                    pods.stream()
+                            .filter(pod -> !pod.reach().passwords().isEmpty())
+                            .toList()));
             loop.releases().removeLeftovers(Map.of(InMemoryKubernetes.NAMESPACE, pods));
             drains.check();
- namespace.operators.failClosed(failClosed);
- });
+            namespace.operators.failClosed(failClosed);
+        });
     }
 
     void reconcile(String name) {

@@ -215,7 +215,8 @@ public final class SharedNamespace {
     /** Returns the API server's refusal of a request. Only a deletion shows the pod to the webhook. */
     Optional<String> refusal(String pod, Disruption.Kind kind, boolean dryRun) {
         boolean drainable = kind == Disruption.Kind.CONTROLLER_DELETION && isDrainable(pod);
-        return operators.refusal(new Disruption(InMemoryKubernetes.NAMESPACE, pod, Optional.empty(), kind, dryRun, drainable));
+        return operators.refusal(
+                new Disruption(InMemoryKubernetes.NAMESPACE, pod, Optional.empty(), kind, dryRun, drainable));
     }
 
     boolean admits(String pod, Disruption.Kind kind) {
@@ -293,7 +294,7 @@ public final class SharedNamespace {
         defects.keySet().stream()
                 .filter(this::wasEvicted)
                 .forEach(pod -> defects.get(pod).accept(clusterOf(pod).servers));
-        
+
         check();
     }
 
@@ -324,8 +325,7 @@ public final class SharedNamespace {
                 "all maintenances and requests end",
                 () -> kubernetes.names().isEmpty()
                         && pods.all().stream()
-                                .allMatch(pod -> pod.ready()
-                                        && pod.leave().equals(DisruptionApproval.NONE)));
+                                .allMatch(pod -> pod.ready() && pod.leave().equals(DisruptionApproval.NONE)));
         within(seconds, "no pod fails closed", () -> operators.failingClosed().isEmpty());
         assertEquals(Map.of(), pods.marks());
         assertEquals(List.of(), kubernetes.snapshotNames());
@@ -340,7 +340,8 @@ public final class SharedNamespace {
         }
         // an update may replace a pod whose server is down, whatever it owns
         Set<String> released = new HashSet<>(pods.all().stream()
-                .filter(pod -> pod.leave().released() && !(isUpdated(pod) && !clusterOf(pod.name()).servers.up(pod.name())))
+                .filter(pod -> pod.leave().released()
+                        && !(isUpdated(pod) && !clusterOf(pod.name()).servers.up(pod.name())))
                 .map(PodFacts::name)
                 .toList());
         List<NodeMaintenance> ofWorkers = kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream()
@@ -399,6 +400,8 @@ public final class SharedNamespace {
                                 .orElse(""));
         return Stream.concat(places, resources)
                 .collect(Collectors.joining(
-                        "\n", world.clock().instant() + "\n", "\nevicted: " + pods.scheduler().evictions()));
+                        "\n",
+                        world.clock().instant() + "\n",
+                        "\nevicted: " + pods.scheduler().evictions()));
     }
 }

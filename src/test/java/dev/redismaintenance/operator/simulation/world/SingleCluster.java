@@ -18,7 +18,6 @@ import java.util.function.BooleanSupplier;
 public final class SingleCluster {
 
     public static final Duration REQUEST_FOR = Duration.ofSeconds(60);
-    
 
     public final World world;
     public final SharedNamespace namespace;
@@ -86,8 +85,8 @@ public final class SingleCluster {
     public Optional<String> evict(String pod) {
         Optional<String> refusal = ask(pod, Disruption.Kind.EVICTION, false);
         if (refusal.isEmpty()) {
- stop(pod);
- }
+            stop(pod);
+        }
         return refusal;
     }
 
@@ -167,7 +166,6 @@ public final class SingleCluster {
         until(
                 "restored",
                 () -> world.kubernetes.names().isEmpty()
-                        && world.pods.all().stream()
-                                .allMatch(pod -> pod.leave().equals(DisruptionApproval.NONE)));
+                        && world.pods.all().stream().allMatch(pod -> pod.leave().equals(DisruptionApproval.NONE)));
     }
 }

@@ -110,9 +110,15 @@ public final class WatchedCluster {
         assertFalse(ownsSlots(pod), () -> "the primary " + pod + " stops\n" + servers.placement());
         Optional<String> primary = servers.primaryOf(pod).filter(this::ownsSlots);
         boolean anotherCopy = topology.pods().stream()
-                .filter(other -> !other.equals(pod) && servers.up(other) && !pods.isTerminating(other) && !servers.cannotSave(other))
-                .anyMatch(other -> primary.equals(Optional.of(other)) || (servers.primaryOf(other).equals(primary) && servers.inSync(other)));
-        assertTrue(primary.isEmpty() || anotherCopy, () -> pod + " stops with the last copy that would stay\n" + servers.placement());
+                .filter(other -> !other.equals(pod)
+                        && servers.up(other)
+                        && !pods.isTerminating(other)
+                        && !servers.cannotSave(other))
+                .anyMatch(other -> primary.equals(Optional.of(other))
+                        || (servers.primaryOf(other).equals(primary) && servers.inSync(other)));
+        assertTrue(
+                primary.isEmpty() || anotherCopy,
+                () -> pod + " stops with the last copy that would stay\n" + servers.placement());
     }
 
     /**

@@ -250,7 +250,7 @@ public final class Workloads {
                 false,
                 false,
                 read.reach().passwords(),
- scheduled && crashOf(pod).equals(Optional.of(Crash.CONTAINER_RESTARTS)));
+                scheduled && crashOf(pod).equals(Optional.of(Crash.CONTAINER_RESTARTS)));
         return new PodFacts(
                 pod.name(),
                 pod.uid(),
