@@ -38,6 +38,9 @@ public interface Machines {
     /** It leaves; it is gone when its node is restored. */
     void deleteMaintenance(NodeMaintenance maintenance) throws KubernetesException;
 
+    /** Returns whether a volume of the pod can be reached from this Kubernetes Node, and from no other. */
+    boolean hasVolumeOn(String namespace, PodFacts pod, String machine) throws KubernetesException;
+
     /** Could this pod run on another Kubernetes Node? What cannot be told, such as free memory there, counts as possible. */
     ReschedulingVerdict elsewhere(String namespace, String pod) throws KubernetesException;
 

@@ -2,7 +2,7 @@ package dev.redismaintenance.plan;
 
 /** What the webhook protects by holding a pod while its maintenance has a {@link Reason}. */
 public enum Hold {
-    /** The reason shows that there is nothing to hand over, or it occurs only when no pod waits. */
+    /** The reason occurs only when no pod waits, or shows that there is nothing to hand over. A needed pod still stays. */
     NOTHING,
     /** The data or the service of the pod's own shard. Once the maintenance stalls, a pod that its shard does not need may go. */
     SHARD,

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 /** Runs the periodic checks of the operator. */
 public final class SharedTimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedTimer.class);
-    /** Automatic drains may wait for the API server. The second thread keeps the check of Ready on time. */
-    private static final int THREADS = 2;
+    /** Automatic drains and outdated releases may wait for the API server. The third thread keeps the check of Ready on time. */
+    private static final int THREADS = 3;
 
     private final ScheduledExecutorService executor =
             Executors.newScheduledThreadPool(THREADS, DaemonThreads.named("timer"));

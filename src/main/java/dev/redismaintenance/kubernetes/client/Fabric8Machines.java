@@ -184,10 +184,23 @@ class Fabric8Machines implements Machines {
         for (String claim : PodReader.claims(found)) {
             volume(namespace, claim).ifPresent(volume -> volumes.put(claim, volume));
         }
+        return new ReschedulingCheck(found, allNodes(), new AffinityPods(client, informers).of(found), volumes).verdictWithNewNodes();
+    }
+
+    @Override
+    public boolean hasVolumeOn(String namespace, PodFacts pod, String machine) throws KubernetesException {
+        List<Node> nodes = allNodes();
+        for (String claim : pod.volumes()) {
+            if (volume(namespace, claim).filter(volume -> ReschedulingCheck.isOnlyOn(volume, machine, nodes)).isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private List<Node> allNodes() throws KubernetesException {
         Optional<List<Node>> watched = informers.flatMap(Informers::nodes);
-        List<Node> nodes = watched.isPresent() ? watched.get()
-                : PagedList.list("nodes", client.nodes(), node -> Optional.of(NodeReducer.of(node)));
-        return new ReschedulingCheck(found, nodes, new AffinityPods(client, informers).of(found), volumes).verdictWithNewNodes();
+        return watched.isPresent() ? watched.get() : PagedList.list("nodes", client.nodes(), node -> Optional.of(NodeReducer.of(node)));
     }
 
     Optional<Pod> wholePod(String namespace, String name) throws KubernetesException {

@@ -82,6 +82,11 @@ public final class ReschedulingCheck {
                 : new ReschedulingVerdict(Kind.POSSIBLE, "pod " + name(pod) + " can run on " + abbreviated(free));
     }
 
+    /** Returns whether this Kubernetes Node is the only one that reaches the volume. */
+    public static boolean isOnlyOn(PersistentVolume volume, String machine, List<Node> nodes) {
+        return nodes.stream().filter(n -> NodeFilter.reaches(volume, n)).map(ReschedulingCheck::name).toList().equals(List.of(machine));
+    }
+
     private boolean pinsPod(PersistentVolume volume) {
         return !others.isEmpty() && others.stream().noneMatch(n -> NodeFilter.reaches(volume, n));
     }

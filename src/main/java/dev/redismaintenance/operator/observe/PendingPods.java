@@ -21,6 +21,8 @@ import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.WorkerPod;
 import dev.redismaintenance.plan.machine.WorkerRehearsal;
 import dev.redismaintenance.plan.machine.WorkerReturn;
+import dev.redismaintenance.plan.pod.DeletionCost;
+import dev.redismaintenance.plan.pod.ReadyCheck;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -99,7 +101,28 @@ public final class PendingPods {
                 return with(early.get(), waiting);
             }
         }
-        return with(rehearse(e, pods, answers, looks), waiting);
+        Found found = rehearse(e, pods, answers, looks);
+        Map<String, Trouble> troubles = new LinkedHashMap<>(found.troubles());
+        troubles.putAll(lastCopies(e, pods, answers));
+        return with(new Found(found.pods(), found.ignored(), troubles, found.looks(), found.clusters()), waiting);
+    }
+
+    /** A pod that has left the worker without a maintenance, and runs nowhere, may still have its volume there. */
+    private Map<String, Trouble> lastCopies(Entering e, List<PodFacts> pods, ServerAnswers answers) throws KubernetesException {
+        List<PodFacts> unscheduled = pods.stream()
+                .filter(pod -> pod.kubernetesNode().isEmpty() && !pod.volumes().isEmpty())
+                .filter(pod -> pod.reach().controller().isPresent())
+                .toList();
+        Map<String, Trouble> troubles = new LinkedHashMap<>();
+        for (PodFacts pod : unscheduled) {
+            Situation s = look(e, pod.name(), answers).observation().situation();
+            if (!s.view().blind()
+                    && DeletionCost.mayHaveLastCopy(s)
+                    && kubernetes.hasVolumeOn(e.namespace(), pod, e.resource().getSpec().getNodeName())) {
+                troubles.put(pod.name(), ReadyCheck.lastCopy(pod.name()));
+            }
+        }
+        return troubles;
     }
 
     /** @param looks the observations that exist already */

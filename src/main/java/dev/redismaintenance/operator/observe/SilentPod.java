@@ -31,7 +31,7 @@ final class SilentPod {
     static boolean isRuledOut(Situation s) {
         boolean allFound = !s.view().blind()
                 && s.view().all().stream().allMatch(node -> node.pod().isPresent());
-        return allFound || DeletionCost.areShardsServed(s);
+        return allFound || DeletionCost.of(s).isHarmless();
     }
 
     /** The address of a failed node may belong to another program by now, or to a node that is alive. */

@@ -10,6 +10,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Trouble;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,12 +38,10 @@ public enum DeletionCost {
             return NOTHING;
         }
         if (isStopped(s)) {
-            return areServed(s, possibleShards(s)) ? NOTHING : VOLUME;
-        }
-        if (s.view().blind()) {
+            return areShardsServed(s) ? NOTHING : VOLUME; } if (s.view().blind()) {
             return UNKNOWN;
         }
-        DeletionCost own = s.target().map(node -> ofRunning(s, node)).orElse(UNKNOWN);
+        DeletionCost own = s.target().map(node -> ofRunning(s, node)).orElseGet(() -> ofUnidentified(s));
         return own.isHarmless() && endangeredPrimary(s).isPresent() ? PRIMARY_CRASH : own;
     }
 
@@ -68,12 +67,12 @@ public enum DeletionCost {
     }
 
     /** Returns whether every shard that the pod may have data of is served by another pod that stays. */
-    public static boolean areShardsServed(Situation s) {
+    private static boolean areShardsServed(Situation s) {
         return areServed(s, possibleShards(s));
     }
 
     /** Returns whether a shard that the pod may have data of has no other server that answers and stays. */
-    static boolean mayHaveLastCopy(Situation s) {
+    public static boolean mayHaveLastCopy(Situation s) {
         return s.view().blind()
                 || possibleShards(s).stream()
                         .anyMatch(
@@ -128,6 +127,17 @@ public enum DeletionCost {
                 .orElseGet(() -> ofEmpty(s, node));
     }
 
+    /** A silent server whose address no node has is at most a replica, if all primaries of its siblings' cluster answer. */
+    private static DeletionCost ofUnidentified(Situation s) {
+        boolean mayBeNeeded = s.view().voters()
+                .anyMatch(primary -> otherReplicas(s, primary) < Math.max(demandedReplicas(primary), primary.mayEndAtChange() ? 1 : 0));
+        return s.trouble().filter(Trouble::noAnswer).isPresent() && areShardsServed(s) && !mayBeNeeded ? COPY : UNKNOWN;
+    }
+
+    private static int demandedReplicas(Member primary) {
+        return primary.setting(Setting.MIN_REPLICAS_TO_WRITE).map(Integer::parseInt).orElse(0);
+    }
+
     private static DeletionCost ofPrimary(ClusterView view, Member node) {
         if (!node.reachable()) {
             return UNKNOWN;
@@ -144,12 +154,9 @@ public enum DeletionCost {
         if (primary.isEmpty()) {
             return node.reachable() ? LAST_COPY : UNKNOWN;
         }
-        int demanded = primary.get()
-                .setting(Setting.MIN_REPLICAS_TO_WRITE)
-                .map(Integer::parseInt)
-                .orElse(0);
+        
         boolean counts = node.receivesStream() || (!node.reachable() && !node.failing());
-        return counts && otherReplicas(s, primary.get()) < demanded ? WRITES : COPY;
+        return counts && otherReplicas(s, primary.get()) < demandedReplicas(primary.get()) ? WRITES : COPY;
     }
 
     private static long otherReplicas(Situation s, Member primary) {

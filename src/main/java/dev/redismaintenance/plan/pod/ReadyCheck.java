@@ -5,6 +5,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Trouble;
 import java.util.Set;
 
 /** Keeps a maintenance from saying that its pod may stop while {@link ReleasePlanner} holds it. */
@@ -24,24 +25,27 @@ public final class ReadyCheck {
         if (release.granted()) {
             return decided;
         }
-        String pod = "pod " + request.podName();
+        
         if (request.scope() == Scope.PART && hasLastCopyOnOldWorker(s)) {
-            return new Decision.Refuse(
-                    Reason.LastCopy,
-                    pod
-                            + " runs nowhere, and no other server of its shard answers. Its volume may hold the last copy, so keep it and its "
-                            + "worker. Bring back another server of the shard, or let this pod start again",
-                    decided.gates());
-        }
+            return new Decision.Refuse(Reason.LastCopy, lastCopy(request.podName()).message(), decided.gates());
+}
         boolean saysSo = decided.reason() == Reason.InMaintenance
                 || (decided.reason() == Reason.WaitingForRelease && request.scope() == Scope.MOVE);
         if (!saysSo) {
             return decided;
         }
-        String message = pod + " must not stop yet, because " + HoldText.of(s, release.cost());
+        String message = "pod " + request.podName() + " must not stop yet, because " + HoldText.of(s, release.cost());
         return request.scope() == Scope.PART
                 ? new Decision.Wait(Reason.WaitingForRelease, message, decided.gates())
                 : new Decision.Refuse(Reason.NoLongerSafe, message, decided.gates());
+    }
+
+    /** Returns why the worker of a pod that runs nowhere has to stay. */
+    public static Trouble lastCopy(String pod) {
+        return new Trouble(
+                Reason.LastCopy,
+                "pod " + pod + " runs nowhere, and no other server of its shard answers. Its volume may hold the last copy, so keep it "
+                        + "and its worker. Bring back another server of the shard, or let this pod start again");
     }
 
     private static boolean hasLastCopyOnOldWorker(Situation s) {

@@ -74,11 +74,12 @@ class ReleaseTest {
         assertHeldDuring(disturbances.silence("cache-0", 25), "cache-0", drain);
     }
 
-    @Test
-    void a_silent_replica_that_announces_its_service_leaves_because_all_primaries_answer() {
+    @ParameterizedTest
+@ValueSource(booleans = {true, false})
+ void a_silent_replica_that_announces_its_service_leaves_because_all_primaries_answer(boolean drain) {
         cache.servers.announce("cache-3", "172.30.0.1");
         namespace.start(disturbances.silence("cache-3", 600));
-        namespace.start(activities.drain("worker-3"));
+        namespace.start(evict("cache-3", drain));
         namespace.within(30, "the eviction", () -> namespace.wasEvicted("cache-3"));
     }
 
@@ -234,6 +235,22 @@ class ReleaseTest {
 
         cache.servers.restart("cache-3");
         namespace.within(30, "the release", () -> namespace.isReleased("patch-worker-0"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"worker-3, False LastCopy", "worker-9, True InMaintenance"})
+    void a_volume_counts_also_if_its_pod_has_left_before_the_maintenance(String worker, String expected) {
+        namespace.addWorker("worker-9");
+        namespace.pods.scheduler().bind("cache-3", "worker-3");
+        namespace.pods.cordon("worker-3");
+        namespace.delete("cache-3");
+        namespace.seconds(20);
+        namespace.kubernetes.apply("patch", null, spec -> spec.setNodeName(worker));
+        namespace.within(10, "the release", () -> namespace.isReleased("patch"));
+
+        cache.fail("cache-0");
+        namespace.seconds(2);
+        assertEquals(expected, ready("patch"));
     }
 
     @Test

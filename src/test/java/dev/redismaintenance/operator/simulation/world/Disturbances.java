@@ -62,14 +62,12 @@ public final class Disturbances {
         Activity ask = Activity.once(() -> {
             if (cluster.servers.inSync(pod) && !cluster.servers.failoverRunning() && !cluster.servers.cannotSave(pod)) {
                 cluster.disturb();
-                cluster.servers.personFailsOver(pod);
+                cluster.promotedByHand.add(pod);
+ cluster.servers.personFailsOver(pod);
             }
         });
-        return ask.then(() -> {
-            cluster.disturb();
-            return !cluster.servers.failoverRunning();
-        });
-    }
+        return ask.then(() -> !cluster.servers.failoverRunning()).then(Activity.once(() -> cluster.promotedByHand.remove(pod)));
+}
 
     public Activity freezeOperator(int index, int seconds) {
         List<OperatorProcess> frozen = new ArrayList<>();

@@ -441,6 +441,11 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
+    public synchronized boolean hasVolumeOn(String namespace, PodFacts pod, String machine) {
+        return pods.scheduler().isBound(pod.name()) && pods.machineOf(pod.name()).equals(machine);
+    }
+
+    @Override
     public synchronized ReschedulingVerdict elsewhere(String namespace, String pod) {
         return pods.scheduler().elsewhere(pod).map(machine -> new ReschedulingVerdict(ReschedulingVerdict.Kind.POSSIBLE, machine + " could take it"))
                 .orElseGet(() -> pods.scheduler().isBound(pod)

@@ -33,6 +33,9 @@ public final class WatchedCluster {
     /** The pods that have been released without a break since before the failure, which may make them needed again. */
     private final Set<String> releasedBeforeFailure = new HashSet<>();
 
+    /** The replicas that a person has asked to take over, until that has happened or failed. */
+    final Set<String> promotedByHand = new HashSet<>();
+
     private Set<String> released = Set.of();
     private boolean failed;
     private boolean alwaysSpread = true;
@@ -127,6 +130,7 @@ public final class WatchedCluster {
      */
     void check(Set<String> releasedPods, Set<String> manual) {
         released = topology.pods().stream().filter(releasedPods::contains).collect(Collectors.toSet());
+        releasedBeforeFailure.addAll(promotedByHand);
         releasedBeforeFailure.retainAll(released);
         List<String> answeredFor = released.stream()
                 .filter(pod -> !releasedBeforeFailure.contains(pod))
