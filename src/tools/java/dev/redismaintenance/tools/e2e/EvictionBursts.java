@@ -44,6 +44,7 @@ record EvictionBursts(ReleaseRun run) {
         Evictions evictions = run.evictions();
         ExecutorService threads = Executors.newCachedThreadPool();
         CompletableFuture<Void> restart = CompletableFuture.completedFuture(null);
+        Instant first = Instant.now();
         try {
             for (int burst = 1;
                     burst <= run.options().bursts() && stops.whileHeld().isEmpty();
@@ -59,7 +60,9 @@ record EvictionBursts(ReleaseRun run) {
                     restart.join();
                     restart = CompletableFuture.runAsync(OperatorPods::restart, threads);
                 }
-                Polling.pause(Evictions.RETRY);
+                // The rate is fixed, so that later bursts meet any timer that an earlier one has started in the
+                // webhook.
+                Polling.pause(Duration.between(Instant.now(), first.plus(Evictions.RETRY.multipliedBy(burst))));
             }
             restart.join();
         } finally {

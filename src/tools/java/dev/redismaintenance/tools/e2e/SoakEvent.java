@@ -10,7 +10,7 @@ import java.util.Random;
  * One event of {@code make soak}. The seed alone determines it, whatever the cluster does.
  *
  * @param target the index of a worker, or else the ordinal of a server's pod
- * @param other the ordinal of a second pod, whose eviction has to take turns with that of the first
+ * @param other the ordinal of the pod that is evicted too, if the target has no other in its shard at that moment
  * @param operatorPod 0 or 1
  * @param time how long a drain runs until it is cancelled, or an operator pod stays frozen
  */
@@ -68,7 +68,7 @@ record SoakEvent(Kind kind, int target, int other, int operatorPod, Duration tim
     }
 
     String text(List<String> workers) {
-        String evictions = " during the evictions of cache-%d and cache-%d".formatted(target, other);
+        String evictions = " while the shard of cache-" + target + " is evicted";
         return switch (kind) {
             case DRAIN -> "drain " + workers.get(target);
             case CANCELLED_DRAIN -> "drain %s, and cancel after %d s".formatted(workers.get(target), time.toSeconds());

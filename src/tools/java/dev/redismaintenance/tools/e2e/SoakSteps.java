@@ -5,11 +5,11 @@ import static dev.redismaintenance.tools.e2e.Polling.require;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** Carries out the {@link SoakEvent}s on the sample cluster. A step returns when its command would, and does not wait for the operator. */
 record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults, List<String> workers) {
@@ -41,13 +41,14 @@ record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults,
                 "--timeout=" + TIMEOUT.toSeconds() + "s");
     }
 
-    /** Two pods are evicted, because the second is held until the first is back. One alone would be released within seconds. */
+    /** Both pods of a shard are evicted, because the second is held until the first is back. One alone is released within seconds. */
     private void duringHold(SoakEvent event, Consumer<List<Pod>> fault) {
         Installation.awaitReady();
         List<Pod> held = List.of();
         // Pods that an earlier event has released go at once, and then their successors are asked.
         for (int attempt = 0; attempt < 3 && held.isEmpty(); attempt++) {
-            List<Pod> pods = List.of(running(event.target()), running(event.other()));
+            Pod first = running(event.target());
+            List<Pod> pods = List.of(first, sameShard(first).orElseGet(() -> running(event.other())));
             held = pods.stream()
                     .filter(pod -> evictions.askAndShow(pod).stays())
                     .toList();
@@ -58,6 +59,21 @@ record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults,
         evictions.untilGone(held, TIMEOUT);
     }
 
+    /** Returns nothing if the pod's server is still starting, or has no link yet. */
+    private Optional<Pod> sameShard(Pod pod) {
+        try {
+            List<String> words = List.of(
+                    DirectCluster.ask(pod, server -> server.info("replication")).split("[\\s,:=]+"));
+            return servers.pods().stream()
+                    .filter(PodStops::running)
+                    .filter(other -> words.contains(other.getStatus().getPodIP()))
+                    .findFirst();
+        } catch (JedisConnectionException e) {
+            Cli.say("# the shard of %s is unknown: %s", pod.getMetadata().getName(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
     private void kill(SoakEvent event, List<Pod> held) {
         faults.kill(event.operatorPod());
         keepAsking(held, Evictions.RETRY);
@@ -65,9 +81,11 @@ record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults,
 
     private void keepAsking(List<Pod> held, Duration time) {
         Instant end = Instant.now().plus(time);
-        List<Pod> left = new ArrayList<>(held);
+        List<Pod> left = held;
         while (Instant.now().isBefore(end)) {
-            left.removeIf(pod -> !evictions.askAndShow(pod).stays());
+            left = left.stream()
+                    .filter(pod -> evictions.askAndShow(pod).stays())
+                    .toList();
             Polling.pause(Duration.ofSeconds(2));
         }
     }
