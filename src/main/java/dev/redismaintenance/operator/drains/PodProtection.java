@@ -94,10 +94,6 @@ public record PodProtection(
             return waits(disruption, "its release no longer holds: " + objection.get());
         }
         Instant now = clock.instant();
-        if (now.isAfter(deadline) && kind == LeaveRequest.Kind.Update && !disruption.dryRun()) {
-            // the controller was refused, and only a change of the pod makes it ask again soon
-            requests.renew(namespace, pod, kind);
-        }
         if (evicts
                 && pod.leave()
                         .admitted()
@@ -105,9 +101,15 @@ public record PodProtection(
                         .isEmpty()) {
             kubernetes.recordAdmission(namespace, pod, Optional.of(now));
         }
-        return read(disruption)
-                .filter(last -> !last.uid().equals(pod.uid()) || !last.leave().drainable())
+        Optional<String> refusal = read(disruption) .filter(last -> !last.uid().equals(pod.uid()) || !last.leave().drainable())
                 .flatMap(last -> hold(disruption, last));
+        if (clock.instant().isBefore(deadline)) {
+            confirmations.answered(pod, kind, deadline);
+        } else if (kind == LeaveRequest.Kind.Update && !disruption.dryRun()) {
+            // the controller was refused, and only a change of the pod makes it ask again soon
+            requests.renew(namespace, pod, kind);
+        }
+        return refusal;
     }
 
     /** Returns the pod from the API server, unless it has nothing to protect. */

@@ -33,9 +33,14 @@ public final class ReleaseConfirmations {
     }
 
     /** A restarted server may have another role. */
-    private record Key(String uid, Optional<Instant> started, LeaveRequest.Kind kind) {}
+    private record Key(String uid, Optional<Instant> started, LeaveRequest.Kind kind) {
 
-    private record Run(Instant began, CompletableFuture<Optional<String>> objection) {}
+        static Key of(PodFacts pod, LeaveRequest.Kind kind) {
+            return new Key(pod.uid(), pod.reach().started(), kind);
+        }
+    }
+
+    private record Run(Instant began, Instant deadline, CompletableFuture<Optional<String>> objection) {}
 
     public ReleaseConfirmations(Check check, Clock clock) {
         this.check = check;
@@ -46,8 +51,8 @@ public final class ReleaseConfirmations {
     Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant deadline) {
         Instant now = clock.instant();
         runs.values().removeIf(run -> run.began().plus(LATE_RESULT).isBefore(now));
-        Key key = new Key(pod.uid(), pod.reach().started(), kind);
-        Run own = new Run(now, new CompletableFuture<>());
+        Key key = Key.of(pod, kind);
+        Run own = new Run(now, deadline, new CompletableFuture<>());
         Run other = runs.putIfAbsent(key, own);
         if (other != null) {
             return other.objection().join();
@@ -58,11 +63,16 @@ public final class ReleaseConfirmations {
         } catch (KubernetesException e) {
             objection = Optional.of(e.getMessage());
         } finally {
-            if (objection.isPresent() || clock.instant().isBefore(deadline)) {
+            if (objection.isPresent()) {
                 runs.remove(key, own);
             }
             own.objection().complete(objection);
         }
         return objection;
+    }
+
+    /** Drops the result of the check that the call with this deadline has begun, because that call was answered in time. */
+    void answered(PodFacts pod, LeaveRequest.Kind kind, Instant deadline) {
+        runs.computeIfPresent(Key.of(pod, kind), (key, run) -> run.deadline().equals(deadline) ? null : run);
     }
 }

@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 
 /** Runs the {@link ReleaseCase}s under two operator pods with the webhook, side by side where they cannot disturb each other. */
 record ReleaseScenario(KubernetesClient client, Options options, Installation installation) {
+    /** Some cases cancel a drain, and wait until it has expired. */
     static final String VALUES = """
-            automatic: { enabled: true, webhook: { enabled: true } }
+            automatic: { enabled: true, webhook: { enabled: true, requestSeconds: 45 } }
             nodeName: { allowed: true }
             """;
 
