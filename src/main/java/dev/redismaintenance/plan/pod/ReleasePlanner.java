@@ -53,11 +53,14 @@ public final class ReleasePlanner {
         return request.kind().isPresent() ? withoutMaintenance(s, request, cost) : Release.Cause.AWAITS_MAINTENANCE;
     }
 
-    /** An update keeps the volume claims, and may be what repairs the server. An override of the checks never stops a primary. */
+    /**
+     * An update keeps the volume claims, and may be what repairs a server whose container a script keeps running. The webhook does not hold
+     * a container that crashes. An override of the checks never stops a primary.
+     */
     private static boolean isAcceptable(Situation s, ReleaseRequest request, DeletionCost cost) {
         boolean repairs = cost == DeletionCost.VOLUME
                 && request.is(LeaveRequest.Kind.Update)
-                && s.pod().filter(pod -> pod.reach().restartsWithData()).isEmpty();
+                && s.pod().flatMap(pod -> pod.reach().started()).isPresent();
         boolean overridden = s.target().filter(Member::voter).isEmpty()
                 && !s.view().blind()
                 && !Collections.disjoint(

@@ -181,7 +181,8 @@ public final class Workloads {
         boolean crashed = crashOf(pod).isPresent();
         crashing.remove(name);
         if (crashed && pod.ip().isPresent()) {
-            namespace.clusterOf(name).servers.restart(name);
+            namespace.clusterOf(name).disturb();
+ namespace.clusterOf(name).servers.restart(name);
             startedUids.remove(pod.uid());
             run(pod);
         }
