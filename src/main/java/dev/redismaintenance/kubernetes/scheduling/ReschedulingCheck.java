@@ -84,7 +84,11 @@ public final class ReschedulingCheck {
 
     /** Returns whether this Kubernetes Node is the only one that reaches the volume. */
     public static boolean isOnlyOn(PersistentVolume volume, String machine, List<Node> nodes) {
-        return nodes.stream().filter(n -> NodeFilter.reaches(volume, n)).map(ReschedulingCheck::name).toList().equals(List.of(machine));
+        return nodes.stream()
+                .filter(n -> NodeFilter.reaches(volume, n))
+                .map(ReschedulingCheck::name)
+                .toList()
+                .equals(List.of(machine));
     }
 
     private boolean pinsPod(PersistentVolume volume) {

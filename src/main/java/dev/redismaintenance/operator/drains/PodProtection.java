@@ -101,7 +101,8 @@ public record PodProtection(
                         .isEmpty()) {
             kubernetes.recordAdmission(namespace, pod, Optional.of(now));
         }
-        Optional<String> refusal = read(disruption) .filter(last -> !last.uid().equals(pod.uid()) || !last.leave().drainable())
+        Optional<String> refusal = read(disruption)
+                .filter(last -> !last.uid().equals(pod.uid()) || !last.leave().drainable())
                 .flatMap(last -> hold(disruption, last));
         if (clock.instant().isBefore(deadline)) {
             confirmations.answered(pod, kind, deadline);

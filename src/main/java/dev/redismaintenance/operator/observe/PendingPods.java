@@ -108,7 +108,8 @@ public final class PendingPods {
     }
 
     /** A pod that has left the worker without a maintenance, and runs nowhere, may still have its volume there. */
-    private Map<String, Trouble> lastCopies(Entering e, List<PodFacts> pods, ServerAnswers answers) throws KubernetesException {
+    private Map<String, Trouble> lastCopies(Entering e, List<PodFacts> pods, ServerAnswers answers)
+            throws KubernetesException {
         List<PodFacts> unscheduled = pods.stream()
                 .filter(pod -> pod.kubernetesNode().isEmpty() && !pod.volumes().isEmpty())
                 .filter(pod -> pod.reach().controller().isPresent())
@@ -118,7 +119,8 @@ public final class PendingPods {
             Situation s = look(e, pod.name(), answers).observation().situation();
             if (!s.view().blind()
                     && DeletionCost.mayHaveLastCopy(s)
-                    && kubernetes.hasVolumeOn(e.namespace(), pod, e.resource().getSpec().getNodeName())) {
+                    && kubernetes.hasVolumeOn(
+                            e.namespace(), pod, e.resource().getSpec().getNodeName())) {
                 troubles.put(pod.name(), ReadyCheck.lastCopy(pod.name()));
             }
         }

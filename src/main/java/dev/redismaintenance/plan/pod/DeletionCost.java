@@ -38,7 +38,9 @@ public enum DeletionCost {
             return NOTHING;
         }
         if (isStopped(s)) {
-            return areShardsServed(s) ? NOTHING : VOLUME; } if (s.view().blind()) {
+            return areShardsServed(s) ? NOTHING : VOLUME;
+        }
+        if (s.view().blind()) {
             return UNKNOWN;
         }
         DeletionCost own = s.target().map(node -> ofRunning(s, node)).orElseGet(() -> ofUnidentified(s));
@@ -129,13 +131,17 @@ public enum DeletionCost {
 
     /** A silent server whose address no node has is at most a replica, if all primaries of its siblings' cluster answer. */
     private static DeletionCost ofUnidentified(Situation s) {
-        boolean mayBeNeeded = s.view().voters()
-                .anyMatch(primary -> otherReplicas(s, primary) < Math.max(demandedReplicas(primary), primary.mayEndAtChange() ? 1 : 0));
+        boolean mayBeNeeded = s.view()
+                .voters()
+                .anyMatch(primary -> otherReplicas(s, primary)
+                        < Math.max(demandedReplicas(primary), primary.mayEndAtChange() ? 1 : 0));
         return s.trouble().filter(Trouble::noAnswer).isPresent() && areShardsServed(s) && !mayBeNeeded ? COPY : UNKNOWN;
     }
 
     private static int demandedReplicas(Member primary) {
-        return primary.setting(Setting.MIN_REPLICAS_TO_WRITE).map(Integer::parseInt).orElse(0);
+        return primary.setting(Setting.MIN_REPLICAS_TO_WRITE)
+                .map(Integer::parseInt)
+                .orElse(0);
     }
 
     private static DeletionCost ofPrimary(ClusterView view, Member node) {
@@ -154,7 +160,7 @@ public enum DeletionCost {
         if (primary.isEmpty()) {
             return node.reachable() ? LAST_COPY : UNKNOWN;
         }
-        
+
         boolean counts = node.receivesStream() || (!node.reachable() && !node.failing());
         return counts && otherReplicas(s, primary.get()) < demandedReplicas(primary.get()) ? WRITES : COPY;
     }

@@ -25,10 +25,11 @@ public final class ReadyCheck {
         if (release.granted()) {
             return decided;
         }
-        
+
         if (request.scope() == Scope.PART && hasLastCopyOnOldWorker(s)) {
-            return new Decision.Refuse(Reason.LastCopy, lastCopy(request.podName()).message(), decided.gates());
-}
+            return new Decision.Refuse(
+                    Reason.LastCopy, lastCopy(request.podName()).message(), decided.gates());
+        }
         boolean saysSo = decided.reason() == Reason.InMaintenance
                 || (decided.reason() == Reason.WaitingForRelease && request.scope() == Scope.MOVE);
         if (!saysSo) {
@@ -44,7 +45,8 @@ public final class ReadyCheck {
     public static Trouble lastCopy(String pod) {
         return new Trouble(
                 Reason.LastCopy,
-                "pod " + pod + " runs nowhere, and no other server of its shard answers. Its volume may hold the last copy, so keep it "
+                "pod " + pod
+                        + " runs nowhere, and no other server of its shard answers. Its volume may hold the last copy, so keep it "
                         + "and its worker. Bring back another server of the shard, or let this pod start again");
     }
 

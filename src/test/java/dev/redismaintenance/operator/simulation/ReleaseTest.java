@@ -75,8 +75,8 @@ class ReleaseTest {
     }
 
     @ParameterizedTest
-@ValueSource(booleans = {true, false})
- void a_silent_replica_that_announces_its_service_leaves_because_all_primaries_answer(boolean drain) {
+    @ValueSource(booleans = {true, false})
+    void a_silent_replica_that_announces_its_service_leaves_because_all_primaries_answer(boolean drain) {
         cache.servers.announce("cache-3", "172.30.0.1");
         namespace.start(disturbances.silence("cache-3", 600));
         namespace.start(evict("cache-3", drain));

@@ -63,11 +63,12 @@ public final class Disturbances {
             if (cluster.servers.inSync(pod) && !cluster.servers.failoverRunning() && !cluster.servers.cannotSave(pod)) {
                 cluster.disturb();
                 cluster.promotedByHand.add(pod);
- cluster.servers.personFailsOver(pod);
+                cluster.servers.personFailsOver(pod);
             }
         });
-        return ask.then(() -> !cluster.servers.failoverRunning()).then(Activity.once(() -> cluster.promotedByHand.remove(pod)));
-}
+        return ask.then(() -> !cluster.servers.failoverRunning())
+                .then(Activity.once(() -> cluster.promotedByHand.remove(pod)));
+    }
 
     public Activity freezeOperator(int index, int seconds) {
         List<OperatorProcess> frozen = new ArrayList<>();

@@ -182,7 +182,7 @@ public final class Workloads {
         crashing.remove(name);
         if (crashed && pod.ip().isPresent()) {
             namespace.clusterOf(name).disturb();
- namespace.clusterOf(name).servers.restart(name);
+            namespace.clusterOf(name).servers.restart(name);
             startedUids.remove(pod.uid());
             run(pod);
         }
