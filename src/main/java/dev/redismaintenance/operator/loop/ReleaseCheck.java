@@ -10,6 +10,7 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.observe.ReleaseSurvey;
 import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.StageReader;
@@ -58,7 +59,7 @@ public final class ReleaseCheck {
                 .look(
                         maintenance.get(),
                         pod.name(),
-                        kubernetes.maintenances(namespace),
+                        CascadingDeletion.ignoredIn(kubernetes.maintenances(namespace)),
                         clock.instant(),
                         new ServerAnswers())
                 .observation()

@@ -1,6 +1,7 @@
 package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -49,7 +50,9 @@ final class Leftovers {
                             object.getMetadata().getAnnotations())
                     .filter(Objects::nonNull)
                     .flatMap(entries -> entries.keySet().stream())
-                    .filter(key -> key.startsWith(PREFIX))
+                    // that label is a warning about where the scheduler has put the pods, and stays for as long as it
+                    // is true
+                    .filter(key -> key.startsWith(PREFIX) && !key.equals(AtRiskLabel.NAME))
                     .map(key -> name + " has " + key);
         }
         return Stream.of(name + " exists");

@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** Carries out the {@link SoakEvent}s on the sample cluster. A step returns when its command would, and does not wait for the operator. */
@@ -56,7 +58,17 @@ record SoakSteps(ServerPods servers, Evictions evictions, OperatorFaults faults,
         require(!held.isEmpty(), "no eviction was refused");
         Polling.pause(HeldWebhook.DELAY);
         fault.accept(held);
-        evictions.untilGone(held, TIMEOUT);
+        // the eviction of a pod that has been replaced fails, and still uses up its budget for two minutes
+        // (disruptedPods)
+        Set<String> running = servers.pods().stream()
+                .filter(PodStops::running)
+                .map(pod -> pod.getMetadata().getUid())
+                .collect(Collectors.toSet());
+        evictions.untilGone(
+                held.stream()
+                        .filter(pod -> running.contains(pod.getMetadata().getUid()))
+                        .toList(),
+                TIMEOUT);
     }
 
     /** Returns nothing if the pod's server is still starting, or has no link yet. */

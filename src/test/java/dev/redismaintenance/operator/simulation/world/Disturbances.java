@@ -43,12 +43,17 @@ public final class Disturbances {
     /** Someone deletes the pod, whose server goes on during a {@code preStop} hook. */
     public Activity terminate(String pod, int seconds) {
         Runnable begin = () -> Optional.of(pod).filter(namespace.pods::exists).ifPresent(namespace.pods::terminating);
-        return during(pod, seconds, begin, () -> {
+        WatchedCluster cluster = namespace.clusterOf(pod);
+        Runnable stop = () -> {
             if (namespace.pods.isTerminating(pod)) {
-                namespace.clusterOf(pod).disturb();
+                cluster.disturb();
+                cluster.changedByHand.add(pod);
                 namespace.pods.scheduler().evict(pod);
             }
-        });
+        };
+        return during(pod, seconds, begin, stop)
+                .then(() -> namespace.pods.exists(pod))
+                .then(Activity.once(() -> cluster.changedByHand.remove(pod)));
     }
 
     /** A person takes the Lease as the manual says, and gives it back. */
@@ -62,12 +67,12 @@ public final class Disturbances {
         Activity ask = Activity.once(() -> {
             if (cluster.servers.inSync(pod) && !cluster.servers.failoverRunning() && !cluster.servers.cannotSave(pod)) {
                 cluster.disturb();
-                cluster.promotedByHand.add(pod);
+                cluster.changedByHand.add(pod);
                 cluster.servers.personFailsOver(pod);
             }
         });
         return ask.then(() -> !cluster.servers.failoverRunning())
-                .then(Activity.once(() -> cluster.promotedByHand.remove(pod)));
+                .then(Activity.once(() -> cluster.changedByHand.remove(pod)));
     }
 
     public Activity freezeOperator(int index, int seconds) {

@@ -33,8 +33,8 @@ public final class WatchedCluster {
     /** The pods that have been released without a break since before the failure, which may make them needed again. */
     private final Set<String> releasedBeforeFailure = new HashSet<>();
 
-    /** The replicas that a person has asked to take over, until that has happened or failed. */
-    final Set<String> promotedByHand = new HashSet<>();
+    /** The pods that a person has deleted or asked to take over, until they have restarted or that failover has ended. */
+    final Set<String> changedByHand = new HashSet<>();
 
     private Set<String> released = Set.of();
     private boolean failed;
@@ -130,7 +130,7 @@ public final class WatchedCluster {
      */
     void check(Set<String> releasedPods, Set<String> manual) {
         released = topology.pods().stream().filter(releasedPods::contains).collect(Collectors.toSet());
-        releasedBeforeFailure.addAll(promotedByHand);
+        releasedBeforeFailure.addAll(changedByHand);
         releasedBeforeFailure.retainAll(released);
         List<String> answeredFor = released.stream()
                 .filter(pod -> !releasedBeforeFailure.contains(pod))
