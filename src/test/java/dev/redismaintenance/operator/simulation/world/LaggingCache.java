@@ -93,25 +93,25 @@ final class LaggingCache implements DrainInput {
 
     private Object lagging(Kubernetes api, Method method, Object[] arguments)
             throws ReflectiveOperationException, KubernetesException {
-        switch (method.getName()) {
-            case "selectsPods":
-                return true;
-            case "pods":
-                return selected(arguments.length > 1 ? (PodQuery) arguments[1] : PodQuery.NONE);
-            case "maintenances":
+        return switch (method.getName()) {
+            case "selectsPods" -> true;
+            case "pods" -> selected(arguments.length > 1 ? (PodQuery) arguments[1] : PodQuery.NONE);
+            case "maintenances" -> {
                 listed = listed.isPresent() ? listed : Optional.of(api.maintenances(NAMESPACE));
-                return listed.orElseThrow();
-            case "refresh", "refreshPodsAndMaintenances":
+                yield listed.orElseThrow();
+            }
+            case "refresh", "refreshPodsAndMaintenances" -> {
                 boolean kept = listed.isPresent();
                 listed = Optional.empty();
-                return kept;
-            case "mark", "unmark", "sayDrainable", "recordAdmission", "evict", "deletePod":
+                yield kept;
+            }
+            case "mark", "unmark", "sayDrainable", "recordAdmission", "evict", "deletePod" -> {
                 Object answer = method.invoke(api, arguments);
                 readAgain(arguments[1] instanceof PodFacts pod ? pod.name() : (String) arguments[1]);
-                return answer;
-            default:
-                return method.invoke(api, arguments);
-        }
+                yield answer;
+            }
+            default -> method.invoke(api, arguments);
+        };
     }
 
     private void readAgain(String pod) {
