@@ -135,7 +135,8 @@ final class OperatorBeans {
     SharedTimer timer(MaintenanceLoop loop, Informers informers) {
         SharedTimer timer = new SharedTimer();
         timer.every(Duration.ofMinutes(10), "the expiry of unused namespaces", loop.memory()::expire);
-        timer.every(Duration.ofSeconds(2), "the check for outdated releases", () -> loop.releases().removeLeftovers(informers.pods().all()));
+        timer.every(Duration.ofSeconds(2), "the check for outdated releases",
+                () -> loop.releases().removeLeftovers(informers.pods().all()));
         return timer;
     }
 

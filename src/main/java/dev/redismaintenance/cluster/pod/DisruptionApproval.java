@@ -15,8 +15,8 @@ public record DisruptionApproval(Optional<LeaveRequest> request, Label label, Op
             new DisruptionApproval(Optional.empty(), Label.NONE, Optional.empty());
 
     /**
-     * The API server asks the webhook once, and may then repeat a conflict at a budget 20 times, half a second apart ({@code EvictionsRetry}
-     * in {@code eviction.go}). The rest covers the webhook's call, and the age of a note that is not written again.
+     * The API server asks the webhook once, and may then repeat a conflict at a budget for ten seconds ({@code EvictionsRetry} in
+     * {@code eviction.go}). The rest covers the webhook's call, and the age of a note that is not written again.
      */
     private static final Duration EVICTION_TIME = Duration.ofSeconds(15);
 

@@ -103,7 +103,7 @@ public final class DrainPreview {
     }
 
     /**
-     * Returns how a stalled drain ends by itself, if it does. {@link PodsWithoutMaintenance} lets the pods go that have nothing to hand over,
+     * Returns how a stalled drain ends by itself, if it does. The pods go that have nothing to hand over ({@link PodsWithoutMaintenance}),
      * and an empty node can be a spare once it runs on another worker. The webhook does not hold a pod that has never started.
      */
     private Optional<DrainForecast> afterReleases(

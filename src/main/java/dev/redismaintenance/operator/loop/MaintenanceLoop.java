@@ -116,7 +116,8 @@ public final class MaintenanceLoop {
                 new PodsWithoutMaintenance(kubernetes, new ReleaseSurvey(kubernetes, observer, classifier), wakeups), leases, listener,
                 pace, settings);
         this.releases = new ReleaseCheck(kubernetes,
-                () -> new ReleaseSurvey(kubernetes, Observer.ofRelease(kubernetes, servers, emptyMemory.get(), discovery), classifier), clock);
+                () -> new ReleaseSurvey(kubernetes, Observer.ofRelease(kubernetes, servers, emptyMemory.get(), discovery), classifier),
+                clock);
         this.reports = new ClusterReportLoop(kubernetes, new ClusterOverview(kubernetes, servers, questions), clock);
     }
 

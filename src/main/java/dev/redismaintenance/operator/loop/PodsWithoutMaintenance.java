@@ -24,7 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks {@link ReleasePlanner} about the held pods of a drain that have no NodeMaintenance of their own: in a stall, or outside clusters. */
+/** Asks {@link ReleasePlanner} about the held pods of a drain that have no NodeMaintenance: in a stall, or outside clusters. */
 record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey, Wakeups wakeups) {
 
     void review(Reconciliation r, WorkerObservation seen, Decision decided) throws KubernetesException {

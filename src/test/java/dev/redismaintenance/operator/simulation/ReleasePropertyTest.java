@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A pod stops only when the cluster can do without it. Two operator processes with lagging caches meet random requests, failing calls and
- * disturbances of one shard. {@link SharedNamespace} checks each stop against the servers' true state. All disturbances end, so all requests
- * have to succeed, and nothing may be left behind.
+ * disturbances of one shard. {@link SharedNamespace} checks each stop against the servers' true state. All disturbances end, so all
+ * requests have to succeed, and nothing may be left behind.
  */
 class ReleasePropertyTest {
 
