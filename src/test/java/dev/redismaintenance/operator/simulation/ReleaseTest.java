@@ -136,7 +136,10 @@ class ReleaseTest {
         namespace.operators.get(0).freeze(true);
         cache.fail("cache-0");
 
-        assertFalse(namespace.stop("cache-3", EVICTION) || namespace.stop("cache-3", EVICTION));
+        // the two operator pods get the calls in turn
+        for (int call = 0; call < 2; call++) {
+            assertFalse(namespace.stop("cache-3", EVICTION));
+        }
         namespace.within(2, "the withdrawal", () -> !namespace.isDrainable("cache-3"));
     }
 
