@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Names the pods on which a disruptive decision depends. Their number does not grow with the cluster. */
+/** Names the pods on which a disruptive decision depends. */
 final class DecisionDependencies {
-    /** Slots may move to every primary. Of more pods than this, the rest are taken from the cache. */
-    private static final int MOST_PODS = 8;
+    /** A shard's slots may be spread over every primary. Of more copies than this, the rest are taken from the cache. */
+    private static final int MOST_COPIES = 8;
 
     /** These steps disturb no client and choose no node. */
     private static final Set<Step.Kind> HARMLESS = Set.of(
@@ -38,11 +38,16 @@ final class DecisionDependencies {
         Situation s = plan.situation();
         Decision decision = plan.decision();
         if (decision instanceof Decision.Act act) {
-            return HARMLESS.contains(act.step().kind()) ? Optional.empty() : Optional.of(pods(s, nodes(act.step())));
+            return HARMLESS.contains(act.step().kind()) ? Optional.empty() : Optional.of(of(s, act.step()));
         }
         boolean releasesWorker = decision.reason() == Reason.InMaintenance && !StageReader.releases(r.resource());
         boolean releasesPod = DrainableLabeler.grants(r, s, decision);
         return releasesWorker || releasesPod ? Optional.of(pods(s, Stream.empty())) : Optional.empty();
+    }
+
+    /** Every node of the step counts, because a pod whose eviction was just admitted must get no data. */
+    static Set<String> of(Situation s, Step step) {
+        return pods(s, nodes(step));
     }
 
     private static Stream<NodeId> nodes(Step step) {
@@ -63,12 +68,12 @@ final class DecisionDependencies {
     /** The copies of the own shard always count, because the safety checks rely on them. */
     private static Set<String> pods(Situation s, Stream<NodeId> nodes) {
         Stream<Member> shard = Stream.concat(s.node().flatMap(s.view()::primaryOf).stream(), s.ownersOfShard().stream())
-                .flatMap(primary -> s.view().shardOf(primary.id()));
+                .flatMap(primary -> s.view().shardOf(primary.id()))
+                .distinct()
+                .limit(MOST_COPIES);
         return Stream.concat(nodes.flatMap(id -> s.view().member(id).stream()), shard)
                 .flatMap(member -> member.pod().stream())
                 .map(PodFacts::name)
-                .distinct()
-                .limit(MOST_PODS)
                 .collect(Collectors.toSet());
     }
 }
