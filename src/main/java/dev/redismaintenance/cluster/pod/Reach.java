@@ -18,7 +18,7 @@ import java.util.Set;
  * @param automatic  the pod itself asks for automatic maintenance
  * @param ignored    its annotation says that it is no cluster node
  * @param passwords  the keys of Secrets from which its server may take its password, the likeliest first
- * @param restartsWithData its server has just ended, and its restart may find data in an emptyDir that a deletion would lose
+ * @param restartsWithData a restart of its server may find data in an emptyDir that a deletion would lose
  */
 public record Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine,
                     Optional<Instant> started, Optional<String> astray, Optional<String> instance,

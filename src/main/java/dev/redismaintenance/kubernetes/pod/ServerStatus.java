@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param started  whether the container has run, and is restarted when it ends
  * @param runningSince empty while the container does not run
  * @param sideCars the other containers that are not ready while the server is; empty if the server's container is unknown
- * @param restartsWithData the container mounts an emptyDir, and has ended after it had served
+ * @param restartsWithData the container mounts an emptyDir, and its server may have served in the present or the last run
  */
 record ServerStatus(boolean started, Optional<Instant> runningSince, List<String> sideCars, boolean restartsWithData) {
 
@@ -57,9 +57,19 @@ record ServerStatus(boolean started, Optional<Instant> runningSince, List<String
         boolean ready = servers.size() == 1 && statuses.stream().anyMatch(ServerStatus::isReady);
         Optional<Instant> since =
                 statuses.stream().flatMap(c -> runningSince(c).stream()).min(Comparator.naturalOrder());
-        boolean restarts =
-                since.isEmpty() && statuses.stream().anyMatch(ServerStatus::hasServed) && mountsEmptyDir(pod, names);
-        return new ServerStatus(started, since, ready ? unreadySidecars(pod, names) : List.of(), restarts);
+        boolean served = statuses.stream().anyMatch(ServerStatus::hasServed)
+                || since.filter(start -> mayHaveBeenReady(pod, names, start)).isPresent();
+        return new ServerStatus(
+                started, since, ready ? unreadySidecars(pod, names) : List.of(), served && mountsEmptyDir(pod, names));
+    }
+
+    /** A script can keep the container running without its server. Only the pod's condition shows that it has never been ready. */
+    private static boolean mayHaveBeenReady(Pod pod, Set<String> server, Instant start) {
+        boolean unreadySinceStart = pod.getStatus().getConditions().stream()
+                .filter(c -> "ContainersReady".equals(c.getType()) && "False".equals(c.getStatus()))
+                .anyMatch(c -> c.getLastTransitionTime() != null
+                        && !Instant.parse(c.getLastTransitionTime()).isAfter(start));
+        return !unreadySinceStart || !unreadySidecars(pod, server).isEmpty();
     }
 
     /** A container that could not be started has the epoch as its start. */

@@ -102,9 +102,9 @@ final class HoldAdvice {
     private boolean isSafeToUpdate(PodFacts pod) {
         boolean outdated =
                 s.rollouts().stream().anyMatch(rollout -> rollout.toCome().contains(pod.name()));
-        return outdated
-                && (isDispensable(pod)
-                        || (!pod.volumes().isEmpty() && !pod.reach().restartsWithData()));
+        boolean returnsByItself =
+                pod.reach().restartsWithData() && pod.reach().started().isEmpty();
+        return outdated && (isDispensable(pod) || (!pod.volumes().isEmpty() && !returnsByItself));
     }
 
     private boolean isDispensable(PodFacts pod) {

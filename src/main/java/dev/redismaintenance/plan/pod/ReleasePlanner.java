@@ -54,13 +54,16 @@ public final class ReleasePlanner {
     }
 
     /**
-     * An update keeps the volume claims, and may be what repairs a server whose container a script keeps running. The webhook does not hold
-     * a container that crashes. An override of the checks never stops a primary.
+     * An update keeps the volume claims but no emptyDir, and may be what repairs a server whose container a script keeps running. The
+     * webhook does not hold a container that crashes. An override of the checks never stops a primary.
      */
     private static boolean isAcceptable(Situation s, ReleaseRequest request, DeletionCost cost) {
         boolean repairs = cost == DeletionCost.VOLUME
                 && request.is(LeaveRequest.Kind.Update)
-                && s.pod().flatMap(pod -> pod.reach().started()).isPresent();
+                && s.pod()
+                        .map(PodFacts::reach)
+                        .filter(server -> server.started().isPresent() && !server.restartsWithData())
+                        .isPresent();
         boolean overridden = s.target().filter(Member::voter).isEmpty()
                 && !s.view().blind()
                 && !Collections.disjoint(

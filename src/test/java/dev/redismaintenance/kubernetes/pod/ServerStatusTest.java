@@ -35,4 +35,30 @@ class ServerStatusTest {
 
         assertEquals(expected, ServerStatus.of(pod).restartsWithData());
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "True, 00:00:05, true, true",
+        "False, 01:00:00, true, true",
+        "False, 00:00:00, true, false",
+        "False, 00:00:00, false, true"
+    })
+    void a_running_container_may_have_data_unless_its_server_has_never_been_ready(
+            String status, String changed, boolean exporterReady, boolean expected) {
+        Pod pod = Serialization.unmarshal("""
+                apiVersion: v1
+                kind: Pod
+                spec:
+                  containers: [{name: server, args: [valkey-server], volumeMounts: [{name: data, mountPath: /data}]}, {name: exporter}]
+                  volumes: [{name: data, emptyDir: {}}]
+                status:
+                  phase: Running
+                  conditions: [{type: ContainersReady, status: '%s', lastTransitionTime: '2026-01-01T%sZ'}]
+                  containerStatuses:
+                    - {name: server, state: {running: {startedAt: '2026-01-01T00:00:01Z'}}}
+                    - {name: exporter, ready: %s}
+                """.formatted(status, changed, exporterReady), Pod.class);
+
+        assertEquals(expected, ServerStatus.of(pod).restartsWithData());
+    }
 }

@@ -110,9 +110,29 @@ class HoldsTest {
     }
 
     @Test
-    void an_update_waits_for_a_restarting_primary_whose_empty_dir_has_the_only_copy() {
+    void the_hold_for_an_empty_dir_names_the_deletion_if_the_data_may_be_on_a_claim() {
         Workloads.StatefulSet set = sample(Topology.of(3, 0, 0));
-        workloads.crash("cache-2", Crash.CONTAINER_RESTARTS);
+        workloads.crash("cache-2", Crash.CONTAINER_STAYS_WITH_DATA);
+        set.apply(CURE);
+        assertSays(refusalAfter(30, "cache-2"), "not in an emptyDir", "kubectl delete pod cache-2 -n cache");
+
+        namespace.delete("cache-2");
+        finish();
+    }
+
+    @Test
+    void an_empty_dir_holds_no_stopped_server_whose_shard_is_served() {
+        Workloads.StatefulSet set = sample(PRIMARIES_FIRST);
+        workloads.crash("cache-5", Crash.CONTAINER_STAYS_WITH_DATA);
+        set.apply(CURE);
+        finish();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CONTAINER_RESTARTS", "CONTAINER_STAYS_WITH_DATA"})
+    void an_update_waits_for_a_restarting_primary_whose_empty_dir_has_the_only_copy(Crash how) {
+        Workloads.StatefulSet set = sample(Topology.of(3, 0, 0));
+        workloads.crash("cache-2", how);
         set.apply(CURE);
         assertSays(refusalAfter(30, "cache-2"), "Keep the volume of pod cache-2");
 

@@ -61,7 +61,17 @@ public final class Workloads {
         /** The container has ended once after it had served, and keeps its data in an emptyDir. */
         CONTAINER_RESTARTS,
         /** A script keeps the container running. */
-        CONTAINER_STAYS
+        CONTAINER_STAYS,
+        /** The same after the server has served, in a container with an emptyDir. */
+        CONTAINER_STAYS_WITH_DATA;
+
+        boolean keepsRunning() {
+            return this == CONTAINER_STAYS || this == CONTAINER_STAYS_WITH_DATA;
+        }
+
+        boolean leavesData() {
+            return this == CONTAINER_RESTARTS || this == CONTAINER_STAYS_WITH_DATA;
+        }
     }
 
     /** One StatefulSet. Its pods have the name of their cluster, whatever its own is. */
@@ -235,7 +245,8 @@ public final class Workloads {
     private PodFacts describe(PodFacts pod) {
         Template template = template(pod);
         boolean scheduled = pod.ip().isPresent();
-        boolean runs = pod.running() || (scheduled && crashOf(pod).equals(Optional.of(Crash.CONTAINER_STAYS)));
+        boolean runs = pod.running()
+                || (scheduled && crashOf(pod).filter(Crash::keepsRunning).isPresent());
         PodFacts read = containers.computeIfAbsent(
                 List.of(template, scheduled, runs, pod.ready()), key -> read(template, scheduled, runs, pod.ready()));
         String set = setsByPod.get(pod.name()).name;
@@ -251,7 +262,7 @@ public final class Workloads {
                 false,
                 false,
                 read.reach().passwords(),
-                scheduled && crashOf(pod).equals(Optional.of(Crash.CONTAINER_RESTARTS)));
+                scheduled && crashOf(pod).filter(Crash::leavesData).isPresent());
         return new PodFacts(
                 pod.name(),
                 pod.uid(),
