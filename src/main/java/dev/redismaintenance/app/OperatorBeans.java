@@ -7,6 +7,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.operator.drains.AdmissionChecks;
 import dev.redismaintenance.operator.drains.AutomaticDrains;
 import dev.redismaintenance.operator.drains.DisruptionPolicy;
 import dev.redismaintenance.operator.drains.DrainCheckSchedule;
@@ -14,7 +15,6 @@ import dev.redismaintenance.operator.drains.DrainLoop;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
 import dev.redismaintenance.operator.drains.PodProtection;
-import dev.redismaintenance.operator.drains.ReleaseConfirmations;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
@@ -66,7 +66,7 @@ final class OperatorBeans {
     /** How many servers are asked at the same time while all answer. */
     private static final int QUESTIONS = 16;
 
-    /** How many releases are confirmed at the same time while all servers answer. */
+    /** How many releases are confirmed at the same time. */
     private static final int RELEASE_CHECKS = 4;
     /** Below what Kubernetes gives a pod to end by itself, 30 s where nothing else is said. */
     public static final Duration LAST_WORDS = Duration.ofSeconds(20);
@@ -180,8 +180,8 @@ final class OperatorBeans {
         LeaveRequestRecorder requests = new LeaveRequestRecorder(kubernetes,
                 Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), schedule::checkSoon, clock);
         return new PodProtection(drainSource(informers, config), kubernetes, loop.memory(), requests,
-                new ReleaseConfirmations(loop.releases()::objection, clock),
-                new OverflowingExecutor(RELEASE_CHECKS, DaemonThreads.named("release-check")), clock);
+                loop.releases()::objection,
+                new AdmissionChecks(Executors.newFixedThreadPool(RELEASE_CHECKS, DaemonThreads.named("release-check")), clock), clock);
     }
 
     /**

@@ -133,6 +133,34 @@ class DrainAndUpdateIT {
         }
     }
 
+    /** VPA and the descheduler ask only once in minutes, so each attempt has to be answered by itself. */
+    @Test
+    void a_released_replica_that_is_silent_leaves_on_the_word_of_its_primary(@TempDir Path directory) throws Exception {
+        try (Ground ground = new Ground();
+                RedisCluster cluster = annotatedCluster(ground);
+                InstalledWebhook installed = new InstalledWebhook(ground.api, ground.namespace);
+                KubernetesClient person = as(ground, null);
+                OperatorRun operator = PackagedOperator.serving(ground, installed, directory);
+                Jedis replica = cluster.jedis("cache-4")) {
+            patiently.until(() -> installed.evict("cache-4", true).getMessage().contains("would have to wait"));
+            assertFalse(isAdmitted(() -> evict(person, ground.namespace, "cache-4")));
+            Kubernetes kubernetes = new Fabric8Kubernetes(ground.client);
+            patiently.until(() -> kubernetes
+                    .pod(ground.namespace, "cache-4")
+                    .orElseThrow()
+                    .leave()
+                    .released());
+
+            replica.clientPause(Duration.ofMinutes(5).toMillis());
+
+            patiently
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofSeconds(20))
+                    .until(() -> isAdmitted(() -> evict(person, ground.namespace, "cache-4")));
+            assertFalse(operator.log().contains("ERROR"), operator.log());
+        }
+    }
+
     /** Repeats the request until it passes. The server must be a replica by then. */
     private void stop(RedisCluster cluster, String pod, Runnable request) {
         String id = cluster.nodeId(pod);

@@ -12,24 +12,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Answers the webhook. The cache is enough to hold a pod that has opted in, and to pass any other. To let such a pod go takes fresh
  * evidence: the pod is read from the API server, and the servers confirm the operator's label. What takes too long is refused.
- *
- * @param checks runs what may block
  */
 public record PodProtection(
         ProtectedPods pods,
         Kubernetes kubernetes,
         OperatorMemory memory,
         LeaveRequestRecorder requests,
-        ReleaseConfirmations confirmations,
-        Executor checks,
+        Confirmation confirmation,
+        AdmissionChecks checks,
         Clock clock)
         implements DisruptionPolicy {
 
@@ -38,6 +34,14 @@ public record PodProtection(
     /** The API server calls both webhooks at once, and one note serves both. */
     private static final Duration SAME_EVICTION = Duration.ofSeconds(2);
 
+    /** Asks the servers whether a released pod may still go. */
+    @FunctionalInterface
+    public interface Confirmation {
+        /** Returns why the pod has to stay, as a clause after "because". */
+        Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant deadline)
+                throws KubernetesException;
+    }
+
     @Override
     public CompletableFuture<Optional<String>> refusal(Disruption disruption, Duration patience) {
         Optional<PodFacts> cached = pods.find(disruption.namespace(), disruption.pod());
@@ -45,16 +49,16 @@ public record PodProtection(
                 .orElseGet(() -> !pods.expects(disruption.namespace(), disruption.pod()))) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        // the label wakes the StatefulSet controller, which may ask before the cache has it, and pauses long after a
-        // refusal
+        // the label wakes the StatefulSet controller, which may ask before the cache has it
         if (cached.filter(pod -> concerns(disruption, pod) && !pod.leave().drainable() && !disruption.drainable())
                 .isPresent()) {
             return CompletableFuture.completedFuture(hold(disruption, cached.get()));
         }
-        Instant deadline = clock.instant().plus(patience);
-        Optional<String> late = waits(disruption, "the operator is still checking whether it may go. Try again");
-        return CompletableFuture.supplyAsync(() -> checked(disruption, deadline), checks)
-                .completeOnTimeout(late, patience.toMillis(), TimeUnit.MILLISECONDS);
+        Optional<String> late = waits(
+                disruption,
+                "the operator could not check in time whether it may go. If that repeats, "
+                        + "give the operator more CPU, or raise the webhook's timeoutSeconds");
+        return checks.run(disruption, patience, deadline -> checked(disruption, deadline), late);
     }
 
     /** An error must end in a refusal, because the API server would let the pod go after a failed call. */
@@ -88,13 +92,14 @@ public record PodProtection(
         if (evicts && pod.leave().request().isPresent()) {
             requests.record(namespace, pod, kind);
         }
-        Optional<String> objection = confirmations.objection(namespace, pod, kind, deadline);
+        Optional<String> objection = confirmation.objection(namespace, pod, kind, deadline);
         if (objection.isPresent()) {
             record(disruption, pod);
-            return waits(disruption, "its release no longer holds: " + objection.get());
+            return waits(disruption, "its release is not confirmed: " + objection.get());
         }
         Instant now = clock.instant();
         if (evicts
+                && now.isBefore(deadline)
                 && pod.leave()
                         .admitted()
                         .filter(at -> Duration.between(at, now).abs().compareTo(SAME_EVICTION) < 0)
@@ -104,9 +109,7 @@ public record PodProtection(
         Optional<String> refusal = read(disruption)
                 .filter(last -> !last.uid().equals(pod.uid()) || !last.leave().drainable())
                 .flatMap(last -> hold(disruption, last));
-        if (clock.instant().isBefore(deadline)) {
-            confirmations.answered(pod, kind, deadline);
-        } else if (kind == LeaveRequest.Kind.Update && !disruption.dryRun()) {
+        if (!clock.instant().isBefore(deadline) && kind == LeaveRequest.Kind.Update && !disruption.dryRun()) {
             // the controller was refused, and only a change of the pod makes it ask again soon
             requests.renew(namespace, pod, kind);
         }

@@ -117,7 +117,7 @@ public final class MaintenanceLoop {
                 pace, settings);
         this.releases = new ReleaseCheck(kubernetes,
                 () -> new ReleaseSurvey(kubernetes, Observer.ofRelease(kubernetes, servers, emptyMemory.get(), discovery), classifier),
-                clock);
+                questions, clock);
         this.reports = new ClusterReportLoop(kubernetes, new ClusterOverview(kubernetes, servers, questions), clock);
     }
 

@@ -9,6 +9,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.observe.ReleaseSurvey;
+import dev.redismaintenance.operator.observe.TimeLimitedReader;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
@@ -20,10 +21,12 @@ import dev.redismaintenance.plan.pod.Release;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
 import dev.redismaintenance.plan.pod.ReleaseRequest;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,19 +40,23 @@ public final class ReleaseCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseCheck.class);
 
+    private static final String SLOW_SERVERS = ". If its servers are only slow, raise the webhook's timeoutSeconds";
+
     private final Kubernetes kubernetes;
     private final Supplier<ReleaseSurvey> surveys;
+    private final Executor questions;
     private final Clock clock;
 
     /** @param surveys each has an empty memory, because its partial view must not count as an observation of the cluster */
-    ReleaseCheck(Kubernetes kubernetes, Supplier<ReleaseSurvey> surveys, Clock clock) {
+    ReleaseCheck(Kubernetes kubernetes, Supplier<ReleaseSurvey> surveys, Executor questions, Clock clock) {
         this.kubernetes = kubernetes;
         this.surveys = surveys;
+        this.questions = questions;
         this.clock = clock;
     }
 
-    /** Returns why the released pod has to stay, as a clause after "because". It may wait for silent servers. */
-    public Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind)
+    /** Returns why the released pod has to stay, as a clause after "because". It waits for no server beyond the deadline. */
+    public Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant deadline)
             throws KubernetesException {
         Optional<NodeMaintenance> maintenance = maintenanceOf(namespace, pod);
         if (maintenance.isEmpty()) {
@@ -61,7 +68,7 @@ public final class ReleaseCheck {
                         pod.name(),
                         CascadingDeletion.ignoredIn(kubernetes.maintenances(namespace)),
                         clock.instant(),
-                        new ServerAnswers())
+                        new ServerAnswers(new TimeLimitedReader(questions, clock, deadline)))
                 .observation()
                 .situation();
         if (seen.pod()
@@ -72,7 +79,12 @@ public final class ReleaseCheck {
         }
         Situation s = withFreshPods(namespace, seen, pod);
         Release release = ReleasePlanner.decide(s, ReleaseRequest.toConfirm(Optional.of(kind)));
-        return release.granted() ? Optional.empty() : Optional.of(HoldText.of(s, release.cost()));
+        if (release.granted()) {
+            return Optional.empty();
+        }
+        boolean silence =
+                s.node().flatMap(s.view()::primaryOf).filter(Member::reachable).isEmpty();
+        return Optional.of(HoldText.of(s, release.cost()) + (silence ? SLOW_SERVERS : ""));
     }
 
     /**

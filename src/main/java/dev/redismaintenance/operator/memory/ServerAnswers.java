@@ -18,13 +18,34 @@ public final class ServerAnswers {
     private final Map<Endpoint, NodeReport> reports = new ConcurrentHashMap<>();
     private final Map<String, ServerException> silent = new ConcurrentHashMap<>();
     private final Map<Endpoint, Denied> denied;
+    private final Reader reader;
+
+    /** Asks one server. */
+    @FunctionalInterface
+    public interface Reader {
+        NodeReport report(Servers servers, Endpoint server) throws ServerException;
+    }
 
     public ServerAnswers() {
-        this(new ConcurrentHashMap<>());
+        this(Servers::report);
+    }
+
+    public ServerAnswers(Reader reader) {
+        this(new ConcurrentHashMap<>(), reader);
     }
 
     ServerAnswers(Map<Endpoint, Denied> denied) {
+        this(denied, Servers::report);
+    }
+
+    private ServerAnswers(Map<Endpoint, Denied> denied, Reader reader) {
         this.denied = denied;
+        this.reader = reader;
+    }
+
+    /** Returns an empty round that asks in the same way. */
+    public ServerAnswers nextRound() {
+        return new ServerAnswers(reader);
     }
 
     public NodeReport report(Servers servers, Endpoint server) throws ServerException {
@@ -37,7 +58,7 @@ public final class ServerAnswers {
             throw earlier;
         }
         try {
-            NodeReport report = servers.report(server);
+            NodeReport report = reader.report(servers, server);
             reports.put(server, report);
             return report;
         } catch (ServerException e) {

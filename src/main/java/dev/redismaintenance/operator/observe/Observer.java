@@ -138,7 +138,7 @@ public final class Observer {
                 break;
             }
             before = lost;
-            seen = new Look(self, all, preflight, now, new ServerAnswers()).take();
+            seen = new Look(self, all, preflight, now, answers.nextRound()).take();
         }
         return seen;
     }
@@ -196,7 +196,9 @@ public final class Observer {
                 cluster.foreignFailovers().forget();
             }
             SlotRanges ours = choice.recorded().map(r -> r.ours(view)).orElse(SlotRanges.NONE);
-            SlotRanges left = cluster.leftSlots().look(view, ours, endpoints, servers::keysInSlot, now);
+            // a single look cannot tell that slots were left, and their count may wait for a silent server
+            SlotRanges left = purpose == Purpose.RELEASE ? SlotRanges.NONE
+                    : cluster.leftSlots().look(view, ours, endpoints, servers::keysInSlot, now);
             TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble(view, node, begun),
                     Children.owner(self, all).map(owner -> owner.getSpec().getNodeName()));
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
@@ -212,10 +214,14 @@ public final class Observer {
             Situation situation = new AutomaticSurvey(self, all, members, chosen)
                     .addTo(PasswordSurvey.addTo(plain, endpoints), pods.values(),
                             purpose == Purpose.PREVIEW ? new Absences(FOR_LONG) : cluster.absences(), now);
-            Situation withClients = new ClientSurvey(servers, memory.listedClients(), self, now).addTo(situation, endpoints);
-            return new Observation(UsersAndModulesInUse.addTo(withClients, servers, endpoints, preflight), endpoints, ofOtherPods(),
+            return new Observation(purpose == Purpose.RELEASE ? situation : withClients(situation, memory, endpoints), endpoints, ofOtherPods(),
                     going(), guests(view), requested.look(self, all), members.copies(),
                     found.invalid().or(choice::trouble).or(() -> MissedSnapshot.trouble(self, pod, choice)), cluster);
+        }
+
+        private Situation withClients(Situation s, NamespaceMemory memory, Map<NodeId, Endpoint> endpoints) {
+            Situation listed = new ClientSurvey(servers, memory.listedClients(), self, now).addTo(s, endpoints);
+            return UsersAndModulesInUse.addTo(listed, servers, endpoints, preflight);
         }
 
         /** Returns the pods that are known to be of the cluster before any server is asked. */

@@ -50,23 +50,31 @@ class PodProtectionTest {
         }
     };
 
-    private PodProtection protection(Executor executor, ReleaseConfirmations.Check check) {
+    private PodProtection protection(Executor executor, PodProtection.Confirmation check) {
         return new PodProtection(
                 pods,
                 world.kubernetes,
                 world.operator().memory(),
                 new LeaveRequestRecorder(world.kubernetes, Runnable::run, () -> {}, world.clock()),
-                new ReleaseConfirmations(check, world.clock()),
-                executor,
+                check,
+                new AdmissionChecks(executor, world.clock()),
                 world.clock());
     }
 
     private PodProtection withChecksOf(int seconds) {
         world.pods.template("v1");
         world.pods.release(POD);
-        return protection(Runnable::run, (namespace, pod, kind) -> {
+        return protection(Runnable::run, (namespace, pod, kind, deadline) -> {
             checks.incrementAndGet();
             world.skip(Duration.ofSeconds(seconds));
+            return Optional.empty();
+        });
+    }
+
+    private PodProtection withQueuedChecks() {
+        world.pods.release(POD);
+        return protection(queued::add, (namespace, pod, kind, deadline) -> {
+            checks.incrementAndGet();
             return Optional.empty();
         });
     }
@@ -84,7 +92,9 @@ class PodProtectionTest {
     @Test
     void a_check_that_does_not_end_in_time_is_a_refusal() {
         world.pods.release(POD);
-        assertTrue(ask(protection(queued::add, (namespace, pod, kind) -> Optional.empty()), Disruption.Kind.EVICTION)
+        assertTrue(ask(
+                        protection(queued::add, (namespace, pod, kind, deadline) -> Optional.empty()),
+                        Disruption.Kind.EVICTION)
                 .isPresent());
         assertEquals(1, queued.size());
     }
@@ -92,21 +102,51 @@ class PodProtectionTest {
     @Test
     void an_error_of_the_check_is_a_refusal_and_no_failed_call() {
         world.pods.release(POD);
-        PodProtection broken = protection(Runnable::run, (namespace, pod, kind) -> {
+        PodProtection broken = protection(Runnable::run, (namespace, pod, kind, deadline) -> {
             throw new IllegalStateException("a fault that the test wants");
         });
         assertTrue(ask(broken, Disruption.Kind.EVICTION).isPresent());
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 0, 2", "3, 5, 1", "3, 13, 2"})
-    void only_a_late_result_serves_the_next_attempt_and_only_for_seconds(int takes, int pause, int expectedChecks) {
-        PodProtection protection = withChecksOf(takes);
-        ask(protection, Disruption.Kind.EVICTION);
-        world.skip(Duration.ofSeconds(pause));
+    @Test
+    void a_late_confirmation_lets_no_pod_go_that_was_promoted_since() {
+        world.pods.release(POD);
+        PodProtection protection = protection(Runnable::run, (namespace, pod, kind, deadline) -> {
+            if (checks.getAndIncrement() > 0) {
+                return Optional.of("it is a primary");
+            }
+            world.skip(Duration.ofSeconds(3));
+            return Optional.empty();
+        });
 
-        assertEquals(Optional.empty(), ask(protection, Disruption.Kind.EVICTION));
-        assertEquals(expectedChecks, checks.get());
+        assertTrue(ask(protection, Disruption.Kind.EVICTION).isPresent());
+        assertTrue(ask(protection, Disruption.Kind.EVICTION).isPresent());
+        assertEquals(2, checks.get());
+        assertEquals(Optional.empty(), approval().admitted());
+    }
+
+    @Test
+    void the_calls_of_both_webhooks_share_a_check_and_the_next_attempt_has_its_own() {
+        PodProtection protection = withQueuedChecks();
+        Disruption eviction = new Disruption("cache", POD, Optional.empty(), Disruption.Kind.EVICTION, false, false);
+
+        for (int attempt = 1; attempt <= 2; attempt++) {
+            var first = protection.refusal(eviction, Duration.ofMinutes(1));
+            var second = protection.refusal(eviction, Duration.ofMinutes(1));
+            queued.forEach(Runnable::run);
+            queued.clear();
+
+            assertEquals(Optional.empty(), first.join().or(second::join));
+            assertEquals(attempt, checks.get());
+        }
+    }
+
+    @Test
+    void a_check_whose_call_has_been_refused_meanwhile_asks_no_server() {
+        ask(withQueuedChecks(), Disruption.Kind.EVICTION);
+        queued.get(0).run();
+
+        assertEquals(0, checks.get());
     }
 
     @ParameterizedTest
@@ -119,7 +159,7 @@ class PodProtectionTest {
     @Test
     void a_label_that_is_withdrawn_during_the_check_lets_no_pod_go() {
         world.pods.release(POD);
-        PodProtection protection = protection(Runnable::run, (namespace, pod, kind) -> {
+        PodProtection protection = protection(Runnable::run, (namespace, pod, kind, deadline) -> {
             world.pods.label(POD, false);
             return Optional.empty();
         });

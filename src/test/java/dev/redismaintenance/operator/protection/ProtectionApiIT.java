@@ -26,9 +26,9 @@ import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.metrics.Sample;
+import dev.redismaintenance.operator.drains.AdmissionChecks;
 import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
 import dev.redismaintenance.operator.drains.PodProtection;
-import dev.redismaintenance.operator.drains.ReleaseConfirmations;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.plan.EvictionRecord;
@@ -266,8 +266,8 @@ class ProtectionApiIT {
                 kubernetes,
                 new OperatorMemory(name -> null, clock),
                 new LeaveRequestRecorder(kubernetes, Runnable::run, () -> {}, clock),
-                new ReleaseConfirmations((inNamespace, pod, kind) -> Optional.of("no server runs"), clock),
-                Runnable::run,
+                (inNamespace, pod, kind, deadline) -> Optional.of("no server runs"),
+                new AdmissionChecks(Runnable::run, clock),
                 clock);
         try (Webhook webhook = Webhook.start(account, settings, policy, outcome -> {})) {
             await().atMost(PATIENCE)

@@ -7,6 +7,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.InMemoryCluster;
+import dev.redismaintenance.operator.drains.AdmissionChecks;
 import dev.redismaintenance.operator.drains.AutomaticDrains;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.drains.DrainLoop;
@@ -15,7 +16,6 @@ import dev.redismaintenance.operator.drains.FailClosed;
 import dev.redismaintenance.operator.drains.FailClosedSource;
 import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
 import dev.redismaintenance.operator.drains.PodProtection;
-import dev.redismaintenance.operator.drains.ReleaseConfirmations;
 import dev.redismaintenance.operator.loop.DrainPreview;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import java.time.Clock;
@@ -64,8 +64,8 @@ public final class OperatorProcess {
                 api,
                 loop.memory(),
                 new LeaveRequestRecorder(api, Runnable::run, () -> firstRequests++, clock),
-                new ReleaseConfirmations(loop.releases()::objection, clock),
-                Runnable::run,
+                loop.releases()::objection,
+                new AdmissionChecks(Runnable::run, clock),
                 clock);
     }
 

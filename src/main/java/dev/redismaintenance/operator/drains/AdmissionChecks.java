@@ -1,0 +1,51 @@
+package dev.redismaintenance.operator.drains;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Runs the webhook's checks, each within the time of its call. The API server calls both webhooks at once, so equal requests share a check
+ * that is under way. No result is kept for a later request, because a failover takes less than a second.
+ */
+public final class AdmissionChecks {
+
+    private final Executor executor;
+    private final Clock clock;
+    private final Map<Disruption, CompletableFuture<Optional<String>>> underWay = new ConcurrentHashMap<>();
+
+    /** @param executor should have few threads: with little CPU, the checks of a drain would otherwise all be late, at each attempt */
+    public AdmissionChecks(Executor executor, Clock clock) {
+        this.executor = executor;
+        this.clock = clock;
+    }
+
+    /**
+     * @param check gets its deadline, and returns the refusal, if any. It must not throw
+     * @param late the refusal if the check does not end in time
+     */
+    CompletableFuture<Optional<String>> run(
+            Disruption request, Duration patience, Function<Instant, Optional<String>> check, Optional<String> late) {
+        Instant deadline = clock.instant().plus(patience);
+        CompletableFuture<Optional<String>> own = new CompletableFuture<>();
+        CompletableFuture<Optional<String>> shared =
+                underWay.merge(request, own, (other, next) -> other.isDone() ? next : other);
+        if (!shared.equals(own)) {
+            return shared;
+        }
+        executor.execute(() -> {
+            Optional<String> refusal = own.isDone() ? late : check.apply(deadline);
+            underWay.remove(request, own);
+            // a process that was frozen may get here before its timer fires
+            own.complete(clock.instant().isBefore(deadline) ? refusal : late);
+        });
+        return own.completeOnTimeout(late, patience.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}
