@@ -58,7 +58,8 @@ public final class ReleaseCheck {
     /** Returns why the released pod has to stay, as a clause after "because". It waits for no server beyond the deadline. */
     public Optional<String> objection(String namespace, PodFacts pod, LeaveRequest.Kind kind, Instant deadline)
             throws KubernetesException {
-        Optional<NodeMaintenance> maintenance = maintenanceOf(namespace, pod);
+        List<NodeMaintenance> all = maintenances(namespace, pod);
+        Optional<NodeMaintenance> maintenance = maintenanceOf(pod, all);
         if (maintenance.isEmpty()) {
             return Optional.of("the maintenance that released it has ended");
         }
@@ -66,7 +67,7 @@ public final class ReleaseCheck {
                 .look(
                         maintenance.get(),
                         pod.name(),
-                        CascadingDeletion.ignoredIn(kubernetes.maintenances(namespace)),
+                        CascadingDeletion.ignoredIn(all),
                         clock.instant(),
                         new ServerAnswers(new TimeLimitedReader(questions, clock, deadline)))
                 .observation()
@@ -107,7 +108,8 @@ public final class ReleaseCheck {
     }
 
     private void removeLeftovers(String namespace, PodFacts pod) throws KubernetesException {
-        if (pod.leave().released() && maintenanceOf(namespace, pod).isEmpty()) {
+        if (pod.leave().released()
+                && maintenanceOf(pod, maintenances(namespace, pod)).isEmpty()) {
             new DrainableLabeler(kubernetes).withdraw(namespace, pod);
         }
         if (pod.leave().admitted().isPresent() && !pod.leave().mayBeEvicted(clock.instant())) {
@@ -139,14 +141,14 @@ public final class ReleaseCheck {
         return s.with(view).with(s.subject().in(Optional.of(own)));
     }
 
-    /** A miss is read again, because another process may have created the maintenance a moment ago. */
-    private Optional<NodeMaintenance> maintenanceOf(String namespace, PodFacts pod) throws KubernetesException {
-        Optional<NodeMaintenance> cached = maintenanceOf(pod, kubernetes.maintenances(namespace));
-        if (cached.isPresent()) {
+    /** A list without the pod's maintenance is read again, because another process may have created that a moment ago. */
+    private List<NodeMaintenance> maintenances(String namespace, PodFacts pod) throws KubernetesException {
+        List<NodeMaintenance> cached = kubernetes.maintenances(namespace);
+        if (maintenanceOf(pod, cached).isPresent()) {
             return cached;
         }
         kubernetes.refreshPodsAndMaintenances(namespace);
-        return maintenanceOf(pod, kubernetes.maintenances(namespace));
+        return kubernetes.maintenances(namespace);
     }
 
     /** A pod without a mark is released only for the automatic maintenance that its request has started. */
