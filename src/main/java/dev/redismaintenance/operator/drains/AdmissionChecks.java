@@ -37,7 +37,7 @@ public final class AdmissionChecks {
         CompletableFuture<Optional<String>> own = new CompletableFuture<>();
         CompletableFuture<Optional<String>> shared =
                 underWay.merge(request, own, (other, next) -> other.isDone() ? next : other);
-        if (!shared.equals(own)) {
+        if (shared != own) {
             return shared;
         }
         executor.execute(() -> {
