@@ -28,7 +28,7 @@ automatic:
     enabled: false
     # For how many seconds an eviction counts that nobody repeats. After that, the cluster is restored.
     requestSeconds: 360
-    # Whose pods stay while the webhook does not answer. `Held`: those of a StatefulSet from its first refused eviction or update until
+    # Whose pods stay while the webhook does not answer. `Held`: those of a cluster from its first refused eviction or update until
     # its maintenances have ended. `Protected`: those of all protected clusters, always. `Never`: nobody's.
     failClosed: Held
     # What happens to all other pods while the webhook does not answer. `Ignore`: they stop without a handover. `Fail`: evictions and

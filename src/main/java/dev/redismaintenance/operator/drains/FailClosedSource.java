@@ -1,18 +1,23 @@
 package dev.redismaintenance.operator.drains;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.kubernetes.DrainInput;
 import dev.redismaintenance.kubernetes.FreshOptIns;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.snapshot.Snapshot;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,8 +57,7 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
             return present;
         }
         try {
-            Set<String> maintained =
-                    mode == FailClosed.Held ? maintained(kubernetes.maintenances(namespace)) : Set.of();
+            Set<String> maintained = mode == FailClosed.Held ? cachedMaintained(namespace) : Set.of();
             Set<Workload> next = new HashSet<>(
                     mode.select(new FailClosed.Namespace(namespace, optedIn(namespace), sets, maintained), present));
             if (!next.containsAll(present)) {
@@ -72,7 +76,23 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
     private FailClosed.Namespace read(String namespace) throws KubernetesException {
         Set<String> sets = fresh.statefulSets(namespace);
         List<PodFacts> pods = fresh.pods(namespace, sets);
-        return new FailClosed.Namespace(namespace, pods, sets, maintained(fresh.maintenances(namespace)));
+        List<NodeMaintenance> requested = requested(fresh.maintenances(namespace));
+        List<Snapshot> snapshots = new ArrayList<>();
+        for (String name : snapshotNames(requested)) {
+            kubernetes.snapshot(namespace, name).ifPresent(snapshots::add);
+        }
+        return new FailClosed.Namespace(namespace, pods, sets, maintained(requested, snapshots));
+    }
+
+    private Set<String> cachedMaintained(String namespace) throws KubernetesException {
+        List<NodeMaintenance> requested = requested(kubernetes.maintenances(namespace));
+        Set<String> names = snapshotNames(requested);
+        List<Snapshot> snapshots = names.isEmpty()
+                ? List.of()
+                : kubernetes.snapshots(namespace).stream()
+                        .filter(snapshot -> names.contains(snapshot.name()))
+                        .toList();
+        return maintained(requested, snapshots);
     }
 
     private List<PodFacts> optedIn(String namespace) {
@@ -81,11 +101,30 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
                 .toList();
     }
 
-    private static Set<String> maintained(List<NodeMaintenance> maintenances) {
+    private static List<NodeMaintenance> requested(List<NodeMaintenance> maintenances) {
         return maintenances.stream()
                 .filter(maintenance -> Automatic.requestedBy(maintenance).isPresent())
-                .map(maintenance -> maintenance.getSpec().getPodName())
-                .filter(Objects::nonNull)
+                .filter(maintenance -> maintenance.getSpec().getPodName() != null)
+                .toList();
+    }
+
+    private static Set<String> snapshotNames(List<NodeMaintenance> maintenances) {
+        return maintenances.stream()
+                .flatMap(maintenance -> Reported.restoresFrom(maintenance).stream())
+                .map(SnapshotStatus::getName)
+                .collect(Collectors.toSet());
+    }
+
+    /** A snapshot names the other pods of the cluster. One of another StatefulSet may have the last copy once the held pod has gone. */
+    private static Set<String> maintained(List<NodeMaintenance> maintenances, List<Snapshot> snapshots) {
+        Stream<String> members = snapshots.stream()
+                .flatMap(snapshot -> snapshot.placement().stream())
+                .flatMap(placement -> placement.positions().values().stream())
+                .map(Position::podName);
+        return Stream.concat(
+                        maintenances.stream()
+                                .map(maintenance -> maintenance.getSpec().getPodName()),
+                        members)
                 .collect(Collectors.toSet());
     }
 }

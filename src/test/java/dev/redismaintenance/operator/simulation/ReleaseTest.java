@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.drains.Workload;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.Disturbances;
@@ -13,6 +14,7 @@ import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import dev.redismaintenance.server.ServerException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +64,28 @@ class ReleaseTest {
         namespace.operators.failOpen(() -> false);
         namespace.start(Activity.pause(3).then(disturbances.freezeOperator(1, 20)));
         assertHeldDuring(disturbances.delayCopy("cache-3", 30), "cache-0", true);
+    }
+
+    @Test
+    void the_other_stateful_set_of_the_cluster_fails_closed_before_the_release_and_until_the_end() {
+        namespace.pods.ownStatefulSet("cache-3");
+        namespace.operators.replicas(2);
+        namespace.operators.get(1).lag(3);
+        namespace.operators.failOpen(() -> false);
+        release("cache-0");
+
+        for (int second = 0; second < 10; second++) {
+            assertEquals(
+                    List.of("cache", "other"),
+                    namespace.operators.failingClosed().stream()
+                            .map(Workload::name)
+                            .sorted()
+                            .toList());
+            namespace.second();
+        }
+        namespace.pods.uncordon("worker-0");
+        namespace.finish(600);
+        assertEquals(Set.of(), namespace.operators.failingClosed());
     }
 
     @ParameterizedTest

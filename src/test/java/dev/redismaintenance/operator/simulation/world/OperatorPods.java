@@ -99,7 +99,7 @@ public final class OperatorPods {
         }
     }
 
-    Set<Workload> failingClosed() {
+    public Set<Workload> failingClosed() {
         return failingClosed;
     }
 
