@@ -115,7 +115,7 @@ record WorkerLoop(
         if (!(admission.decision() instanceof Decision.Act)) {
             return report(r, seen, admission.decision());
         }
-        List<Decision> outcomes = runner.run(r, acts, seen);
+        List<Decision> outcomes = runner.run(r, acts, seen, step -> listener.decided(r.resource(), step));
         if (outcomes.isEmpty()) {
             WorkerObservation without = seen.with(seen.situation().withoutCordon());
             return carryOut(r, without, decide(r.resource(), without.situation()));

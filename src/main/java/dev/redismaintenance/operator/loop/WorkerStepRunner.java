@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +33,14 @@ import org.slf4j.LoggerFactory;
 record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, StepRunner podSteps) {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerStepRunner.class);
 
-    /** Returns each step or what happened instead, the most telling first. Returns none if the end has to go on without uncordoning. */
-    List<Decision> run(Reconciliation r, List<Decision.Act> acts, WorkerObservation seen) throws KubernetesException {
+    /**
+     * Returns each step or what happened instead, the most telling first. Returns none if the end has to go on without uncordoning.
+     *
+     * @param beforeFailure gets the steps that were taken, if a later one fails
+     */
+    List<Decision> run(
+            Reconciliation r, List<Decision.Act> acts, WorkerObservation seen, Consumer<Decision> beforeFailure)
+            throws KubernetesException {
         List<Decision> outcomes = new ArrayList<>();
         try (PodEvictor evictor = evictors.get()) {
             for (Decision.Act act : acts) {
@@ -42,6 +49,9 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
                     run(r, act, seen, evictor).ifPresent(outcomes::add);
                 }
             }
+        } catch (KubernetesException e) {
+            outcomes.stream().filter(Decision::changes).forEach(beforeFailure);
+            throw e;
         }
         outcomes.sort(Comparator.comparing((Decision d) -> !(d instanceof Decision.Act))
                 .thenComparing(d -> d instanceof Decision.Wait));

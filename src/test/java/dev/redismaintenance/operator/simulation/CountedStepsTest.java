@@ -1,0 +1,48 @@
+package dev.redismaintenance.operator.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.redismaintenance.memory.CallCounter;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
+import dev.redismaintenance.operator.simulation.world.FaultyKubernetes.Fault;
+import dev.redismaintenance.operator.simulation.world.MachineScene;
+import dev.redismaintenance.operator.simulation.world.World;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** The metrics count the steps that the loop's listener is told of. */
+class CountedStepsTest {
+
+    @Test
+    void a_step_of_a_worker_counts_although_the_next_one_meets_a_conflict() {
+        List<String> told = new ArrayList<>();
+        World world = new World(Topology.of(3, 1, 0).onMachine(MachineScene.NODE, "cache-0", "cache-4"))
+                .tryingAgain()
+                .watchedBy((resource, decision) -> {
+                    if (decision instanceof Decision.Act act && act.step() instanceof Step.TellPod tell) {
+                        told.add(tell.pod());
+                    }
+                });
+        AtomicInteger changes = new AtomicInteger();
+        MaintenanceLoop operator = world.operator(
+                new CallCounter(0),
+                FaultyKubernetes.of(
+                        world.kubernetes,
+                        call -> call.equals("changeMaintenance") && changes.incrementAndGet() == 2
+                                ? Fault.CONFLICT
+                                : Fault.NONE));
+        MachineScene.enter(world, operator);
+
+        world.kubernetes.change("patch", spec -> spec.setReason("another"));
+        MachineScene.turns(world, operator, 5);
+
+        assertEquals(3, changes.get());
+        assertEquals(List.of("cache-0", "cache-4"), told);
+    }
+}
