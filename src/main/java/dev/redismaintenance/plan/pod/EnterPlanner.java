@@ -25,6 +25,7 @@ import dev.redismaintenance.plan.replica.ChainedReplicas;
 import dev.redismaintenance.plan.replica.StandIn;
 import dev.redismaintenance.plan.slots.LeftOpen;
 import dev.redismaintenance.plan.slots.StaleImport;
+import dev.redismaintenance.plan.slots.TerminatingPods;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -74,7 +75,7 @@ public final class EnterPlanner {
     public static Decision decide(Situation situation, Request request) {
         EnterPlanner planner = new EnterPlanner(situation, request);
         Decision next = Stream.<Supplier<Optional<Decision>>>of(
-                        planner::find, planner::admit, planner::snapshot, planner::close, planner::unreadable, planner::cancelImport,
+                        planner::find, planner::admit, planner::snapshot, planner::close, planner::unreadable, planner::stopMoves,
                         planner::reunite, planner::mend, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots,
                         planner::gatherReplicas, planner::moveReplicaDuty)
                 .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
@@ -180,8 +181,8 @@ public final class EnterPlanner {
                 + ". No server of the cluster can be read, so the operator cannot tell whether the worker may be shut down"));
     }
 
-    private Optional<Decision> cancelImport() {
-        return StaleImport.cancel(s, Reason.MovingSlots);
+    private Optional<Decision> stopMoves() {
+        return StaleImport.cancel(s, Reason.MovingSlots).or(() -> TerminatingPods.pause(s, Reason.MovingSlots));
     }
 
     private Optional<Decision> reunite() {

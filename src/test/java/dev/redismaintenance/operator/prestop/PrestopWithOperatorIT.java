@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.args.ClientPauseMode;
 
 /** The hook during a maintenance of cache-0. Closing a scene checks the ledger and the invariants. */
 class PrestopWithOperatorIT {
@@ -37,22 +39,32 @@ class PrestopWithOperatorIT {
         scene.assertOpened();
     }
 
+    private static PodResource resource(Scene scene, String pod) {
+        return scene.ground.client.pods().inNamespace(scene.ground.namespace).withName(pod);
+    }
+
     /** In the order of a kubelet: the pod is terminating, the hook runs, and then the server gets SIGTERM. */
     private static void restart(Scene scene, Hook hook, String pod) {
-        PodResource resource =
-                scene.ground.client.pods().inNamespace(scene.ground.namespace).withName(pod);
+        delete(scene, pod);
+        runHookAndRecreate(scene, hook, pod);
+    }
+
+    private static void delete(Scene scene, String pod) {
         Ground.edit(
-                resource,
+                resource(scene, pod),
                 p -> new PodBuilder(p)
                         .editMetadata()
                         .addToAnnotations(TestKubelet.IN_PRESTOP, "")
                         .endMetadata()
                         .build());
-        resource.delete();
+        resource(scene, pod).delete();
+    }
+
+    private static void runHookAndRecreate(Scene scene, Hook hook, String pod) {
         Hook.Result result = hook.run(scene.cluster, pod);
         boolean stopsAsPrimary = scene.servesSlots(pod);
         Ground.edit(
-                resource,
+                resource(scene, pod),
                 p -> new PodBuilder(p)
                         .editMetadata()
                         .removeFromAnnotations(TestKubelet.IN_PRESTOP)
@@ -119,6 +131,30 @@ class PrestopWithOperatorIT {
             scene.maintenances.awaitReady(NAME, Reason.InMaintenance);
             leave(scene);
             scene.deleteLedger();
+            assertEquals(keys, scene.cluster.keys());
+        }
+    }
+
+    @Test
+    void a_migration_pauses_for_a_terminating_target_so_that_the_hook_finds_no_open_slot() throws IOException {
+        Hook hook = Hook.in(directory, "redis:7.0");
+        try (Scene scene = new Scene("redis:7.0");
+                Jedis source = scene.cluster.jedis("cache-0")) {
+            long keys = scene.cluster.keys();
+            long own = source.dbSize();
+            // The pause holds the first MIGRATE, so the deletion comes during the move on any machine.
+            source.clientPause(60_000, ClientPauseMode.WRITE);
+            scene.maintenances.on(NAME, "cache-0", spec -> spec.setDemoteNode(false));
+            scene.awaitThat("a slot is open", () -> source.clusterNodes().contains("->-"));
+            delete(scene, "cache-1");
+            scene.awaitThat("the move is told to stop", () -> scene.steps().contains("StopSlots"));
+            source.clientUnpause();
+            scene.awaitThat("no slot is open", () -> !source.clusterNodes().contains("->-"));
+            scene.awaitLooks();
+
+            assertTrue(source.dbSize() > own * 3 / 4, "the source keeps all but the slots that were open");
+            runHookAndRecreate(scene, hook, "cache-1");
+            scene.maintenances.awaitReady(NAME, Reason.InMaintenance);
             assertEquals(keys, scene.cluster.keys());
         }
     }
