@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -115,14 +116,21 @@ record WorkerLoop(
         if (!(admission.decision() instanceof Decision.Act)) {
             return report(r, seen, admission.decision());
         }
-        List<Decision> outcomes = runner.run(r, acts, seen, step -> listener.decided(r.resource(), step));
+        Consumer<Decision> count = step -> listener.decided(r.resource(), step);
+        List<Decision> outcomes = runner.run(r, acts, seen, count);
         if (outcomes.isEmpty()) {
             WorkerObservation without = seen.with(seen.situation().withoutCordon());
             return carryOut(r, without, decide(r.resource(), without.situation()));
         }
-        ReconcileResult result = recount ? ReconcileResult.after(pace.afterStep()) : report(r, seen, outcomes.get(0));
-        outcomes.stream().skip(1).filter(Decision::changes).forEach(step -> listener.decided(r.resource(), step));
-        return result;
+        try {
+            ReconcileResult result =
+                    recount ? ReconcileResult.after(pace.afterStep()) : report(r, seen, outcomes.get(0));
+            outcomes.stream().skip(1).filter(Decision::changes).forEach(count);
+            return result;
+        } catch (KubernetesException e) {
+            outcomes.stream().filter(Decision::changes).forEach(count);
+            throw e;
+        }
     }
 
     private ReconcileResult report(Reconciliation r, WorkerObservation seen, Decision decided)
