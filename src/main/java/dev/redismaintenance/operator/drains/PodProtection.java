@@ -57,7 +57,7 @@ public record PodProtection(
         Optional<String> late = waits(
                 disruption,
                 "the operator could not check in time whether it may go. If that repeats, "
-                        + "give the operator more CPU, or raise the webhook's timeoutSeconds");
+                        + "the API server is slow or the operator lacks CPU: raise the webhook's timeoutSeconds");
         return checks.run(disruption, patience, deadline -> checked(disruption, deadline), late);
     }
 
