@@ -3,6 +3,7 @@ package dev.redismaintenance.tools.bench;
 import dev.redismaintenance.ground.ApiServer;
 import dev.redismaintenance.ground.EmbeddedApiServer;
 import dev.redismaintenance.ground.TestKubelet;
+import dev.redismaintenance.tools.ToolProcess;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ public final class Bench {
             new Bench(options).write(all, Results.of(all));
             return;
         }
-        System.exit(new Bench(options).run() ? 0 : 1);
+        ToolProcess.run(() -> new Bench(options).run());
     }
 
     private boolean run() throws Exception {

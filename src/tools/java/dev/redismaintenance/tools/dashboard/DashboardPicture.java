@@ -9,6 +9,7 @@ import dev.redismaintenance.ground.TestKubelet;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.tools.ToolProcess;
 import dev.redismaintenance.tools.bench.Svg;
 import dev.redismaintenance.tools.bench.Text;
 import dev.redismaintenance.tools.dashboard.PanelDrawing.Curve;
@@ -50,16 +51,11 @@ public final class DashboardPicture {
     private DashboardPicture() {
     }
 
-    public static void main(String[] args) throws Exception {
-        boolean drawn = false;
-        try {
+    public static void main(String[] args) {
+        ToolProcess.run(() -> {
             run();
-            drawn = true;
-        } catch (Exception e) {
-            e.printStackTrace();
-        }
-        // threads of clients that are closed would keep the process
-        System.exit(drawn ? 0 : 1);
+            return true;
+        });
     }
 
     private static void run() throws Exception {

@@ -14,6 +14,7 @@ import dev.redismaintenance.ground.TestKubelet;
 import dev.redismaintenance.ground.Traffic;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.snapshot.SnapshotMap;
+import dev.redismaintenance.tools.ToolProcess;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -56,12 +57,12 @@ public final class Demo {
     private Demo() {
     }
 
-    public static void main(String[] args) throws Exception {
-        boolean ok;
-        try (ApiServer api = apiServer(); KubernetesClient client = api.client()) {
-            ok = run(api, client);
-        }
-        System.exit(ok ? 0 : 1);
+    public static void main(String[] args) {
+        ToolProcess.run(() -> {
+            try (ApiServer api = apiServer(); KubernetesClient client = api.client()) {
+                return run(api, client);
+            }
+        });
     }
 
     private static ApiServer apiServer() {

@@ -1,5 +1,6 @@
 package dev.redismaintenance.tools.e2e;
 
+import dev.redismaintenance.tools.ToolProcess;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.nio.file.Files;
@@ -22,10 +23,13 @@ public final class E2e {
         this.installation = installation;
     }
 
-    public static void main(String[] args) throws Exception {
-        Options options = Options.fromEnvironment();
+    public static void main(String[] args) {
+        ToolProcess.run(() -> run(Options.fromEnvironment()));
+    }
+
+    private static boolean run(Options options) throws Exception {
         if (options.stories().stream().anyMatch(ScenarioKind::tutorial)) {
-            System.exit(TutorialScenario.run(options) ? 0 : 1);
+            return TutorialScenario.run(options);
         }
         Results results;
         List<String> failures;
@@ -72,7 +76,7 @@ public final class E2e {
             Pages.writeClients(results.where(), clients);
             Pages.writeScale(results.where(), scale);
         }
-        System.exit(good ? 0 : 1);
+        return good;
     }
 
     private Results told(KubernetesClient client, Options options) {

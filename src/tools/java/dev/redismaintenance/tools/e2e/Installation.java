@@ -177,10 +177,10 @@ final class Installation implements AutoCloseable {
         Kube.typed("--namespace", NAMESPACE, "get", "pods", "-o", "wide").lines().forEach(line -> System.out.println("           " + line));
     }
 
-    /** What the operator said, when something went wrong. */
+    /** What the operator said, when something went wrong. A container that has not started has no log, and kubectl prints why. */
     void explain() {
-        Kube.ctl("--namespace", NAMESPACE, "logs", "--selector", "app.kubernetes.io/name=" + Chart.NAME, "--prefix", "--tail=50").lines()
-                .forEach(line -> System.out.println("           " + line));
+        Kube.ctl("--namespace", NAMESPACE, "logs", "--selector", "app.kubernetes.io/name=" + Chart.NAME, "--prefix", "--tail=50",
+                "--ignore-errors").lines().forEach(line -> System.out.println("           " + line));
     }
 
     @Override

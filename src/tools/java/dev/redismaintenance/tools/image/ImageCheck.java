@@ -2,6 +2,7 @@ package dev.redismaintenance.tools.image;
 
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.tools.ToolProcess;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,19 +18,14 @@ public final class ImageCheck {
 
     /** @param args the tar of the image; a directory that may be written */
     public static void main(String[] args) {
-        int status = 1;
-        try {
-            if (Container.possible()) {
-                run(args);
-                status = 0;
-            } else {
+        ToolProcess.run(() -> {
+            if (!Container.possible()) {
                 System.err.println("The image cannot be started: that needs root and an API server (make kube-binaries).");
+                return false;
             }
-        } catch (Exception e) {
-            e.printStackTrace();
-        }
-        // threads of clients that are closed would keep the process
-        System.exit(status);
+            run(args);
+            return true;
+        });
     }
 
     private static void run(String[] args) throws Exception {

@@ -6,6 +6,7 @@ import dev.redismaintenance.ground.TestKubelet;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.tools.ToolProcess;
 import dev.redismaintenance.tools.bench.Bar;
 import dev.redismaintenance.tools.bench.Machine;
 import dev.redismaintenance.tools.bench.Text;
@@ -60,8 +61,7 @@ public final class OperatorBench {
     }
 
     public static void main(String[] args) {
-        boolean ok = false;
-        try {
+        ToolProcess.run(() -> {
             List<Bar> bars = new ArrayList<>();
             for (BenchPart part : BenchPart.of(Optional.ofNullable(System.getenv("BENCH_PARTS")).orElse(""))) {
                 bars.addAll(switch (part) {
@@ -75,12 +75,8 @@ public final class OperatorBench {
             }
             bars.forEach(System.out::println);
             System.out.println("written to " + PAGE);
-            ok = !Boolean.parseBoolean(System.getenv("BENCH_CHECK")) || bars.stream().allMatch(Bar::held);
-        } catch (Exception e) {
-            e.printStackTrace();
-        }
-        // threads of clients that are closed would keep the process
-        System.exit(ok ? 0 : 1);
+            return !Boolean.parseBoolean(System.getenv("BENCH_CHECK")) || bars.stream().allMatch(Bar::held);
+        });
     }
 
     private static List<Bar> worker() throws Exception {
