@@ -149,9 +149,9 @@ final class PodEvictor implements AutoCloseable {
             return observer.look(child, r.all(), false, r.now(), shared.get());
         }
         kubernetes.refresh(r.namespace().name());
-        ServerAnswers answers = rounds.begin(name, clock.instant());
+        ServerAnswers answers = rounds.begin(clock.instant());
         Observation seen = observer.look(child, r.all(), false, r.now(), answers);
-        rounds.share(answers, clock.instant());
+        rounds.share(name, answers, clock.instant());
         return seen;
     }
 

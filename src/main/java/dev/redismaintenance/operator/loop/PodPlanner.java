@@ -88,9 +88,9 @@ record PodPlanner(Kubernetes kubernetes, Observer observer, Clock clock, Pace pa
 
     private Optional<PodPlan> decideAfresh(Reconciliation r) throws KubernetesException {
         SharedAnswers rounds = r.cluster().orElseThrow().answers();
-        ServerAnswers answers = rounds.begin(r.name(), r.now());
+        ServerAnswers answers = rounds.begin(r.now());
         Optional<PodPlan> plan = decide(r, answers);
-        rounds.share(answers, clock.instant());
+        rounds.share(r.name(), answers, clock.instant());
         return plan;
     }
 

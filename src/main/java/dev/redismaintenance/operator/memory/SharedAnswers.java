@@ -41,18 +41,19 @@ public final class SharedAnswers {
     }
 
     /** Begins a round. Others can join it once {@link #share} was called. */
-    public synchronized ServerAnswers begin(String maintenance, Instant now) {
+    public synchronized ServerAnswers begin(Instant now) {
         end = Instant.MIN;
         expire(now);
         if (denied.isEmpty()) {
             deniedUntil = now.plus(PERMISSIONS);
         }
         began = System.nanoTime();
-        served.add(maintenance);
         return new ServerAnswers(denied);
     }
 
-    public synchronized void share(ServerAnswers answers, Instant now) {
+    /** Offers a round to all but the maintenance that began it. That is noted only now, as {@link #expire} may run while servers answer. */
+    public synchronized void share(String maintenance, ServerAnswers answers, Instant now) {
+        served.add(maintenance);
         round = Optional.of(answers);
         end = now.plus(ROUND);
     }

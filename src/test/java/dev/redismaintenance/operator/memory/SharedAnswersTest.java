@@ -13,11 +13,11 @@ class SharedAnswersTest {
     private static final Instant NOW = Instant.EPOCH;
 
     private final SharedAnswers shared = new SharedAnswers();
-    private final ServerAnswers round = shared.begin("a", NOW);
+    private final ServerAnswers round = shared.begin(NOW);
 
     @BeforeEach
     void share() {
-        shared.share(round, NOW);
+        shared.share("a", round, NOW);
     }
 
     private Optional<ServerAnswers> join(String maintenance) {
@@ -29,6 +29,15 @@ class SharedAnswersTest {
         assertEquals(Optional.of(round), join("b"));
         assertEquals(Optional.empty(), join("b"));
         assertEquals(Optional.empty(), join("a"));
+    }
+
+    @Test
+    void a_maintenance_does_not_get_its_own_round_again_if_old_answers_expired_while_the_servers_answered() {
+        ServerAnswers next = shared.begin(NOW);
+        shared.expire(NOW);
+        shared.share("b", next, NOW);
+        assertEquals(Optional.empty(), join("b"));
+        assertEquals(Optional.of(next), join("a"));
     }
 
     @Test
