@@ -91,6 +91,14 @@ public final class ClusterSpec {
         return this;
     }
 
+    /**
+     * Lets a test demand that no request fails during a failover. With full coverage, a third primary answers CLUSTERDOWN if it hears that
+     * the old primary is a replica before it hears of the new one (clusterProcessPacket; measured on Redis 7.0, without the operator).
+     */
+    public ClusterSpec withoutFullCoverage() {
+        return args("--cluster-require-full-coverage", "no");
+    }
+
     /** Other ports than 6379 and 16379, by arguments. */
     public ClusterSpec ports(int client, int bus) {
         port = client;

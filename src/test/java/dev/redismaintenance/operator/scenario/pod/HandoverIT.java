@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.app.RunningOperator;
+import dev.redismaintenance.ground.ClusterSpec;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Traffic;
@@ -16,6 +17,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Core;
 import dev.redismaintenance.tier.Variants;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +41,8 @@ class HandoverIT {
     @ParameterizedTest
     @Variants(value = {"redis:7.0", "redis:8.0", "redis:8.8", "valkey:8.1", "valkey:9.1"}, inShortTier = 5)
     void a_primary_under_traffic_hands_over_and_gets_everything_back_without_an_error(String image) {
-        try (RedisCluster cluster = cluster(image); RunningOperator operator = new RunningOperator(ground.account(), ground.namespace);
+        try (RedisCluster cluster = cluster(image, ClusterSpec::withoutFullCoverage);
+                RunningOperator operator = new RunningOperator(ground.account(), ground.namespace);
                 Traffic traffic = Traffic.on(cluster).start(); InvariantWatcher invariants = new InvariantWatcher(ground.client, cluster).on(operator)) {
             Placement before = cluster.placement();
             Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
@@ -89,8 +92,12 @@ class HandoverIT {
     }
 
     private RedisCluster cluster(String image) {
-        RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image)
-                .primaries(3).replicasPerPrimary(1).args("--cluster-node-timeout", "5000", "--save", "3600 1").create();
+        return cluster(image, spec -> spec);
+    }
+
+    private RedisCluster cluster(String image, UnaryOperator<ClusterSpec> more) {
+        RedisCluster cluster = more.apply(RedisCluster.on(ground.client, ground.kubelet)).namespace(ground.namespace).name("cache")
+                .image(image).primaries(3).replicasPerPrimary(1).args("--cluster-node-timeout", "5000", "--save", "3600 1").create();
         cluster.loadData(10_000_000);
         return cluster;
     }

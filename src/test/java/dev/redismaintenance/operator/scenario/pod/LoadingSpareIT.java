@@ -83,6 +83,7 @@ class LoadingSpareIT {
                 .primaries(3)
                 .replicasPerPrimary(0)
                 .spares(1)
+                .withoutFullCoverage()
                 .args(
                         "--cluster-node-timeout",
                         "5000",

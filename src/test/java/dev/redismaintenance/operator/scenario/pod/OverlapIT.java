@@ -35,7 +35,7 @@ class OverlapIT {
         String image = "valkey:9.1";
         try (RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image)
                 .primaries(3).replicasPerPrimary(2).layout(IntStream.rangeClosed(1, 9).mapToObj(i -> "worker-" + i).toArray(String[]::new))
-                .args("--cluster-node-timeout", "5000").create();
+                .args("--cluster-node-timeout", "5000").withoutFullCoverage().create();
                 RunningOperator operator = new RunningOperator(ground.account(), ground.namespace); Traffic traffic = Traffic.on(cluster).start()) {
             Placement before = cluster.placement();
             List<String> shard = before.of(cluster.nodeId("cache-1")).slots();

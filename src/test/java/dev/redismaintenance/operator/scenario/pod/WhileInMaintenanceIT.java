@@ -33,7 +33,7 @@ class WhileInMaintenanceIT {
     @ParameterizedTest
     @Variants({"valkey:8.1", "redis:7.0", "redis:8.0", "valkey:9.1"})
     void somebody_who_fails_over_by_hand_onto_the_closed_node_has_it_taken_back_without_an_error(String image) {
-        scene = new Scene(image);
+        scene = new Scene(image, spec -> spec.withoutFullCoverage());
         enter();
         try (Traffic traffic = Traffic.on(scene.cluster).start()) {
             traffic.awaitWrites(100);

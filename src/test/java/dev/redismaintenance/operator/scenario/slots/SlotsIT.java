@@ -120,7 +120,8 @@ class SlotsIT {
     @ParameterizedTest
     @Variants({"redis:8.8", "valkey:9.1"})
     void a_spare_takes_the_shard_over_where_there_is_no_replica(String image) {
-        try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0).spares(1)); RunningOperator operator = operator();
+        try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0).spares(1).withoutFullCoverage());
+                RunningOperator operator = operator();
                 Traffic traffic = Traffic.on(cluster).start(); InvariantWatcher invariants = new InvariantWatcher(ground.client, cluster).on(operator)) {
             Placement before = cluster.placement();
             traffic.awaitWrites(100);
