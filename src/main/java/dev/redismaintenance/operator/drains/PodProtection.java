@@ -57,7 +57,7 @@ public record PodProtection(
         Optional<String> late = waits(
                 disruption,
                 "the operator could not check in time whether it may go. If that repeats, "
-                        + "the API server is slow or the operator lacks CPU: raise the webhook's timeoutSeconds");
+                        + "raise the webhook's timeoutSeconds, or check the API server and the operator's CPU");
         return checks.run(disruption, patience, deadline -> checked(disruption, deadline), late);
     }
 

@@ -51,7 +51,7 @@ public final class SharedAnswers {
         return new ServerAnswers(denied);
     }
 
-    /** Offers a round to all but the maintenance that began it. That is noted only now, as {@link #expire} may run while servers answer. */
+    /** Offers a round to the other maintenances. {@link #begin} cannot note its owner, because {@link #expire} may run in between. */
     public synchronized void share(String maintenance, ServerAnswers answers, Instant now) {
         served.add(maintenance);
         round = Optional.of(answers);

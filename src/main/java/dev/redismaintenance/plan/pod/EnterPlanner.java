@@ -24,8 +24,8 @@ import dev.redismaintenance.plan.member.Succession;
 import dev.redismaintenance.plan.replica.ChainedReplicas;
 import dev.redismaintenance.plan.replica.StandIn;
 import dev.redismaintenance.plan.slots.LeftOpen;
+import dev.redismaintenance.plan.slots.MigrationPause;
 import dev.redismaintenance.plan.slots.StaleImport;
-import dev.redismaintenance.plan.slots.TerminatingPods;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -182,7 +182,7 @@ public final class EnterPlanner {
     }
 
     private Optional<Decision> stopMoves() {
-        return StaleImport.cancel(s, Reason.MovingSlots).or(() -> TerminatingPods.pause(s, Reason.MovingSlots));
+        return StaleImport.cancel(s, Reason.MovingSlots).or(() -> MigrationPause.pause(s, Reason.MovingSlots));
     }
 
     private Optional<Decision> reunite() {

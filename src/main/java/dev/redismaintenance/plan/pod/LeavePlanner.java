@@ -35,9 +35,9 @@ import dev.redismaintenance.plan.settings.Pin;
 import dev.redismaintenance.plan.settings.SettingsBack;
 import dev.redismaintenance.plan.slots.FunctionsBack;
 import dev.redismaintenance.plan.slots.LeftOpen;
+import dev.redismaintenance.plan.slots.MigrationPause;
 import dev.redismaintenance.plan.slots.SlotsBack;
 import dev.redismaintenance.plan.slots.StaleImport;
-import dev.redismaintenance.plan.slots.TerminatingPods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -140,7 +140,7 @@ public final class LeavePlanner {
     /** Also where nothing is to be restored: no slot stays half-way. */
     private Optional<Decision> stopMoves() {
         return outOfPatience ? Optional.empty() : StaleImport.cancel(s, Reason.TakingSlotsBack)
-                .or(() -> TerminatingPods.pause(s, Reason.TakingSlotsBack))
+                .or(() -> MigrationPause.pause(s, Reason.TakingSlotsBack))
                 .or(() -> s.recorded().filter(Recorded::slotsMoved).flatMap(r -> new SlotsBack(s, r).settleOutward()));
     }
 

@@ -187,7 +187,7 @@ public final class SlotsBack {
             return pin;
         }
         List<Transfer> transfers = butForLastSlots(transfers(missing));
-        Optional<Decision> sooner = TerminatingPods.await(s, transfers, Reason.TakingSlotsBack).or(() -> MoveSetting.before(s, transfers));
+        Optional<Decision> sooner = MigrationPause.await(s, transfers, Reason.TakingSlotsBack).or(() -> MoveSetting.before(s, transfers));
         if (sooner.isPresent()) {
             return sooner;
         }

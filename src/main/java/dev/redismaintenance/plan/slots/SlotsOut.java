@@ -288,7 +288,7 @@ public final class SlotsOut {
         List<Transfer> now = whole.transfers().stream().map(t -> new Transfer(t.from(), t.to(), t.slots().common(going)))
                 .filter(t -> !t.slots().isEmpty()).toList();
         List<Verdict> verdicts = Decisions.askForSlots(s, whole, departure.steps(), Set.of(target.id()));
-        Optional<Decision> blocked = blocked(whole, othersTurnIsOver(verdicts)).or(() -> TerminatingPods.await(s, now, Reason.MovingSlots));
+        Optional<Decision> blocked = blocked(whole, othersTurnIsOver(verdicts)).or(() -> MigrationPause.await(s, now, Reason.MovingSlots));
         if (blocked.isPresent()) {
             return blocked;
         }

@@ -21,10 +21,10 @@ import java.util.Set;
  * target that raises the epoch can void the election (clusterSendFailoverAuthIfNeeded). A source without a replica in sync goes on,
  * because no failover follows, and each key that leaves it is saved.
  */
-public final class TerminatingPods {
-    private TerminatingPods() {}
+public final class MigrationPause {
+    private MigrationPause() {}
 
-    /** Returns the step that stops a running migration. The worker completes the slots that are open. */
+    /** Returns the step that stops a running migration. The slots that are open still arrive. */
     public static Optional<Decision> pause(Situation s, Reason reason) {
         return s.slots()
                 .working()
