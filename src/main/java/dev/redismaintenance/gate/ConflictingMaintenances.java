@@ -123,7 +123,7 @@ final class ConflictingMaintenances {
                 .map(Integer::parseInt)
                 .orElse(0);
         return view.shardOf(primary.id())
-                        .filter(m -> !gone.contains(m.id()) && RedundancyKept.isGoodCopy(m))
+                        .filter(m -> !gone.contains(m.id()) && m.goodCopy())
                         .count()
                 > replicas;
     }

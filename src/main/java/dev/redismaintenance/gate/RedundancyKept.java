@@ -43,7 +43,7 @@ final class RedundancyKept implements Gate {
                     + ") would have no in-sync copy outside the workers that count as gone. Add a replica on another worker, or wait "
                     + "until one is in sync" + stopping(after, primary));
         }
-        boolean losesCopy = after.shardOf(primary.id()).anyMatch(m -> question.away().leaving().contains(m.id()) && isGoodCopy(m));
+        boolean losesCopy = after.shardOf(primary.id()).anyMatch(m -> question.away().leaving().contains(m.id()) && m.goodCopy());
         if (losesCopy && staying.stream().allMatch(Member::mayEndAtChange)) {
             return Verdict.refused(RedundancyKept, "the shard would keep only the copy on " + staying.get(0).name()
                     + ", which has failed to write to its disk and may end when a pod returns. Check its log for a lack of disk space or "
@@ -72,11 +72,6 @@ final class RedundancyKept implements Gate {
     }
 
     private static boolean staysGood(Question question, Member m) {
-        return isGoodCopy(m) && !question.away().leaving().contains(m.id()) && m.pod().filter(p -> p.leave().overridden()).isEmpty();
-    }
-
-    /** The server of a terminating pod still answers, for as long as a preStop hook runs. */
-    static boolean isGoodCopy(Member m) {
-        return m.reachable() && !m.failing() && m.inSync() && m.pod().filter(p -> p.terminating()).isEmpty();
+        return m.goodCopy() && !question.away().leaving().contains(m.id()) && m.pod().filter(p -> p.leave().overridden()).isEmpty();
     }
 }

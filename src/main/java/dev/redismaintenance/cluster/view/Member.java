@@ -39,6 +39,11 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
         return voter() && !failing && report.filter(NodeReport::stateOk).isPresent();
     }
 
+    /** A copy of its shard that stays. The server of a terminating pod still answers, for as long as a preStop hook runs. */
+    public boolean goodCopy() {
+        return reachable() && !failing && inSync && pod.filter(PodFacts::terminating).isEmpty();
+    }
+
     public boolean replicaOf(NodeId other) {
         return role == Role.REPLICA && primary.filter(other::equals).isPresent();
     }

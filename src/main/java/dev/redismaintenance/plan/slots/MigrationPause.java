@@ -18,8 +18,8 @@ import java.util.Set;
  * Holds a slot migration back for a terminating primary, whose server stays healthy while a preStop hook runs.
  *
  * <p>Keys that arrive at such a primary may be lost with its pod. Its failover also needs quiet: Redis forgets open slots in it, and a
- * target that raises the epoch can void the election (clusterSendFailoverAuthIfNeeded). A source without a replica in sync goes on,
- * because no failover follows, and each key that leaves it is saved.
+ * target that raises the epoch can void the election (clusterSendFailoverAuthIfNeeded). A source goes on if none of its replicas
+ * is in sync and stays, because each key that leaves it is saved.
  */
 public final class MigrationPause {
     private MigrationPause() {}
@@ -66,6 +66,6 @@ public final class MigrationPause {
     }
 
     private static boolean canFailOver(ClusterView view, Member member) {
-        return member.voter() && view.replicasOf(member.id()).stream().anyMatch(Member::inSync);
+        return member.voter() && view.replicasOf(member.id()).stream().anyMatch(Member::goodCopy);
     }
 }

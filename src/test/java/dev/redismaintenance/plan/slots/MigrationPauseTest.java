@@ -114,6 +114,15 @@ class MigrationPauseTest {
     }
 
     @Test
+    void a_source_goes_on_to_save_its_keys_when_its_replica_is_terminating_too() {
+        Story story = beforeTheMove(1);
+        List<Transfer> running = planned(story);
+        story.pods().terminating("cache-3");
+
+        assertInstanceOf(Decision.Wait.class, decide(story, running, "cache-0"));
+    }
+
+    @Test
     void a_terminating_replica_pauses_nothing() {
         Story story = beforeTheMove(1);
 
