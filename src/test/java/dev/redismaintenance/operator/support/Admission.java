@@ -1,12 +1,16 @@
 package dev.redismaintenance.operator.support;
 
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.ApiWrites;
-import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.fabric8.kubernetes.api.model.ResourceQuotaBuilder;
 import io.fabric8.kubernetes.api.model.ResourceQuotaStatusBuilder;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
@@ -24,7 +28,10 @@ public final class Admission implements AutoCloseable {
         this.ground = ground;
     }
 
-    /** Sets the status too, because the API server of the tests has no controller that would. */
+    /**
+     * Sets the status too, because the API server of the tests has no controller that would. A quota that is used up is in force when
+     * this returns.
+     */
     public void quota(String resource, int used, int limit) {
         Map<String, Quantity> hard = Map.of(resource, new Quantity(String.valueOf(limit)));
         ResourceQuota quota = new ResourceQuotaBuilder()
@@ -42,6 +49,23 @@ public final class Admission implements AutoCloseable {
                 .withUsed(Map.of(resource, new Quantity(String.valueOf(used))))
                 .build());
         ground.client.resource(stored).updateStatus();
+        if (used >= limit) {
+            awaitRefusal(countedAs(resource), "exceeded quota");
+        }
+    }
+
+    private static HasMetadata countedAs(String resource) {
+        return switch (resource) {
+            case "configmaps" -> new ConfigMap();
+            case "count/leases.coordination.k8s.io" -> new Lease();
+            case "count/nodemaintenances.redis-maintenance.dev" -> {
+                NodeMaintenance maintenance = new NodeMaintenance();
+                maintenance.setSpec(new NodeMaintenanceSpec());
+                maintenance.getSpec().setPodName("probe");
+                yield maintenance;
+            }
+            default -> throw new IllegalArgumentException("add an object that a quota counts as " + resource);
+        };
     }
 
     /** @param operations such as {@code [CREATE]} */
@@ -86,20 +110,20 @@ public final class Admission implements AutoCloseable {
 
     /** Returns when the API server refuses a ConfigMap without labels for that cause. */
     private void install(String yaml) {
-        KubernetesClient account = ApiWrites.withoutRetries(ground.account());
         installed.addAll(ground.client.resourceList(yaml).create());
-        var probe = new ConfigMapBuilder()
-                .withNewMetadata()
-                .withNamespace(ground.namespace)
-                .withName("probe")
-                .endMetadata()
-                .build();
+        awaitRefusal(new ConfigMap(), "denied");
+    }
+
+    /** The admission plugins read quotas, policies and webhooks from informers, which lag behind a write. */
+    private void awaitRefusal(HasMetadata probe, String cause) {
+        KubernetesClient account = ApiWrites.withoutRetries(ground.account());
+        probe.setMetadata(ApiCalls.named(ground.namespace, "probe").build());
         Awaitility.await("admission is in force").atMost(Duration.ofSeconds(30)).until(() -> {
             try {
                 account.resource(probe).dryRun().create();
                 return false;
             } catch (KubernetesClientException e) {
-                return e.getMessage().contains("denied");
+                return e.getMessage().contains(cause);
             }
         });
     }
