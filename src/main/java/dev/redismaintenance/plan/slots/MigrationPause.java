@@ -18,8 +18,8 @@ import java.util.Set;
  * Holds a slot migration back for a terminating primary, whose server stays healthy while a preStop hook runs.
  *
  * <p>Keys that arrive at such a primary may be lost with its pod. Its failover also needs quiet: Redis forgets open slots in it, and a
- * target that raises the epoch can void the election (clusterSendFailoverAuthIfNeeded). A source goes on if none of its replicas
- * is in sync and stays, because each key that leaves it is saved.
+ * target that raises the epoch can void the election (clusterSendFailoverAuthIfNeeded). A source without a good replica goes on,
+ * because each key that leaves it is saved.
  */
 public final class MigrationPause {
     private MigrationPause() {}
@@ -53,7 +53,7 @@ public final class MigrationPause {
         }
         return view.all().stream()
                 .filter(member -> member.pod().filter(PodFacts::terminating).isPresent())
-                .filter(member -> canFailOver(view, member)
+                .filter(member -> hasGoodReplica(view, member)
                         || left.stream().anyMatch(transfer -> transfer.to().equals(member.id())))
                 .findFirst();
     }
@@ -65,7 +65,7 @@ public final class MigrationPause {
                 .isPresent();
     }
 
-    private static boolean canFailOver(ClusterView view, Member member) {
+    private static boolean hasGoodReplica(ClusterView view, Member member) {
         return member.voter() && view.replicasOf(member.id()).stream().anyMatch(Member::goodCopy);
     }
 }

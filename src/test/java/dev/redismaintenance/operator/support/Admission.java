@@ -108,7 +108,7 @@ public final class Admission implements AutoCloseable {
                 + ground.namespace + ":')\" }";
     }
 
-    /** Returns when the API server refuses a ConfigMap without labels for that cause. */
+    /** Returns when the API server denies a ConfigMap without labels. */
     private void install(String yaml) {
         installed.addAll(ground.client.resourceList(yaml).create());
         awaitRefusal(new ConfigMap(), "denied");
