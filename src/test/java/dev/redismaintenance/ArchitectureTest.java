@@ -81,13 +81,13 @@ class ArchitectureTest {
             entry("operator.idle", "cluster..", "kubernetes", "plan", "server", "operator.memory", "operator.observe"),
             entry("operator.loop", "api", "cluster..", "gate", "kubernetes", "snapshot", "plan", "plan.pod", "plan.member",
                     "plan.rehearsal", "plan.machine", "server", "operator.resource", "operator.underway", "operator.memory",
-                    "operator.observe", "operator.report", "operator.idle", "plan.client"),
+                    "operator.observe", "operator.report", "operator.idle", "plan.client", "threads"),
             entry("operator.drains", "api", "cluster..", "kubernetes", "kubernetes.client", "plan", "plan.machine", "operator.resource",
                     "operator.underway", "operator.memory", "operator.report", "snapshot", "threads"),
             entry("operator.protection", "api", "cluster..", "kubernetes", "metrics", "plan", "plan.machine", "operator.resource",
                     "operator.memory", "operator.observe", "operator.report", "operator.loop", "operator.drains"),
             entry("operator.sdk", "api", "cluster..", "gate", "kubernetes..", "metrics", "snapshot", "plan", "plan.pod",
-                    "operator.resource", "operator.memory", "operator.report", "operator.loop", "operator.drains", "threads"),
+                    "operator.resource", "operator.memory", "operator.report", "operator.loop", "operator.drains", "operator.idle", "threads"),
             entry("rest", "api", "cluster..", "kubernetes", "kubernetes.pod", "snapshot", "plan", "operator.resource",
                     "operator.observe", "https", "log", "threads"),
             entry("webhook", "https", "log", "kubernetes.pod", "metrics", "operator.drains", "threads"),
@@ -154,7 +154,8 @@ class ArchitectureTest {
 
     @Test
     void the_deciders_of_the_loop_make_no_call_and_change_no_memory() {
-        noClasses().that(simpleName("PodDecider").or(simpleName("GiveUpPolicy")).or(simpleName("Supported")))
+        noClasses().that(simpleName("ClusterPlanner").or(simpleName("PodDecider")).or(simpleName("PodRelease")).or(simpleName("Effect"))
+                        .or(simpleName("GiveUpPolicy")).or(simpleName("Supported")))
                 .should().dependOnClassesThat(resideInAnyPackage(room("operator.memory"), room("operator.underway"), room("server"))
                         .or(simpleName("Kubernetes")).or(simpleName("Observer")).or(simpleName("Reconciliation")))
                 .check(CLASSES);

@@ -24,6 +24,7 @@ import dev.redismaintenance.operator.sdk.InformerSource;
 import dev.redismaintenance.operator.sdk.LastingReadiness;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
+import dev.redismaintenance.operator.sdk.PassRunner;
 import dev.redismaintenance.operator.sdk.SdkMetrics;
 import dev.redismaintenance.operator.sdk.WithoutMaxInterval;
 import dev.redismaintenance.operator.underway.CountedSlotWork;
@@ -207,6 +208,12 @@ final class OperatorBeans {
     @Singleton
     Metrics sdkMetrics(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop, ExtraMetadata extra) {
         return new SdkMetrics(metrics, new MissingPermissions(new Fabric8Kubernetes(client, extra), loop.memory()), loop::gone);
+    }
+
+    @Produces
+    @Singleton
+    PassRunner passes(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop, ExtraMetadata extra) {
+        return new PassRunner(loop, client, metrics, new MissingPermissions(new Fabric8Kubernetes(client, extra), loop.memory()));
     }
 
     /** In place of the extension's own, for {@link WithoutMaxInterval}. */

@@ -43,9 +43,7 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         /** It can disturb any step: it has moved slots, it began in the same shard, or the other one is an update. */
         EXCLUSIVE,
         /** It takes the steps into maintenance, and waits for nothing that takes long. */
-        ENTERING,
-        /** Only its label and its snapshot are left. */
-        CLEANING_UP;
+        ENTERING;
 
         /** Those that hold. */
         public static Set<Is> of(Map<Is, Boolean> answers) {

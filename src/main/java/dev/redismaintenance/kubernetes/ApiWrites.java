@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.net.HttpURLConnection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -30,21 +31,22 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
         return new ApiWrites(client, extra, true);
     }
 
-    /** Creates the object, unless one with its name exists. */
-    public void createIfAbsent(HasMetadata object) throws KubernetesException {
+    /** Creates the object and returns it, unless one with its name exists. */
+    public <T extends HasMetadata> Optional<T> createIfAbsent(T object) throws KubernetesException {
         try {
-            create(object);
+            return Optional.ofNullable(create(object));
         } catch (KubernetesClientException e) {
             if (!ApiCalls.failedWith(e, HttpURLConnection.HTTP_CONFLICT)) {
                 throw ApiCalls.failure("create", object.getPlural(), e);
             }
+            return Optional.empty();
         }
     }
 
     /** @throws KubernetesClientException for the caller to interpret */
-    public void create(HasMetadata object) {
-        HasMetadata whole = withExtra(object);
-        send(c -> c.resource(whole).dryRun(dryRun).create());
+    public <T extends HasMetadata> T create(T object) {
+        T whole = withExtra(object);
+        return send(c -> c.resource(whole).dryRun(dryRun).create());
     }
 
     /**
@@ -57,21 +59,21 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
         send(c -> c.resource(whole).dryRun(dryRun).update());
     }
 
-    private HasMetadata withExtra(HasMetadata object) {
-        HasMetadata copy = client.getKubernetesSerialization().clone(object);
+    private <T extends HasMetadata> T withExtra(T object) {
+        T copy = client.getKubernetesSerialization().clone(object);
         copy.setMetadata(
                 extra.addedTo(new ObjectMetaBuilder(object.getMetadata())).build());
         return copy;
     }
 
     /** Sends a merge patch of the given fields. A null label or annotation is removed, and a resourceVersion is a precondition. */
-    public void patch(HasMetadata fields, ObjectMetaBuilder metadata) throws KubernetesException {
+    public HasMetadata patch(HasMetadata fields, ObjectMetaBuilder metadata) throws KubernetesException {
         fields.setMetadata(metadata.build());
         String namespace = fields.getMetadata().getNamespace();
         // with a text, fabric8 7.5.2 reads the object first; the overload for objects does not, which would change the
         // permissions in use
         String json = client.getKubernetesSerialization().asJson(fields);
-        call("patch", fields.getPlural(), c -> {
+        return call("patch", fields.getPlural(), c -> {
             var kind = c.resources(fields.getClass());
             return (namespace == null ? kind : kind.inNamespace(namespace))
                     .withName(fields.getMetadata().getName())
@@ -86,8 +88,12 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
                 .withDryRun(dryRun ? List.of("All") : null);
     }
 
-    /** Deletes the object if it exists. The request is raw, because the typed call takes a webhook's denial with 404 for success. */
-    public void delete(Class<? extends HasMetadata> kind, String namespace, String name) throws KubernetesException {
+    /**
+     * Deletes the object if it exists, and returns it if a finalizer keeps it. The request is raw, because the typed call takes a
+     * webhook's denial with 404 for success.
+     */
+    public <T extends HasMetadata> Optional<T> delete(Class<T> kind, String namespace, String name)
+            throws KubernetesException {
         String api = HasMetadata.getApiVersion(kind);
         String resource = HasMetadata.getPlural(kind);
         String path = (api.contains("/") ? "/apis/" : "/api/") + api + "/namespaces/" + namespace + "/" + resource + "/"
@@ -97,16 +103,19 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
                 .withDryRun(dryRun ? List.of("All") : List.of())
                 .build();
         try {
-            send(c -> c.raw(path, "DELETE", options));
+            return Optional.ofNullable(send(c -> c.raw(path, "DELETE", options)))
+                    .filter(text -> text.contains("\"deletionTimestamp\""))
+                    .map(text -> client.getKubernetesSerialization().unmarshal(text, kind));
         } catch (KubernetesClientException e) {
             if (!ApiCalls.failedWith(e, HttpURLConnection.HTTP_NOT_FOUND)) {
                 throw ApiCalls.failure("delete", resource, e);
             }
+            return Optional.empty();
         }
     }
 
-    public void call(String verb, String resource, Function<KubernetesClient, ?> write) throws KubernetesException {
-        ApiCalls.call(verb, resource, () -> send(write));
+    public <T> T call(String verb, String resource, Function<KubernetesClient, T> write) throws KubernetesException {
+        return ApiCalls.call(verb, resource, () -> send(write));
     }
 
     /**

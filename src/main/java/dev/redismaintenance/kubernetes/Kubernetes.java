@@ -36,14 +36,13 @@ public interface Kubernetes extends Machines {
         return version(namespace);
     }
 
-    /** From now on everything is listed anew. True where something may have been listed before. */
-    default boolean refresh(String namespace) {
-        return false;
+    /** From now on pods, snapshots and workers are read anew. */
+    default void refresh(String namespace) {
     }
 
-    /** Does the same, but keeps snapshots and cordons until an informer reports a change, or this process changes a snapshot. */
-    default void refreshPodsAndMaintenances(String namespace) {
-        refresh(namespace);
+    /** The next list of NodeMaintenances comes from the API server. Returns whether a cache would have answered otherwise. */
+    default boolean refreshMaintenances(String namespace) {
+        return false;
     }
 
     /**
@@ -78,7 +77,10 @@ public interface Kubernetes extends Machines {
     /** One pod, without what only its Kubernetes Node tells. */
     Optional<PodFacts> pod(String namespace, String name) throws KubernetesException;
 
-    /** All NodeMaintenances of the namespace, except those with {@code reportCluster}: no decision may depend on them. */
+    /** 
+     * All NodeMaintenances of the namespace, except those with {@code reportCluster}: no decision may depend on them. They may come from a
+     * cache, which has this process's own writes. The caller must not change them.
+     */
     List<NodeMaintenance> maintenances(String namespace) throws KubernetesException;
 
     void mark(String namespace, String podName, Mark mark) throws KubernetesException;

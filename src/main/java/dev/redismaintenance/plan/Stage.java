@@ -28,8 +28,6 @@ public enum Stage {
     RETURNING,
     /** Its node serves again, and only its primary role waits for the update of other pods. */
     AWAITING_UPDATE,
-    /** Its node is restored, and only the label and the snapshot are left. */
-    CLEANING_UP,
     /** A person has to act before it goes on with the return. */
     RETURN_STALLED,
     /** Nothing is left to restore. */
@@ -40,7 +38,7 @@ public enum Stage {
         return switch (this) {
             case VACATED, RELEASED, PLANNING, PLANNED, STALLED, GIVEN_UP, AWAITING_UPDATE, RETURN_STALLED, ENDED ->
                 true;
-            case PENDING, QUEUED, ENTERING, COPYING, MOVING_SLOTS, RETURNING, CLEANING_UP -> false;
+            case PENDING, QUEUED, ENTERING, COPYING, MOVING_SLOTS, RETURNING -> false;
         };
     }
 
@@ -60,10 +58,6 @@ public enum Stage {
 
     /** Returns whether its end was asked for. */
     public boolean returns() {
-        return this == RETURNING
-                || this == AWAITING_UPDATE
-                || this == CLEANING_UP
-                || this == RETURN_STALLED
-                || this == ENDED;
+        return this == RETURNING || this == AWAITING_UPDATE || this == RETURN_STALLED || this == ENDED;
     }
 }

@@ -12,6 +12,7 @@ import dev.redismaintenance.operator.sdk.InformerSource;
 import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
 import dev.redismaintenance.operator.sdk.OperatorMetrics;
+import dev.redismaintenance.operator.sdk.PassRunner;
 import dev.redismaintenance.operator.sdk.SdkMetrics;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Decision;
@@ -65,13 +66,15 @@ public final class RunningOperator implements AutoCloseable {
         loop = new MaintenanceLoop(port, servers.apply(JedisServers.keepingConnections()),
                 new JedisSlotWork(), questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals, SNAPSHOTS_KEPT),
                 NamespaceLease.Candidate.named("test", lease, System::nanoTime));
+        OperatorMetrics metrics = new OperatorMetrics(new SimpleMeterRegistry());
+        MissingPermissions missing = new MissingPermissions(kubernetes.apply(new Fabric8Kubernetes(client)), loop.memory());
         operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false)
-                .withMetrics(new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()),
-                        new MissingPermissions(kubernetes.apply(new Fabric8Kubernetes(client)), loop.memory()), loop::gone))
+                .withMetrics(new SdkMetrics(metrics, missing, loop::gone))
                 .withReconciliationTerminationTimeout(Duration.ofSeconds(2)));
         InServiceKeeper keeper = new InServiceKeeper(kubernetes.apply(Fabric8Kubernetes.alwaysFresh(client, informers)));
         InformerSource source = new InformerSource(informers, keeper);
-        operator.register(new NodeMaintenanceReconciler(loop, source, timer), c -> c.settingNamespace(namespace));
+        PassRunner passes = new PassRunner(loop, client, metrics, missing);
+        operator.register(new NodeMaintenanceReconciler(loop, passes, source, timer), c -> c.settingNamespace(namespace));
         operator.start();
     }
 

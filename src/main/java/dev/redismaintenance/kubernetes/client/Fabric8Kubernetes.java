@@ -35,6 +35,7 @@ import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.pod.PodHintsReader;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
+import dev.redismaintenance.kubernetes.watch.ApiRequest;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.kubernetes.watch.ListedNodes;
 import dev.redismaintenance.kubernetes.watch.PodSource;
@@ -156,13 +157,14 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
-    public boolean refresh(String namespace) {
-        return reads.forget(namespace, EnumSet.allOf(Informers.Kind.class));
+    public void refresh(String namespace) {
+        reads.forget(namespace, EnumSet.allOf(Informers.Kind.class));
     }
 
     @Override
-    public void refreshPodsAndMaintenances(String namespace) {
-        reads.forget(namespace, Set.of(Informers.Kind.PODS, Informers.Kind.MAINTENANCES));
+    public boolean refreshMaintenances(String namespace) {
+        informers.ifPresent(all -> all.maintenances().outdate(namespace));
+        return informers.isPresent();
     }
 
     @Override
@@ -222,9 +224,14 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public List<NodeMaintenance> maintenances(String namespace) throws KubernetesException {
-        return reads.of(Informers.Kind.MAINTENANCES, "nodemaintenances", namespace,
-                () -> PagedList.list("nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace),
-                        m -> Optional.of(m).filter(one -> !one.getSpec().isReportCluster())));
+        ApiRequest<List<NodeMaintenance>> list =
+                () -> PagedList.list("nodemaintenances", client.resources(NodeMaintenance.class).inNamespace(namespace), Optional::of);
+        Optional<Informers> watching = informers.filter(all -> reads.keeps() && all.watching(Informers.Kind.MAINTENANCES, namespace));
+        if (watching.isEmpty() && reads.keeps()) {
+            refreshMaintenances(namespace);
+        }
+        List<NodeMaintenance> all = watching.isPresent() ? watching.get().maintenances().in(namespace, list) : list.send();
+        return all.stream().filter(m -> !m.getSpec().isReportCluster()).toList();
     }
 
     @Override
@@ -465,7 +472,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
         fresh.setMetadata(ApiCalls.named(resource.getMetadata().getNamespace(), resource.getMetadata().getName()).build());
         fresh.setStatus(status);
         PatchContext apply = writes.options(PatchType.SERVER_SIDE_APPLY).withForce(true).build();
-        writes.call("patch", "nodemaintenances/status", c -> c.resource(fresh).subresource("status").patch(apply));
+        remember(resource, () -> writes.call("patch", "nodemaintenances/status", c -> c.resource(fresh).subresource("status").patch(apply)));
     }
 
     @Override

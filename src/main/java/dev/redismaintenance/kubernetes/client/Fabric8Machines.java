@@ -18,7 +18,10 @@ import dev.redismaintenance.kubernetes.pod.UnreadyCause;
 import dev.redismaintenance.kubernetes.scheduling.NodeReducer;
 import dev.redismaintenance.kubernetes.scheduling.ReschedulingCheck;
 import dev.redismaintenance.kubernetes.watch.AffinityPods;
+import dev.redismaintenance.kubernetes.watch.ApiRequest;
 import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.kubernetes.watch.MaintenanceCache;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSpecBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -142,38 +145,56 @@ class Fabric8Machines implements Machines {
 
     @Override
     public void createMaintenance(NodeMaintenance maintenance) throws KubernetesException {
-        writes.createIfAbsent(maintenance);
+        remember(maintenance, () -> writes.createIfAbsent(maintenance).orElse(null));
     }
 
     /** The spec as a whole: what is not in it any more goes. */
     @Override
     public void changeMaintenance(NodeMaintenance maintenance) throws KubernetesException {
         var meta = maintenance.getMetadata();
-        writes.call("patch", "nodemaintenances", c -> c.resources(NodeMaintenance.class).inNamespace(meta.getNamespace())
+        remember(maintenance, () -> writes.call("patch", "nodemaintenances", c -> c.resources(NodeMaintenance.class).inNamespace(meta.getNamespace())
                 .withName(meta.getName())
                 .edit(m -> {
                     m.setSpec(maintenance.getSpec());
                     m.getMetadata().setAnnotations(meta.getAnnotations());
                     return m;
-                }));
+                })));
     }
 
     @Override
     public void annotateMaintenance(NodeMaintenance maintenance, String name, String value) throws KubernetesException {
         var meta = maintenance.getMetadata();
-        writes.patch(new NodeMaintenance(), ApiCalls.named(meta.getNamespace(), meta.getName()).addToAnnotations(name, value));
+        remember(maintenance, () -> writes.patch(new NodeMaintenance(),
+                ApiCalls.named(meta.getNamespace(), meta.getName()).addToAnnotations(name, value)));
     }
 
     @Override
     public void removeAnnotation(NodeMaintenance maintenance, String name) throws KubernetesException {
         var meta = maintenance.getMetadata();
-        writes.patch(new NodeMaintenance(),
-                ApiCalls.named(meta.getNamespace(), meta.getName()).withAnnotations(Collections.singletonMap(name, null)));
+        remember(maintenance, () -> writes.patch(new NodeMaintenance(),
+                ApiCalls.named(meta.getNamespace(), meta.getName()).withAnnotations(Collections.singletonMap(name, null))));
     }
 
     @Override
     public void deleteMaintenance(NodeMaintenance maintenance) throws KubernetesException {
-        writes.delete(NodeMaintenance.class, maintenance.getMetadata().getNamespace(), maintenance.getMetadata().getName());
+        var meta = maintenance.getMetadata();
+        remember(maintenance, () -> writes.delete(NodeMaintenance.class, meta.getNamespace(), meta.getName()).orElse(null));
+    }
+
+    /** Keeps the answer to a write for the next read. Without an answer, the result is not known, so that read goes to the API server. */
+    void remember(NodeMaintenance about, ApiRequest<HasMetadata> write) throws KubernetesException {
+        Optional<MaintenanceCache> cache = informers.map(Informers::maintenances);
+        boolean kept = false;
+        try {
+            if (write.send() instanceof NodeMaintenance answer) {
+                cache.ifPresent(all -> all.put(answer));
+                kept = true;
+            }
+        } finally {
+            if (!kept) {
+                cache.ifPresent(all -> all.outdate(about.getMetadata().getNamespace()));
+            }
+        }
     }
 
     @Override

@@ -54,6 +54,7 @@ public final class Informers {
 
     private final List<String> namespaces;
     private final AtomicLong lastVersion = new AtomicLong();
+    private final MaintenanceCache maintenanceCache = new MaintenanceCache();
     private final PodCache pods = new PodCache(this::podChanged);
     private final ReducedCache<Node, Node> nodes =
             new ReducedCache<>(Node::new, node -> Optional.of(NodeReducer.of(node)), this::nodeChanged);
@@ -186,6 +187,7 @@ public final class Informers {
     /** Forgets the namespaces and the absent pods that nobody has asked for since the last call. That costs at most another read. */
     void expire() {
         pods.expire();
+        maintenanceCache.expire();
         versions.expire(scope -> false);
     }
 
@@ -291,6 +293,10 @@ public final class Informers {
 
     public PodCache pods() {
         return pods;
+    }
+
+    public MaintenanceCache maintenances() {
+        return maintenanceCache;
     }
 
     /** Returns all Kubernetes Nodes, reduced by {@link NodeReducer}, or empty while they are not watched. */

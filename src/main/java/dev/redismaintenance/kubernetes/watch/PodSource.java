@@ -152,7 +152,7 @@ public final class PodSource {
     private List<PodFacts> select(String namespace, String field, String value, PodQuery query)
             throws KubernetesException {
         var pods = client.pods().inNamespace(namespace).withField(field, value);
-        RecentReads.Reader<List<PodFacts>> reader = () -> PagedList.list("pods", pods, PodReader::readIfComplete);
+        ApiRequest<List<PodFacts>> reader = () -> PagedList.list("pods", pods, PodReader::readIfComplete);
         List<PodFacts> listed = reads.of(Informers.Kind.PODS, field + "=" + value, namespace, LIST_KEPT, reader);
         // an API server that does not know the selector returns all pods
         return listed.stream().filter(query::matches).toList();

@@ -30,26 +30,23 @@ public final class RecentReads {
 
     private record CachedRead(long version, Object items, long read, AtomicLong used) {}
 
-    public interface Reader<T> {
-        T read() throws KubernetesException;
-    }
-
     /** @param informers empty: nothing is kept */
     public RecentReads(Optional<Informers> informers) {
         this.informers = informers;
     }
 
-    public <T> T of(Informers.Kind kind, String what, String namespace, Reader<T> reader) throws KubernetesException {
+    public <T> T of(Informers.Kind kind, String what, String namespace, ApiRequest<T> reader)
+            throws KubernetesException {
         return of(kind, what, namespace, ANY_AGE, reader);
     }
 
     @SuppressWarnings("unchecked") // each key has one reader, and so one type
-    public <T> T of(Informers.Kind kind, String what, String namespace, Duration maxAge, Reader<T> reader)
+    public <T> T of(Informers.Kind kind, String what, String namespace, Duration maxAge, ApiRequest<T> reader)
             throws KubernetesException {
         // the version is taken first, so that a change during the read is noticed
         Optional<Long> version = informers.flatMap(all -> all.version(kind, namespace));
         if (version.isEmpty()) {
-            return reader.read();
+            return reader.send();
         }
         Key key = new Key(kind, what, namespace);
         long now = System.nanoTime();
@@ -65,7 +62,7 @@ public final class RecentReads {
         }
         Optional<T> items = Optional.empty();
         try {
-            items = Optional.of(reader.read());
+            items = Optional.of(reader.send());
             return items.get();
         } finally {
             keep(key, attempt, items.map(read -> new CachedRead(version.get(), read, now, new AtomicLong(now))));
@@ -99,14 +96,18 @@ public final class RecentReads {
                 .map(all -> List.of(all.versions(namespace, pods), all.version(Informers.Kind.NODES, namespace)));
     }
 
-    /** Drops the reads of these kinds, of the namespace and of the workers, and returns whether reads are kept at all. */
-    public boolean forget(String namespace, Set<Informers.Kind> kinds) {
+    /** Drops the reads of these kinds, of the namespace and of the workers. */
+    public void forget(String namespace, Set<Informers.Kind> kinds) {
         Predicate<Key> concerned = key -> kinds.contains(key.kind())
                 && (key.namespace().equals(namespace) || key.namespace().isEmpty());
         synchronized (running) {
             running.keySet().removeIf(concerned);
             reads.keySet().removeIf(concerned);
         }
+    }
+
+    /** Returns whether reads are kept at all. */
+    public boolean keeps() {
         return informers.isPresent();
     }
 }

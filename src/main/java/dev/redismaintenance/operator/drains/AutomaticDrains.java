@@ -6,6 +6,7 @@ import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
+import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.threads.SharedTimer;
 import java.time.Duration;
 import java.util.List;
@@ -74,6 +75,7 @@ public record AutomaticDrains(
     /** An automatic maintenance has to end even if the last annotation is gone, and even if an earlier process has created it. */
     private static boolean isUnfinished(NamespaceMemory namespace) {
         return !namespace.drains().isEmpty()
+                || namespace.lease().holdsFor(NamespaceLease.DRAINS)
                 || namespace.resources().values().stream().anyMatch(ResourceMemory::automatic);
     }
 }

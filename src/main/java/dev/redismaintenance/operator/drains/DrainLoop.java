@@ -135,6 +135,9 @@ public final class DrainLoop {
         }
         if (next(namespace, asking, machines).isEmpty()) {
             namespace.drains().setObstacle(Optional.empty());
+            // the claim has lasted since the last action, so that this process went on with the maintenance that it had
+            // created
+            namespace.lease().leave(NamespaceLease.DRAINS);
             return;
         }
         if (namespace.drains().pausedAt(clock.instant())) {
@@ -185,6 +188,7 @@ public final class DrainLoop {
             throws KubernetesException {
         String name = namespace.name();
         NamespaceLease lease = namespace.lease();
+        boolean held = lease.holds();
         Optional<NamespaceLease.Holder> other = lease.take(NamespaceLease.DRAINS);
         namespace
                 .drains()
@@ -202,9 +206,13 @@ public final class DrainLoop {
         try {
             // another operator pod may have acted since the lists were cached
             kubernetes.refresh(name);
+            if (!held) {
+                kubernetes.refreshMaintenances(name);
+            }
             act(namespace, next(namespace, asking, machines));
-        } finally {
+        } catch (KubernetesException e) {
             lease.leave(NamespaceLease.DRAINS);
+            throw e;
         }
     }
 

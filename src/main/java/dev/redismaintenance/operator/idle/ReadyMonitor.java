@@ -3,141 +3,118 @@ package dev.redismaintenance.operator.idle;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.operator.memory.IdleState;
-import dev.redismaintenance.operator.memory.IdleState.Baseline;
-import dev.redismaintenance.operator.memory.IdleState.Reading;
-import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.Servers;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks every second that {@code Ready} is still true, because people shut workers down on its word. A full observation asks every server
- * a dozen questions. It would find the same again as long as the few relevant servers see the same cluster and nothing has changed in
- * Kubernetes about this cluster, so this class compares only that.
+ * Checks every second that {@code Ready} is still true, because people shut workers down on its word. A pass asks every server a dozen
+ * questions. It would find the same again as long as the few relevant servers see the same cluster and nothing has changed in Kubernetes
+ * about this cluster, so this class compares only that.
  */
 public final class ReadyMonitor {
-    /** A full observation at this interval finds what the readings do not show, such as a changed Secret or account. */
+    public static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** A pass at this interval finds what the readings do not show, such as a changed Secret or account. */
     private static final Duration FULL_CHECK = Duration.ofSeconds(60);
-    /** Only a full observation shows that an unreachable server is back, or that a Kubernetes Node has a new pod. */
-    private static final Duration FREQUENT_FULL_CHECK = Duration.ofSeconds(10);
 
     private static final int MOST_SERVERS = 8;
 
     private final Kubernetes kubernetes;
     private final TopologyProbes probes;
+    private final Map<WorkItem, Monitored> monitored = new ConcurrentHashMap<>();
+
+    /** @param pods those whose changes count; empty if a change of any pod of the namespace does */
+    public record Scope(Set<Endpoint> servers, Set<String> pods) {
+        /** The NodeMaintenances of a worker's pods monitor the servers. */
+        public static final Scope WORKER = new Scope(Set.of(), Set.of());
+
+        /** A member that does not answer may return in a pod of any name. */
+        public static Scope ofPod(Observation seen) {
+            Situation s = seen.situation();
+            Set<Endpoint> servers = relevantNodes(s)
+                    .map(seen.endpoints()::get)
+                    .filter(Objects::nonNull)
+                    .limit(MOST_SERVERS)
+                    .collect(Collectors.toSet());
+            Stream<String> pods = Stream.concat(
+                    s.view().all().stream().map(Member::name),
+                    s.recorded().map(recorded -> recorded.placement().podName()).stream());
+            boolean allAnswer = s.view().all().stream().allMatch(Member::reachable);
+            return new Scope(servers, allAnswer ? pods.collect(Collectors.toSet()) : Set.of());
+        }
+
+        public Scope and(Scope other) {
+            return new Scope(
+                    union(servers, other.servers),
+                    pods.isEmpty() || other.pods.isEmpty() ? Set.of() : union(pods, other.pods));
+        }
+    }
+
+    /** @param version stays the same while nothing changes about the pods; empty if the informers cannot tell */
+    private record Reading(Optional<Object> version, Map<Endpoint, String> answers) {}
+
+    private record Monitored(Scope scope, AtomicReference<Optional<Reading>> last) {}
 
     public ReadyMonitor(Kubernetes kubernetes, Servers servers, Executor executor) {
         this.kubernetes = kubernetes;
         this.probes = new TopologyProbes(servers, executor);
     }
 
+    /** Returns the time until the next pass, if the readings can stand in for more frequent ones. */
+    public Optional<Duration> rest(String namespace, Scope scope) {
+        // only a pass shows that an unreachable server is back, or that a worker has a new pod
+        return kubernetes
+                .version(namespace)
+                .filter(known -> !scope.pods().isEmpty())
+                .map(known -> FULL_CHECK);
+    }
+
+    /** Sets what is monitored for the item from now on. */
+    public void monitor(WorkItem item, Optional<Scope> scope) {
+        monitored.compute(
+                item,
+                (key, before) -> scope.map(wanted -> Optional.ofNullable(before)
+                                .filter(known -> known.scope().equals(wanted))
+                                .orElseGet(() -> new Monitored(wanted, new AtomicReference<>(Optional.empty()))))
+                        .orElse(null));
+    }
+
     /**
-     * Names the resources whose {@code Ready} may be outdated. It does not wait for the servers, so a silent one delays no other cluster.
+     * Names the items whose reading is their first, or differs from the one before. So a pass follows each change. It does not wait for
+     * the servers, so a silent one delays no other cluster.
      *
-     * @param outdated receives the namespace and the name, on any thread
+     * @param outdated is called on any thread
      */
-    public void check(List<NamespaceMemory> namespaces, BiConsumer<String, String> outdated) {
-        for (NamespaceMemory namespace : namespaces) {
-            namespace
-                    .resources()
-                    .forEach((name, memory) -> memory.idle()
-                            .baseline()
-                            .ifPresent(baseline -> read(namespace.name(), baseline)
-                                    .thenAccept(present -> {
-                                        if (!stands(baseline, present)) {
-                                            outdated.accept(namespace.name(), name);
-                                        }
-                                    })));
-        }
+    public void check(Consumer<WorkItem> outdated) {
+        monitored.forEach((item, one) -> read(item.namespace(), one.scope())
+                .thenApply(Optional::of)
+                .thenAccept(present -> {
+                    if (!one.last().getAndSet(present).equals(present)) {
+                        outdated.accept(item);
+                    }
+                }));
     }
 
-    /** Takes the reading that precedes a reconciliation. Whatever changes after it causes another one. */
-    public Reading read(String namespace, IdleState idle) {
-        return idle.baseline()
-                .map(baseline -> read(namespace, baseline).join())
-                .orElseGet(() -> new Reading(kubernetes.version(namespace), Set.of(), Map.of(), Optional.empty()));
-    }
-
-    private CompletableFuture<Reading> read(String namespace, Baseline baseline) {
-        Set<String> pods = baseline.pods();
-        Optional<Object> version = pods.isEmpty() ? kubernetes.version(namespace) : kubernetes.version(namespace, pods);
-        return probes.of(baseline.servers())
-                .thenApply(answers -> new Reading(
-                        version,
-                        pods,
-                        answers.entrySet().stream()
-                                .collect(Collectors.toMap(
-                                        Map.Entry::getKey, e -> e.getValue().text())),
-                        answers.values().stream().map(TopologyProbes.Answer::at).max(Comparator.naturalOrder())));
-    }
-
-    /** Returns the time until the next full observation, or empty if one is needed now. */
-    public static Optional<Duration> remainingRest(IdleState idle, Reading reading, Instant now) {
-        idle.setBaseline(idle.baseline().filter(b -> idle.isIdle() && stands(b, reading) && now.isBefore(b.until())));
-        return idle.baseline().map(b -> Duration.between(now, b.until()));
-    }
-
-    /** A baseline whose reading lacks a relevant server never stands. The next reconciliation reads that server first. */
-    private static boolean stands(Baseline baseline, Reading present) {
-        Map<Endpoint, String> before = baseline.reading().answers();
-        return present.version().equals(baseline.reading().version())
-                && baseline.reading().pods().equals(baseline.pods())
-                && before.keySet().equals(baseline.servers())
-                && present.answers().entrySet().containsAll(before.entrySet());
-    }
-
-    /** Monitors a pod in maintenance. Returns the time until its next full observation, or empty if changes cannot be noticed. */
-    public static Optional<Duration> monitorPod(
-            IdleState idle, Reading before, Observation seen, Optional<Instant> clientCheck, Instant now) {
-        Set<Endpoint> servers = relevantNodes(seen.situation())
-                .map(seen.endpoints()::get)
-                .filter(Objects::nonNull)
-                .limit(MOST_SERVERS)
-                .collect(Collectors.toSet());
-        boolean allAnswer = seen.situation().view().all().stream().allMatch(Member::reachable);
-        Duration usual = allAnswer ? FULL_CHECK : FREQUENT_FULL_CHECK;
-        Duration interval = clientCheck
-                .map(due -> Duration.between(now, due))
-                .filter(left -> left.compareTo(usual) < 0)
-                .orElse(usual);
-        // a member that is away may return in a pod of any name
-        Set<String> pods = allAnswer
-                ? seen.situation().view().all().stream()
-                        .map(Member::name)
-                        .collect(Collectors.toCollection(HashSet::new))
-                : Set.of();
-        seen.situation()
-                .recorded()
-                .filter(recorded -> allAnswer)
-                .ifPresent(recorded -> pods.add(recorded.placement().podName()));
-        return monitor(idle, before, servers, pods, interval, now);
-    }
-
-    /** Monitors a Kubernetes Node in the same way. The NodeMaintenances of its pods monitor the servers. */
-    public static Optional<Duration> monitorWorker(IdleState idle, Reading before, Instant now) {
-        return monitor(idle, before, Set.of(), Set.of(), FREQUENT_FULL_CHECK, now);
-    }
-
-    private static Optional<Duration> monitor(
-            IdleState idle, Reading before, Set<Endpoint> servers, Set<String> pods, Duration interval, Instant now) {
-        idle.setBaseline(before.version().map(known -> new Baseline(before, servers, pods, now.plus(interval))));
-        return idle.baseline().map(baseline -> interval);
+    private CompletableFuture<Reading> read(String namespace, Scope scope) {
+        Optional<Object> version =
+                scope.pods().isEmpty() ? kubernetes.version(namespace) : kubernetes.version(namespace, scope.pods());
+        return probes.of(scope.servers()).thenApply(answers -> new Reading(version, answers));
     }
 
     /** Returns the node itself and those that have its shard now. Each of them sees slots change their owner, and nodes fail. */
@@ -151,5 +128,9 @@ public final class ReadyMonitor {
         return Stream.of(s.node().stream(), owners.stream(), replicas)
                 .flatMap(ids -> ids)
                 .distinct();
+    }
+
+    private static <T> Set<T> union(Set<T> one, Set<T> other) {
+        return Stream.concat(one.stream(), other.stream()).collect(Collectors.toSet());
     }
 }

@@ -13,45 +13,28 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Asks servers how they see the cluster. Each is asked at most twice a second, however many maintenances need its answer. */
+/** Asks servers how they see the cluster. A server that has not answered the last question yet gets no other. */
 final class TopologyProbes {
-    private static final Duration KEPT = Duration.ofMillis(500);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final String SILENT = "does not answer in time";
 
     private final Servers servers;
     private final Executor executor;
-    private final Map<Endpoint, Probe> probes = new ConcurrentHashMap<>();
-
-    /** @param asked a value of {@link System#nanoTime} */
-    private record Probe(long asked, CompletableFuture<Answer> answer) {}
-
-    /**
-     * @param text the server's answer, or the kind of its error
-     * @param at the value of {@link System#nanoTime} when it came
-     */
-    record Answer(String text, long at) {}
+    private final Map<Endpoint, CompletableFuture<String>> underWay = new ConcurrentHashMap<>();
 
     TopologyProbes(Servers servers, Executor executor) {
         this.servers = servers;
         this.executor = executor;
     }
 
-    CompletableFuture<Map<Endpoint, Answer>> of(Collection<Endpoint> endpoints) {
-        long now = System.nanoTime();
-        probes.values().removeIf(p -> p.answer().isDone() && now - p.asked() >= KEPT.toNanos());
-        Map<Endpoint, CompletableFuture<Answer>> asked = new HashMap<>();
+    /** Returns each server's answer, or the kind of its error. */
+    CompletableFuture<Map<Endpoint, String>> of(Collection<Endpoint> endpoints) {
+        underWay.values().removeIf(CompletableFuture::isDone);
+        Map<Endpoint, CompletableFuture<String>> asked = new HashMap<>();
         for (Endpoint endpoint : endpoints) {
-            Probe probe = probes.computeIfAbsent(
-                    endpoint,
-                    e -> new Probe(
-                            now, CompletableFuture.supplyAsync(() -> new Answer(ask(e), System.nanoTime()), executor)));
-            long deadline = probe.asked() + TIMEOUT.toNanos();
-            asked.put(
-                    endpoint,
-                    probe.answer()
-                            .copy()
-                            .completeOnTimeout(new Answer(SILENT, deadline), deadline - now, TimeUnit.NANOSECONDS));
+            CompletableFuture<String> answer =
+                    underWay.computeIfAbsent(endpoint, e -> CompletableFuture.supplyAsync(() -> ask(e), executor));
+            asked.put(endpoint, answer.copy().completeOnTimeout(SILENT, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         }
         return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
                 .thenApply(all -> asked.entrySet().stream()

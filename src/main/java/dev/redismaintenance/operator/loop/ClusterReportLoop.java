@@ -18,22 +18,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the status of a resource with {@code reportCluster} current. It changes nothing else, so it needs neither the Lease nor the lock
+ * Keeps the status of a resource with {@code reportCluster} current. It changes nothing else, so it needs neither the Lease nor a pass
  * of the cluster. A server that does not answer therefore delays no maintenance.
  */
 record ClusterReportLoop(Kubernetes kubernetes, ClusterOverview overview, Clock clock) {
     /** The plugin waits for a report that lags behind the pods, and docs/rladmin.md names this time. */
     private static final Duration INTERVAL = Duration.ofSeconds(3);
 
-    ReconcileResult reconcile(NodeMaintenance resource) throws KubernetesException {
-        if (resource.getMetadata().getDeletionTimestamp() != null) {
-            return new ReconcileResult(INTERVAL, true);
-        }
+    Duration reconcile(NodeMaintenance resource) throws KubernetesException {
         NodeMaintenanceStatus status = observe(resource);
         if (!status.equals(resource.getStatus())) {
             kubernetes.writeStatus(resource, status);
         }
-        return ReconcileResult.after(INTERVAL);
+        return INTERVAL;
     }
 
     private NodeMaintenanceStatus observe(NodeMaintenance resource) throws KubernetesException {

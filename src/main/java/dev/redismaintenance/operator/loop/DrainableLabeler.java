@@ -1,24 +1,13 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
-import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
-import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.ReleasePlanner;
-import dev.redismaintenance.plan.pod.ReleaseRequest;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -28,13 +17,11 @@ import java.util.Optional;
  */
 record DrainableLabeler(Kubernetes kubernetes) {
 
-    /** The StatefulSet controller deletes a pod 0.1 seconds after its label (measured). Clients need it longer, to get their MOVED. */
-    private static final Duration REDIRECT_TIME = Duration.ofSeconds(2);
-
     /** Runs before the status is written, so that a program that waits for Ready can evict the pod at once. */
-    void grant(Reconciliation r, Situation seen, Decision decision) throws KubernetesException {
-        if (grants(r, seen, decision)) {
-            grant(r, seen.pod().orElseThrow());
+    void grant(Reconciliation r, PodPlan plan) throws KubernetesException {
+        // the decision may have become a wait since it was planned
+        if (plan.effect().filter(Effect::grants).isPresent() && release(r).grants(plan.situation(), plan.decision())) {
+            grant(r, plan.situation().pod().orElseThrow());
         }
     }
 
@@ -47,8 +34,7 @@ record DrainableLabeler(Kubernetes kubernetes) {
     /** Runs before anything else is done with an observation, also in a process that only stands by. */
     void withdrawUnlessGranted(Reconciliation r, Situation seen, Decision decision) throws KubernetesException {
         Optional<PodFacts> released = seen.pod().filter(pod -> pod.leave().released() && answersFor(r, pod));
-        if (released.isPresent()
-                && !ReleasePlanner.decide(seen, request(r, seen, decision)).granted()) {
+        if (released.isPresent() && !release(r).holds(seen, decision)) {
             withdraw(r.namespace().name(), released.get());
         }
     }
@@ -73,84 +59,11 @@ record DrainableLabeler(Kubernetes kubernetes) {
         }
     }
 
-    /** Returns whether the pod is to get the label now. */
-    static boolean grants(Reconciliation r, Situation seen, Decision decision) {
-        return seen.pod().filter(pod -> !pod.leave().drainable()).isPresent()
-                && !Intent.dryRun(r.resource())
-                && (seen.mark().isEmpty() || !(redirectsClients(r, seen) || awaitsFailoverOfSibling(seen)))
-                && ReleasePlanner.decide(seen, request(r, seen, decision)).granted();
-    }
-
     private static boolean answersFor(Reconciliation r, PodFacts pod) {
         return !Intent.dryRun(r.resource()) || Children.isMarkedBy(r.name(), pod);
     }
 
-    private static ReleaseRequest request(Reconciliation r, Situation seen, Decision decided) {
-        // the worker may wait for another pod or for copies of this shard, so the pod is judged as if it left alone
-        Decision decision = decided.reason() == Reason.WaitingForRelease
-                ? EnterPlanner.decide(
-                        seen, Reported.request(r.resource(), r.now()).in(Scope.MOVE))
-                : decided;
-        Optional<LeaveRequest.Kind> kind = seen.pod()
-                .flatMap(pod -> pod.leave().request())
-                .map(LeaveRequest::kind)
-                .filter(asked -> isHolding(r, seen));
-        return new ReleaseRequest(
-                kind,
-                progress(r, seen, decision),
-                decision.reason().hold(),
-                r.memory().phases().waited(r.now()));
-    }
-
-    private static ReleaseRequest.Progress progress(Reconciliation r, Situation seen, Decision decision) {
-        boolean returns = !Intent.wants(r.resource()) && seen.mark().isPresent() && decision.changes();
-        if (returns || isProtectedAgain(r, seen)) {
-            return ReleaseRequest.Progress.ENDING;
-        }
-        boolean atRest = decision.reason() == Reason.InMaintenance || decision.reason() == Reason.WaitingForRelease;
-        if (atRest && seen.pod().filter(PodFacts::closed).isPresent()) {
-            return ReleaseRequest.Progress.PREPARED;
-        }
-        return decision instanceof Decision.Refuse || Reported.stalledBy(r.resource(), decision.reason())
-                ? ReleaseRequest.Progress.STALLED
-                : ReleaseRequest.Progress.UNDER_WAY;
-    }
-
-    private static boolean isHolding(Reconciliation r, Situation seen) {
-        return Automatic.requestedBy(r.resource()).isPresent()
-                && Intent.wants(r.resource())
-                && !Intent.dryRun(r.resource())
-                && seen.alsoHeldBy().isEmpty();
-    }
-
-    /** The pods of a worker are released together. A pod that stops or starts makes the servers disagree, which delays a failover. */
-    private static boolean awaitsFailoverOfSibling(Situation seen) {
-        return seen.peers().stream()
-                .filter(peer -> peer.is(Peer.Is.SIBLING) && peer.is(Peer.Is.ENTERING))
-                .flatMap(peer -> peer.node().flatMap(seen.view()::member).stream())
-                .anyMatch(Member::voter);
-    }
-
-    private static boolean redirectsClients(Reconciliation r, Situation seen) {
-        return Automatic.ofSinglePod(r.resource())
-                && r.memory().phases().waited(r.now()).compareTo(REDIRECT_TIME) < 0
-                && seen.recorded()
-                        .filter(recorded -> !recorded.placement().own().slots().isEmpty())
-                        .isPresent();
-    }
-
-    /** A drained pod that is ready on another worker is a replica like any other. Its next eviction has to be asked for again. */
-    private static boolean isProtectedAgain(Reconciliation r, Situation seen) {
-        NodeMaintenance self = r.resource();
-        boolean elsewhere = seen.pod()
-                .filter(pod -> pod.ready() && pod.mark().isPresent())
-                .flatMap(PodFacts::kubernetesNode)
-                .filter(worker -> !seen.began().orElse(worker).equals(worker))
-                .isPresent();
-        return elsewhere
-                && seen.alsoHeldBy().isEmpty()
-                && Automatic.requestedBy(self).isPresent()
-                && Children.owner(self, r.all()).filter(Intent::wants).isPresent()
-                && Children.scope(self) == Scope.PART;
+    private static PodRelease release(Reconciliation r) {
+        return new PodRelease(r.resource(), r.all(), r.memory().phases().waited(r.now()), r.now());
     }
 }

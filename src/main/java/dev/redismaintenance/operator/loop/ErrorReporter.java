@@ -14,6 +14,7 @@ import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes an exception into the status. Otherwise only the log would show it, while {@code Ready} kept an outdated value. */
-record ErrorReporter(Kubernetes kubernetes) {
+record ErrorReporter(Kubernetes kubernetes, Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(ErrorReporter.class);
     /** API outages shorter than this leave Ready unchanged. */
     private static final Duration SHORT_OUTAGE = Duration.ofSeconds(10);
@@ -38,10 +39,12 @@ record ErrorReporter(Kubernetes kubernetes) {
         return new Trouble(e.refused() ? Reason.ApiServerRefuses : Reason.MissingPermission, e.getMessage());
     }
 
-    void report(Reconciliation r, Exception why, Instant now) {
+    /** Returns for how long the work on the resource has been failing. */
+    Duration report(Reconciliation r, Exception why) {
+        Instant now = clock.instant();
         Duration failing = r.memory().errors().failed(now);
         if (why instanceof KubernetesException && failing.compareTo(SHORT_OUTAGE) < 0) {
-            return;
+            return failing;
         }
         try {
             if (r.lease().otherOperator().isEmpty()) {
@@ -55,6 +58,7 @@ record ErrorReporter(Kubernetes kubernetes) {
             LOG.warn("nor can the status say so: {}", e.getMessage());
             why.addSuppressed(e);
         }
+        return failing;
     }
 
     /** Replaces the summary conditions, and keeps the rest of the status. */

@@ -4,13 +4,13 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
-import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.report.StatusWriter;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -34,12 +34,6 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
 
     /** Takes the Lease if the decision changes something. */
     Admission admit(Reconciliation r, Decision decision) throws KubernetesException {
-        if (decision.changes()
-                && r.memory().idle().wake()
-                && kubernetes.refresh(r.namespace().name())) {
-            // the decision rests on cached lists
-            return new Admission(decision, Optional.of(ReconcileResult.after(pace.afterStep())));
-        }
         Optional<NamespaceLease.Holder> other = decision.changes() ? r.lease().take(r.name()) : Optional.empty();
         if (other.isEmpty()) {
             return new Admission(decision, Optional.empty());
@@ -59,28 +53,47 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         return overtaken ? Optional.of(ReconcileResult.after(pace.afterStep())) : Optional.empty();
     }
 
-    /** Returns a result if another process is at work, and the resource is new or was left to it a moment ago. It observes nothing. */
-    Optional<ReconcileResult> standByAgain(NamespaceMemory namespace, String name, Instant now)
-            throws KubernetesException {
-        Optional<ResourceMemory> resource = namespace.find(name);
-        boolean recent = resource.isEmpty()
-                || resource.flatMap(own -> own.standingBy().get())
-                        .filter(at -> now.isBefore(at.plus(pace.refused())))
-                        .isPresent();
-        Optional<NamespaceLease.Holder> other = recent ? namespace.lease().recentOtherOperator() : Optional.empty();
+    /**
+     * Returns the time until the next pass, if another process is at work and this one has nothing to observe. It observes only to
+     * withdraw a label, which that process could not do if it is frozen.
+     */
+    Optional<Duration> standBy(Pass pass, Collection<Reconciliation> resources) throws KubernetesException {
+        NamespaceMemory namespace = pass.namespace();
+        Optional<NamespaceLease.Holder> other = namespace.lease().recentOtherOperator();
         if (other.isEmpty()) {
-            resource.ifPresent(own -> own.standingBy().set(Optional.empty()));
+            resources.forEach(r -> r.memory().standingBy().set(Optional.empty()));
+            return Optional.empty();
         }
-        return other.map(holder -> standBy(namespace, holder));
+        boolean due = false;
+        for (Reconciliation r : resources) {
+            Instant since = r.memory()
+                    .standingBy()
+                    .updateAndGet(at -> at.or(() -> Optional.of(pass.now())))
+                    .orElseThrow();
+            due |= !pass.now().isBefore(since.plus(pace.refused()));
+            leaveToOther(r);
+        }
+        if (due) {
+            resources.forEach(r -> r.memory().standingBy().set(Optional.of(pass.now())));
+        }
+        boolean observes = due
+                && kubernetes.pods(namespace.name()).stream()
+                        .anyMatch(pod -> pod.leave().released());
+        return observes
+                ? Optional.empty()
+                : Optional.of(standBy(namespace, other.get()).again());
     }
 
-    /** Leaves the resource to another process. If this one takes over later, it starts as a new process would. */
     private ReconcileResult standBy(Reconciliation r, NamespaceLease.Holder holder) {
         LOG.debug("{} is at work in this namespace", holder.name());
-        r.memory().resetDeadlines();
-        r.memory().standingBy().set(Optional.of(r.now()));
-        listener.gone(r.namespace().name(), r.name());
+        leaveToOther(r);
         return standBy(r.namespace(), holder);
+    }
+
+    /** If this process takes the resource over later, it starts as a new process would. */
+    private void leaveToOther(Reconciliation r) {
+        r.memory().resetDeadlines();
+        listener.gone(r.namespace().name(), r.name());
     }
 
     private ReconcileResult standBy(NamespaceMemory namespace, NamespaceLease.Holder holder) {

@@ -36,17 +36,23 @@ import java.util.Set;
  * <li>{@link EnterPlanner} or {@link LeavePlanner} decides. A requested snapshot is taken first ({@link SnapshotPlanner}).</li>
  * <li>A step that the settings do not allow is refused, and a step during a failover waits ({@link FailoverPacing}).</li>
  * </ol>
- *
- * @param situation that of the observation, with the remembered facts
- * @param manager the operator of the cluster, if it is known and may have reverted a change
  */
-record PodDecider(
-        NodeMaintenance resource,
-        Observation seen,
-        Situation situation,
-        Optional<ManagingOperator> manager,
-        OperatorSettings settings,
-        Instant now) {
+final class PodDecider {
+    private final NodeMaintenance resource;
+    private final Observation seen;
+    private final Situation situation;
+    private final Optional<ManagingOperator> manager;
+    private final OperatorSettings settings;
+    private final Instant now;
+
+    PodDecider(Wish wish, OperatorSettings settings) {
+        this.resource = wish.resource();
+        this.seen = wish.seen();
+        this.situation = wish.situation();
+        this.manager = wish.manager();
+        this.settings = settings;
+        this.now = wish.now();
+    }
 
     PodDecision decide() {
         boolean outOfPatience = situation.remembered().outOfPatience();

@@ -5,9 +5,9 @@ import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.ServerAnswers;
-import dev.redismaintenance.operator.memory.SharedAnswers;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.resource.Automatic;
@@ -34,13 +34,14 @@ import dev.redismaintenance.plan.pod.ReadyCheck;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Evicts the pods of one reconciliation of a worker's maintenance. It keeps the lock of a cluster until it goes on to another.
+ * Evicts the pods of one reconciliation of a worker's maintenance.
  *
  * <ol>
  * <li>The servers confirm once more that the pod serves nothing, and that its shard has another copy in sync.
@@ -51,34 +52,28 @@ import org.slf4j.LoggerFactory;
  * <li>An automatic maintenance never deletes a pod. Nobody has asked it to override the budget, which would stop the drain anyway.
  * </ol>
  */
-final class PodEvictor implements AutoCloseable {
+final class PodEvictor {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(PodEvictor.class);
 
     private final Kubernetes kubernetes;
     private final Observer observer;
     private final EvictionSettings settings;
-    private final Wakeups wakeups;
     private final Clock clock;
-    private final long began = System.nanoTime();
+    private final ServerAnswers answers = new ServerAnswers();
 
     /** The clusters whose budget has refused a pod while another one was starting. It would refuse the next one too. */
     private final Set<ClusterMemory> exhausted = new HashSet<>();
-
-    private Optional<Locked> locked = Optional.empty();
 
     /** The annotation as this reconciliation has written it. */
     private Optional<String> written = Optional.empty();
 
     private boolean evicted;
 
-    private record Locked(String namespace, ClusterMemory cluster) {}
-
-    PodEvictor(Kubernetes kubernetes, Observer observer, EvictionSettings settings, Wakeups wakeups, Clock clock) {
+    PodEvictor(Kubernetes kubernetes, Observer observer, EvictionSettings settings, Clock clock) {
         this.kubernetes = kubernetes;
         this.observer = observer;
         this.settings = settings;
-        this.wakeups = wakeups;
         this.clock = clock;
     }
 
@@ -90,10 +85,6 @@ final class PodEvictor implements AutoCloseable {
         if (cluster.filter(exhausted::contains).isPresent()) {
             return awaitOthers(step);
         }
-        if (cluster.isEmpty() || !lock(r, cluster.get())) {
-            return Decisions.wait(
-                    Reason.EvictingPods, "pod " + step.pod() + " is evicted after the present step in its cluster");
-        }
         Optional<Decision> instead = confirmAndEvict(r, step, child, worker);
         if (instead.isEmpty()) {
             r.memory().log().step(act);
@@ -101,29 +92,15 @@ final class PodEvictor implements AutoCloseable {
         return instead.orElse(act);
     }
 
-    private boolean lock(Reconciliation r, ClusterMemory cluster) {
-        Locked wanted = new Locked(r.namespace().name(), cluster);
-        if (!locked.equals(Optional.of(wanted))) {
-            close();
-            locked = Optional.of(wanted).filter(free -> cluster.tryLockForWorker(r.name(), clock.instant()));
-        }
-        return locked.isPresent();
-    }
-
-    @Override
-    public void close() {
-        locked.ifPresent(held -> wakeups.unlock(held.namespace(), held.cluster(), clock.instant()));
-        locked = Optional.empty();
-    }
-
     private Optional<Decision> confirmAndEvict(
             Reconciliation r, Step.EvictPod step, NodeMaintenance child, WorkerSituation worker)
             throws KubernetesException {
         NodeMaintenance owner = r.resource();
-        Observation seen = observe(r, child);
+        kubernetes.pods(r.namespace().name(), PodQuery.fresh(List.of(step.pod())));
+        Observation seen = observer.look(child, r.all(), false, r.now(), answers);
         Request move = seen.request(child, r.now()).in(Scope.MOVE);
         // the eviction must not wait for a setting that the pod's own loop has stopped making
-        Remembered.Reverted reverted = r.namespace().of(child).reverted().observe(child, seen.situation(), r.now());
+        Remembered.Reverted reverted = r.namespace().of(child).reverted().last();
         Situation s = seen.situation().with(Remembered.only(reverted));
         Decision left = seen.blocked()
                 .map(Trouble::refusal)
@@ -137,22 +114,7 @@ final class PodEvictor implements AutoCloseable {
         }
         boolean othersStart = step.purpose() != Purpose.MOVE
                 && (evicted || worker.parts().stream().anyMatch(p -> isStarting(p, step.purpose(), worker)));
-        return request(r, step, s.pod().map(PodFacts::name).orElse(step.pod()), othersStart);
-    }
-
-    /** The evictions of one reconciliation share the servers' answers for a moment. The pods show which have been evicted since. */
-    private Observation observe(Reconciliation r, NodeMaintenance child) throws KubernetesException {
-        SharedAnswers rounds = locked.orElseThrow().cluster().answers();
-        String name = child.getMetadata().getName();
-        Optional<ServerAnswers> shared = rounds.join(name, clock.instant(), Optional.of(began));
-        if (shared.isPresent()) {
-            return observer.look(child, r.all(), false, r.now(), shared.get());
-        }
-        kubernetes.refresh(r.namespace().name());
-        ServerAnswers answers = rounds.begin(clock.instant());
-        Observation seen = observer.look(child, r.all(), false, r.now(), answers);
-        rounds.share(name, answers, clock.instant());
-        return seen;
+        return request(r, step, seen, othersStart);
     }
 
     private static boolean isStarting(WorkerPod part, Purpose purpose, WorkerSituation worker) {
@@ -182,9 +144,10 @@ final class PodEvictor implements AutoCloseable {
         }
     }
 
-    /** @param pod the present name of the pod, which may have been recreated under another one */
-    private Optional<Decision> request(Reconciliation r, Step.EvictPod step, String pod, boolean othersStart)
+    private Optional<Decision> request(Reconciliation r, Step.EvictPod step, Observation seen, boolean othersStart)
             throws KubernetesException {
+        // the pod may have been recreated under another name
+        String pod = seen.situation().pod().map(PodFacts::name).orElse(step.pod());
         NodeMaintenance owner = r.resource();
         Optional<Duration> noted = age(r, step, step.purpose());
         boolean drainFirst = Automatic.is(owner) && step.purpose() == Purpose.MOVE;
@@ -197,13 +160,17 @@ final class PodEvictor implements AutoCloseable {
         if (drainFirst && noted.isEmpty()) {
             return Optional.of(EvictionPolicy.waitForDrain(step.pod()));
         }
+        if (!admit(r, seen.situation().pod())) {
+            return Optional.of(Decisions.wait(
+                    Reason.EvictingPods, "pod " + step.pod() + " is not evicted yet: it has just changed"));
+        }
         EvictionResult eviction = kubernetes.evict(r.namespace().name(), pod, step.uid());
         if (eviction.answer() != EvictionResult.Answer.REFUSED_BY_BUDGET) {
             evicted = true;
             return Optional.empty();
         }
         if (othersStart) {
-            exhausted.add(locked.orElseThrow().cluster());
+            exhausted.add(seen.cluster());
             return Optional.of(awaitOthers(step));
         }
         Optional<Duration> refused = age(r, step, Purpose.REFUSED);
@@ -227,6 +194,21 @@ final class PodEvictor implements AutoCloseable {
 
     private boolean mayDelete(NodeMaintenance owner) {
         return settings.deleteAfterRefusal() && !Automatic.is(owner);
+    }
+
+    /**
+     * Notes the eviction as the webhook does, and returns whether the pod is still closed. A maintenance opens a pod before it reads that
+     * note. So either the eviction is not sent, or the pod takes nothing over while it may be under way.
+     */
+    private boolean admit(Reconciliation r, Optional<PodFacts> pod) throws KubernetesException {
+        if (pod.isEmpty()) {
+            return false;
+        }
+        kubernetes.recordAdmission(r.namespace().name(), pod.get(), Optional.of(clock.instant()));
+        return kubernetes
+                .pod(r.namespace().name(), pod.get().name())
+                .filter(PodFacts::closed)
+                .isPresent();
     }
 
     private String outlook(NodeMaintenance owner) {

@@ -3,8 +3,6 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
-import dev.redismaintenance.cluster.view.Member;
-import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.idle.ReadyMonitor;
@@ -15,50 +13,50 @@ import dev.redismaintenance.operator.report.Outcomes;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
-import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 
-/** Reconciles the maintenance of one pod, in the order that {@link MaintenanceLoop} describes. */
+/** Carries out the plan for one pod, as the last part of a {@link ClusterPass}. */
 record PodLoop(
         Kubernetes kubernetes,
-        PodPlanner planner,
         StepRunner runner,
         StaleClientFinder staleClients,
         SubscriberCloser subscribers,
         LeaseGuard leases,
-        Wakeups wakeups,
+        ReadyMonitor monitor,
         LoopListener listener,
-        Pace pace,
-        OperatorSettings settings) {
+        Pace pace) {
 
-    /** Other maintenances do not wait for one that waits for these reasons. */
-    private static final Set<Reason> MAKES_WAY = Set.of(Reason.WaitingForRelease, Reason.WaitingForUpdate);
-
-    ReconcileResult reconcile(Reconciliation r) throws KubernetesException {
-        r.memory().pods().add(r.resource().getSpec().getPodName());
-        Optional<Trouble> unsupported = Supported.option(r.resource(), settings.overrideGates());
-        if (unsupported.isPresent()) {
-            return carryOut(r, PodPlan.refused(unsupported.get()));
-        }
+    ReconcileResult carryOut(Reconciliation r, PodPlan plan) throws KubernetesException {
+        r.memory().deferrals().updateAndGet(count -> plan.deferred() ? count + 1 : 0);
         try {
-            r.lease().renew();
-            Optional<PodPlan> plan = planner.plan(r);
-            return plan.isEmpty()
-                    ? ReconcileResult.after(pace.afterStep())
-                    : carryOut(r, new WriteCheck(kubernetes).ofPod(r, staleClients.check(r, plan.get())));
+            if (plan.deferred()) {
+                return defer(r, plan);
+            }
+            return labelReportAndAct(
+                    r, plan.wish().isEmpty() ? plan : new WriteCheck(kubernetes).ofPod(r, staleClients.check(r, plan)));
         } catch (KubernetesException e) {
             e.unlessForbidden();
-            return carryOut(r, PodPlan.refused(ErrorReporter.forbidden(e)));
+            return labelReportAndAct(r, PodPlan.refused(ErrorReporter.forbidden(e)));
         }
     }
 
-    private ReconcileResult carryOut(Reconciliation r, PodPlan decided) throws KubernetesException {
+    /** A release that has ended is withdrawn all the same. */
+    private ReconcileResult defer(Reconciliation r, PodPlan plan) throws KubernetesException {
+        if (StageReader.releases(r.resource()) && plan.decision() instanceof Decision.Act act) {
+            labelReportAndAct(r, plan.with(new Decision.Wait(act.reason(), act.message(), act.gates())));
+        } else {
+            new DrainableLabeler(kubernetes).withdrawUnlessGranted(r, plan.situation(), plan.decision());
+        }
+        return ReconcileResult.after(pace.afterStep());
+    }
+
+    private ReconcileResult labelReportAndAct(Reconciliation r, PodPlan decided) throws KubernetesException {
         DrainableLabeler labeler = new DrainableLabeler(kubernetes);
         if (decided.seen().isPresent()) {
             labeler.withdrawUnlessGranted(r, decided.situation(), decided.decision());
@@ -94,7 +92,16 @@ record PodLoop(
         }
         // the status names a step before it runs, because the next process learns of a requested failover only from it
         boolean written = reporter.publish(r, report);
-        return decision instanceof Decision.Act ? act(r, plan, phase) : rest(r, report, written);
+        if (decision instanceof Decision.Act) {
+            return act(r, plan, phase);
+        }
+        ReconcileResult result = rest(r, report, written);
+        // other maintenances may have waited for this one to get so far
+        boolean news =
+                written && !StageReader.reason(r.resource()).equals(Optional.of(decision.reason())) && report.changed();
+        return news && !plan.situation().peers().isEmpty()
+                ? new ReconcileResult(pace.afterStep(), result.released())
+                : result;
     }
 
     private ReconcileResult later(Reconciliation r, PodPlan plan, Phase phase) {
@@ -107,56 +114,33 @@ record PodLoop(
             throws KubernetesException {
         PodPlan plan = report.plan();
         Decision decision = plan.decision();
-        boolean waits = decision instanceof Decision.Wait;
-        if (!plan.working() && (!waits || StallDetector.standsStill(r, report.phase(), pace))) {
+        boolean underWay = decision instanceof Decision.Wait
+                || (decision.reason() == Reason.InMaintenance && isLeaving(plan.situation()));
+        if (!plan.working() && (!underWay || StallDetector.standsStill(r, report.phase(), pace))) {
             r.lease().leave(r.name());
         }
-        boolean released = decision instanceof Decision.Done && !Intent.wants(r.resource());
-        String namespace = r.namespace().name();
-        if (released
-                && written
-                && Outcomes.differ(r.resource(), report.status())
-                && !Outcomes.noted(r.resource(), kubernetes.maintenances(namespace))) {
-            return ReconcileResult.after(pace.waiting());
+        if (decision instanceof Decision.Done && !Intent.wants(r.resource())) {
+            boolean unnoted = written
+                    && Outcomes.differ(r.resource(), report.status())
+                    && !Outcomes.noted(
+                            r.resource(), kubernetes.maintenances(r.namespace().name()));
+            return unnoted ? ReconcileResult.after(pace.waiting()) : release(r, plan, report.status());
         }
-        if (!report.changed() && !waits) {
-            r.memory().idle().rest(r.resource());
-        }
-        if (report.changed() && (decision instanceof Decision.Done || MAKES_WAY.contains(decision.reason()))) {
-            wakePeers(r, plan.situation());
-        }
-        if (released) {
-            return release(r, plan, report.status());
-        }
-        return plan.seen()
+        Duration usual = pace.next(decision, report.phase().waited(r.now()), plan.working());
+        Optional<ReadyMonitor.Scope> scope = plan.seen()
                 .filter(seen -> decision.reason() == Reason.InMaintenance)
-                .flatMap(seen ->
-                        ReadyMonitor.monitorPod(r.memory().idle(), r.reading(), seen, plan.clientCheck(), r.now()))
-                .map(ReconcileResult::after)
-                .orElseGet(() -> later(r, plan, report.phase()));
+                .map(ReadyMonitor.Scope::ofPod);
+        Duration delay = scope.flatMap(monitored -> monitor.rest(r.namespace().name(), monitored))
+                .orElse(usual);
+        return new ReconcileResult(plan.atMost(delay, r.now()), false, scope);
     }
 
-    /** The last pod to come to rest wakes the maintenances that wait for their turn, and the siblings that wait for their release. */
-    private void wakePeers(Reconciliation r, Situation s) {
-        if (s.peers().stream().noneMatch(peer -> peer.is(Peer.Is.ENTERING))) {
-            s.peers().stream()
-                    .filter(peer ->
-                            !peer.settled() || (peer.is(Peer.Is.SIBLING) && peer.wants() && !isDrainable(s, peer)))
-                    .map(Peer::name)
-                    .distinct()
-                    .forEach(name -> {
-                        r.namespace().find(name).ifPresent(peer -> peer.idle().wake());
-                        wakeups.wake(r.namespace().name(), name);
-                    });
-        }
-    }
-
-    private static boolean isDrainable(Situation s, Peer peer) {
-        return peer.node()
-                .flatMap(s.view()::member)
-                .flatMap(Member::pod)
-                .filter(pod -> !pod.leave().drainable())
-                .isEmpty();
+    /** A drained pod changes several times within seconds. The Lease keeps the other operator process from observing each change too. */
+    private static boolean isLeaving(Situation s) {
+        return s.automatic().isPresent()
+                && s.pod()
+                        .filter(pod -> pod.ready() && pod.leave().request().isEmpty())
+                        .isEmpty();
     }
 
     /** Takes the step. The next observation shows whether it worked; an error stays in the status until the decision changes. */
@@ -170,7 +154,6 @@ record PodLoop(
         r.memory().reverted().expect(act.step());
         r.memory().log().step(act);
         Observation seen = plan.seen().orElseThrow();
-        seen.cluster().answers().forgetAfter(act.step());
         Failure failure;
         try {
             runner.run(act.step(), r.resource(), seen.request(r.resource(), r.now()), seen, r.now());

@@ -15,24 +15,35 @@ import java.util.Optional;
 /**
  * A decision for a pod, and what it rests on.
  *
- * @param seen empty if nothing could be observed
+ * @param wish empty if nothing could be observed
+ * @param deferred the decision is not carried out, and the next pass makes it again
  * @param clientCheck when the clients of the node have to be checked again
  */
-record PodPlan(Optional<Observation> seen, Situation situation, PodDecision details, Optional<Instant> clientCheck) {
-    PodPlan(Optional<Observation> seen, Situation situation, PodDecision details) {
-        this(seen, situation, details, Optional.empty());
+record PodPlan(
+        Optional<Wish> wish,
+        PodDecision details,
+        Optional<Effect> effect,
+        boolean deferred,
+        Optional<Instant> clientCheck) {
+    PodPlan(Wish wish, PodDecision details, Optional<Effect> effect) {
+        this(Optional.of(wish), details, effect, false, Optional.empty());
     }
 
     static PodPlan refused(Trouble trouble) {
-        return new PodPlan(Optional.empty(), Situation.NOTHING_SEEN, PodDecision.of(trouble.refusal()));
+        return new PodPlan(
+                Optional.empty(), PodDecision.of(trouble.refusal()), Optional.empty(), false, Optional.empty());
+    }
+
+    PodPlan defer() {
+        return new PodPlan(wish, details, Optional.empty(), true, clientCheck);
     }
 
     PodPlan with(Decision other) {
-        return new PodPlan(seen, situation, details.with(other), clientCheck);
+        return new PodPlan(wish, details.with(other), effect, deferred, clientCheck);
     }
 
     PodPlan with(StaleClients found, Optional<Instant> nextCheck) {
-        return new PodPlan(seen, situation, details.with(found), nextCheck);
+        return new PodPlan(wish, details.with(found), effect, deferred, nextCheck);
     }
 
     /** Returns the delay, or the time until the next check of the clients if that is shorter. */
@@ -43,16 +54,28 @@ record PodPlan(Optional<Observation> seen, Situation situation, PodDecision deta
                 .orElse(delay);
     }
 
+    Optional<Observation> seen() {
+        return wish.map(Wish::seen);
+    }
+
+    String name() {
+        return wish.orElseThrow().name();
+    }
+
+    Situation situation() {
+        return wish.map(Wish::situation).orElse(Situation.NOTHING_SEEN);
+    }
+
     Decision decision() {
         return details.decision();
     }
 
     /** Returns whether slots are being counted or moved, which takes as long as there is data. */
     boolean working() {
-        return situation.slots().working().isPresent();
+        return situation().slots().working().isPresent();
     }
 
     PhaseTracker.Phase track(PhaseTracker phases, Instant now) {
-        return phases.at(decision(), seen.map(Observation::copies).orElse(Copies.NONE), now);
+        return phases.at(decision(), seen().map(Observation::copies).orElse(Copies.NONE), now);
     }
 }

@@ -50,7 +50,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     /** Returns whether the API server has the status now. */
     boolean publish(Reconciliation r, Report report) throws KubernetesException {
         PodPlan plan = report.plan();
-        new DrainableLabeler(kubernetes).grant(r, plan.situation(), plan.decision());
+        new DrainableLabeler(kubernetes).grant(r, plan);
         PlacementWarning.publish(kubernetes, r, plan.situation(), plan.decision());
         StatusWriter writer = new StatusWriter(kubernetes);
         writer.store(r.resource(), LostKeysReport.ofPod(r.resource(), plan.situation(), plan.decision()));

@@ -5,8 +5,10 @@ import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.observe.ReleaseSurvey;
@@ -14,6 +16,7 @@ import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
@@ -25,9 +28,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Asks {@link ReleasePlanner} about the held pods of a drain that have no NodeMaintenance: in a stall, or outside clusters. */
-record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey, Wakeups wakeups) {
+record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
 
-    void review(Reconciliation r, WorkerObservation seen, Decision decided) throws KubernetesException {
+    /** Withdraws releases, and proposes new ones to the pass of their cluster. */
+    void review(Reconciliation r, WorkerObservation seen, Decision decided, PassResult result)
+            throws KubernetesException {
         NodeMaintenance worker = r.resource();
         if (Automatic.requestedBy(worker).isEmpty()
                 || !Intent.wants(worker)
@@ -55,35 +60,41 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey, Wakeu
             if (!granted) {
                 new DrainableLabeler(kubernetes).withdraw(r.namespace().name(), pod);
             } else if (!pod.leave().drainable()) {
-                confirmAndGrant(r, pod.name(), look.observation().cluster(), stalled);
+                ClusterMemory cluster = look.observation().cluster();
+                cluster.proposedReleases().put(pod.name(), r.name());
+                result.wake(new WorkItem.Cluster(r.namespace().name(), cluster));
             }
         }
     }
 
-    /** The lock keeps other maintenances from promoting the pod between the observation and the label. */
-    private void confirmAndGrant(Reconciliation r, String pod, ClusterMemory cluster, boolean stalled)
+    /** Runs in the pass of the cluster, so that no maintenance promotes a pod between the observation and the label. */
+    void grantProposed(Pass pass, ClusterMemory cluster, PassResult result) {
+        for (String pod : List.copyOf(cluster.proposedReleases().keySet())) {
+            pass.find(cluster.proposedReleases().remove(pod))
+                    .filter(StageReader::holds)
+                    .map(worker -> Reconciliation.of(pass, worker))
+                    .ifPresent(worker -> result.attempt(worker, () -> confirmAndGrant(worker, pod, cluster)));
+        }
+    }
+
+    /** Returns the pod if it has got the label. */
+    private Optional<PodFacts> confirmAndGrant(Reconciliation r, String pod, ClusterMemory cluster)
             throws KubernetesException {
-        if (!cluster.tryLockForWorker(r.name(), r.now())) {
-            return;
+        kubernetes.refresh(r.namespace().name());
+        kubernetes.pods(r.namespace().name(), PodQuery.fresh(List.of(pod)));
+        PendingPods.Look look = survey.look(r.resource(), pod, r.all(), r.now(), new ServerAnswers());
+        Optional<PodFacts> held = look.observation()
+                .situation()
+                .pod()
+                .filter(p -> p.mark().isEmpty()
+                        && !p.leave().drainable()
+                        && cluster.failovers().pending().isEmpty())
+                .filter(p -> isGranted(r, look, StageReader.of(r.resource()).stalled()));
+        if (held.isEmpty() || r.pass().missedMaintenance(kubernetes)) {
+            return Optional.empty();
         }
-        try {
-            if (r.lease().take(r.name()).isPresent()) {
-                return;
-            }
-            kubernetes.refresh(r.namespace().name());
-            PendingPods.Look look = survey.look(r.resource(), pod, r.all(), r.now(), new ServerAnswers());
-            Optional<PodFacts> held = look.observation()
-                    .situation()
-                    .pod()
-                    .filter(p -> p.mark().isEmpty() && !p.leave().drainable());
-            if (held.isPresent()
-                    && isGranted(r, look, stalled)
-                    && cluster.failovers().pending().isEmpty()) {
-                new DrainableLabeler(kubernetes).grant(r, held.get());
-            }
-        } finally {
-            wakeups.unlock(r.namespace().name(), cluster, r.now());
-        }
+        new DrainableLabeler(kubernetes).grant(r, held.get());
+        return held;
     }
 
     /** The worker's reason may be about another pod, so the pod's own one counts. */

@@ -1,12 +1,21 @@
 package dev.redismaintenance.operator.loop;
 
+import dev.redismaintenance.operator.idle.ReadyMonitor;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
- * @param again the delay of the next reconciliation
+ * What follows for one resource after a pass.
+ *
+ * @param again the longest time until its next pass
  * @param released the maintenance has ended and nothing is left to undo, so a deleted resource may go
+ * @param monitored what its {@code Ready} depends on
  */
-public record ReconcileResult(Duration again, boolean released) {
+record ReconcileResult(Duration again, boolean released, Optional<ReadyMonitor.Scope> monitored) {
+    ReconcileResult(Duration again, boolean released) {
+        this(again, released, Optional.empty());
+    }
+
     static ReconcileResult after(Duration delay) {
         return new ReconcileResult(delay, false);
     }

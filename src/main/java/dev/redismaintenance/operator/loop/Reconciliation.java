@@ -1,35 +1,37 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.operator.memory.ClusterMemory;
-import dev.redismaintenance.operator.memory.IdleState;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
-/**
- * The input of one reconciliation.
- *
- * @param all the NodeMaintenances of the namespace
- * @param cluster the one whose lock is held; the maintenance of a worker holds none
- * @param reading what {@code ReadyMonitor} read just before
- */
-record Reconciliation(
-        NodeMaintenance resource,
-        List<NodeMaintenance> all,
-        NamespaceMemory namespace,
-        ResourceMemory memory,
-        Optional<ClusterMemory> cluster,
-        IdleState.Reading reading,
-        Instant now) {
+/** One resource in one pass. */
+record Reconciliation(Pass pass, NodeMaintenance resource, ResourceMemory memory) {
+    static Reconciliation of(Pass pass, NodeMaintenance resource) {
+        ResourceMemory memory = pass.namespace().of(resource);
+        return new Reconciliation(pass, memory.namespaceDeletion().skipRestoreIfEnding(resource), memory);
+    }
+
     String name() {
         return resource.getMetadata().getName();
     }
 
+    /** Returns the NodeMaintenances of the namespace. */
+    List<NodeMaintenance> all() {
+        return pass.all();
+    }
+
+    NamespaceMemory namespace() {
+        return pass.namespace();
+    }
+
     NamespaceLease lease() {
-        return namespace.lease();
+        return namespace().lease();
+    }
+
+    Instant now() {
+        return pass.now();
     }
 }

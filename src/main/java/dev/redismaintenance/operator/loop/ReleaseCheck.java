@@ -147,7 +147,7 @@ public final class ReleaseCheck {
         if (maintenanceOf(pod, cached).isPresent()) {
             return cached;
         }
-        kubernetes.refreshPodsAndMaintenances(namespace);
+        kubernetes.refreshMaintenances(namespace);
         return kubernetes.maintenances(namespace);
     }
 

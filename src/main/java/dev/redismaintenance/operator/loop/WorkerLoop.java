@@ -4,9 +4,11 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.idle.ReadyMonitor;
 import dev.redismaintenance.operator.memory.PhaseTracker;
 import dev.redismaintenance.operator.observe.Observation;
@@ -33,7 +35,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reconciles a maintenance with {@code nodeName}, in the order that {@link MaintenanceLoop} describes. It acts only on the cordon, on pods,
+ * Reconciles a maintenance with {@code nodeName}, in a pass of its own: it observes, decides, acts and reports. It acts only on the cordon, on pods,
  * and on the NodeMaintenances of those pods, which do the rest.
  */
 record WorkerLoop(
@@ -46,25 +48,46 @@ record WorkerLoop(
         Pace pace,
         OperatorSettings settings) {
 
-    ReconcileResult reconcile(Reconciliation r) throws KubernetesException {
+    ReconcileResult reconcile(Reconciliation r, PassResult result) throws KubernetesException {
         WorkerObservation seen = WorkerObserver.fromResources(r.resource(), r.all());
         try {
             r.lease().renew();
+            PodQuery here = PodQuery.on(r.resource().getSpec().getNodeName());
+            Optional<List<PodFacts>> pods = kubernetes.selectsPods() && Intent.wants(r.resource())
+                    ? Optional.of(kubernetes.pods(r.namespace().name(), here))
+                    : Optional.empty();
             seen = observer.look(r.resource(), r.all(), cordon(r.resource()), r.now());
             r.memory()
                     .pods()
                     .retainAll(seen.situation().parts().stream()
                             .map(WorkerPod::pod)
                             .toList());
-            
             List<Decision> decided = decide(r.resource(), seen.situation());
+            if (needsFreshFacts(r, decided.get(0)) && isOutdated(r, here, pods)) {
+                return ReconcileResult.after(pace.afterStep());
+            }
             Decision checked = new WriteCheck(kubernetes).ofWorker(r, seen, decided.get(0));
-            heldPods.review(r, seen, checked);
+            heldPods.review(r, seen, checked, result);
             return carryOut(r, seen, checked.equals(decided.get(0)) ? decided : List.of(checked));
         } catch (KubernetesException e) {
             e.unlessForbidden();
             return report(r, seen, ErrorReporter.forbidden(e).refusal());
         }
+    }
+
+    private static boolean needsFreshFacts(Reconciliation r, Decision decision) {
+        return decision.changes() || (decision instanceof Decision.Done && !Reported.settled(r.resource()));
+    }
+
+    /** A pod that has started on the worker a moment ago must not be missed. */
+    private boolean isOutdated(Reconciliation r, PodQuery here, Optional<List<PodFacts>> cached) throws KubernetesException {
+        kubernetes.refresh(r.namespace().name());
+        return r.pass().missedMaintenance(kubernetes)
+                || (cached.isPresent() && !uids(cached.get(), here).equals(uids(kubernetes.pods(r.namespace().name(), here), here)));
+    }
+
+    private static List<String> uids(List<PodFacts> pods, PodQuery here) {
+        return pods.stream().filter(here::matches).map(PodFacts::uid).toList();
     }
 
     /** An operator that may not read the Kubernetes Node cannot uncordon it either. That must not keep the pods from returning. */
@@ -106,7 +129,8 @@ record WorkerLoop(
         if (recount && decision instanceof Decision.Wait) {
             return ReconcileResult.after(pace.waiting());
         }
-        if (acts.isEmpty()) {
+        // the pods that it waits for take the Lease in a moment, and the other operator process would begin their work too
+        if (acts.isEmpty() && (decision.reason() != Reason.EnteringNodes || seen.situation().standsStill())) {
             r.lease().leave(r.name());
         }
         LeaseGuard.Admission admission = leases.admit(r, decision);
@@ -162,19 +186,14 @@ record WorkerLoop(
             runner.noteDeclined(resource);
             listener.gone(r.namespace().name(), r.name());
         }
-        if (!changed && !(decision instanceof Decision.Wait)) {
-            r.memory().idle().rest(resource);
-        }
-        Optional<Duration> rest = decision.reason() == Reason.InMaintenance
-                ? ReadyMonitor.monitorWorker(r.memory().idle(), r.reading(), r.now())
-                : Optional.empty();
         // a pod that was just evicted is soon ready again
         Duration waited = Stream.concat(
                         Stream.of(WorkerObserver.sinceLastPod(seen.children(), r.now())),
                         s.evicting().asked().stream().map(EvictionRecord::age))
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
-        return new ReconcileResult(rest.orElseGet(() -> pace.next(decision, waited, false)), released);
+        return new ReconcileResult(pace.next(decision, waited, false), released,
+                Optional.of(ReadyMonitor.Scope.WORKER).filter(scope -> decision.reason() == Reason.InMaintenance));
     }
 
     /** The maintenance of that pod has logged what the status quotes. */

@@ -42,7 +42,8 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
             Reconciliation r, List<Decision.Act> acts, WorkerObservation seen, Consumer<Decision> beforeFailure)
             throws KubernetesException {
         List<Decision> outcomes = new ArrayList<>();
-        try (PodEvictor evictor = evictors.get()) {
+        PodEvictor evictor = evictors.get();
+        try {
             for (Decision.Act act : acts) {
                 // the steps before may have taken so long that another process has the Lease
                 if (outcomes.isEmpty() || !act.changes() || r.lease().holdsFor(r.name())) {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /**
  * The clusters of a namespace that this process has observed. A cluster has no name, so it is known by the IDs of its nodes: two
- * observations with a node in common are of the same cluster. The names of pods only tell which lock to try before an observation.
+ * observations with a node in common are of the same cluster. The names of pods only tell which pass to try before an observation.
  */
 public final class KnownClusters {
     private final BooleanSupplier holdsLease;
@@ -51,7 +51,7 @@ public final class KnownClusters {
      * Returns the cluster of an observation, and notes its members.
      *
      * @param recorded the nodes in the snapshot, which count while no server answers
-     * @param assumed the cluster whose lock the caller holds; it stands if no node is known
+     * @param assumed the cluster whose pass observes; it stands if no node is known
      */
     public synchronized ClusterMemory identify(
             ClusterView view, Set<NodeId> recorded, ClusterMemory assumed, Instant now) {
@@ -63,10 +63,9 @@ public final class KnownClusters {
         List<ClusterMemory> matching = clusters.keySet().stream()
                 .filter(known -> !Collections.disjoint(clusters.get(known).nodes(), nodes))
                 .toList();
-        // clusters that have joined become one; the one in which another maintenance is at work stays, so that its lock
-        // counts
+        // of clusters that have joined, the other one stays, because its pass may be under way
         ClusterMemory found = matching.stream()
-                .min(Comparator.comparing(known -> known.equals(assumed) || !known.isLocked()))
+                .min(Comparator.comparing(assumed::equals))
                 .orElseGet(() -> clusters.containsKey(assumed) ? unknown() : assumed);
         Set<String> pods = view.all().stream()
                 .flatMap(m -> m.pod().stream())

@@ -4,6 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.resource.Intent;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -19,11 +20,14 @@ public final class NamespaceDeletion {
     private Optional<Instant> asked = Optional.empty();
     private boolean ending;
 
-    /** Sets {@code skipShardsRestore} on this copy of the resource, if the namespace is being deleted. */
-    public void skipRestoreIfEnding(NodeMaintenance resource) {
-        if (ending && !resource.getSpec().isSkipShardsRestore()) {
-            Intent.letGoWithNamespace(resource);
+    /** Returns a copy with {@code skipShardsRestore} if the namespace is being deleted, and otherwise the resource. */
+    public NodeMaintenance skipRestoreIfEnding(NodeMaintenance resource) {
+        if (!ending || resource.getSpec().isSkipShardsRestore()) {
+            return resource;
         }
+        NodeMaintenance copy = Serialization.clone(resource);
+        Intent.letGoWithNamespace(copy);
+        return copy;
     }
 
     /** Returns true once, when it finds that the namespace of a deleted resource is being deleted too. */

@@ -1,9 +1,13 @@
 package dev.redismaintenance.operator.memory;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.operator.underway.PendingFailovers;
 import dev.redismaintenance.operator.underway.SlotWorkers;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +62,37 @@ public record NamespaceMemory(
                 .or(() -> clusters.ofPod(resource.getSpec().getPodName()));
     }
 
+    /** Returns the item whose pass works on the resource. A pod of no known cluster gets its own, until an observation shows more. */
+    public WorkItem itemOf(NodeMaintenance resource) {
+        ResourceMemory own = of(resource);
+        if (Intent.hasNodeName(resource)) {
+            return new WorkItem.Worker(name, resource.getMetadata().getName());
+        }
+        Optional<ClusterMemory> cluster = own.cluster()
+                .updateAndGet(known -> known.or(
+                                () -> clusters.ofPod(resource.getSpec().getPodName()))
+                        .or(() -> Optional.of(clusters.unknown())));
+        return new WorkItem.Cluster(name, cluster.orElseThrow());
+    }
+
+    /** Returns the known resources of the item with their names and UIDs only, which is enough for an event. */
+    public List<NodeMaintenance> referencesTo(WorkItem item) {
+        List<NodeMaintenance> references = new ArrayList<>();
+        resources.forEach((resource, own) -> {
+            WorkItem its = own.cluster()
+                    .get()
+                    .<WorkItem>map(cluster -> new WorkItem.Cluster(name, cluster))
+                    .orElseGet(() -> new WorkItem.Worker(name, resource));
+            if (its.equals(item)) {
+                NodeMaintenance reference = new NodeMaintenance();
+                reference.setMetadata(
+                        ApiCalls.named(name, resource).withUid(own.uid()).build());
+                references.add(reference);
+            }
+        });
+        return references;
+    }
+
     public Optional<ResourceMemory> find(String resource) {
         return Optional.ofNullable(resources.get(resource));
     }
@@ -66,7 +101,6 @@ public record NamespaceMemory(
     public void forget(Predicate<String> gone) {
         resources.keySet().removeIf(gone);
         lease.keep(resources.keySet());
-        clusters.all().forEach(cluster -> cluster.keepWaiting(resources.keySet()));
         workers.keep(resources.values().stream().flatMap(r -> r.pods().stream()).collect(Collectors.toSet()));
     }
 

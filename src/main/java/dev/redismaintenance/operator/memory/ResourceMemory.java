@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -14,7 +15,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param automatic an automatic drain has created the resource
  * @param pods the pods whose slots are counted or moved for it
  * @param cluster that of its pod; the maintenance of a worker has none
- * @param standingBy when it was last observed while another operator process was at work
+ * @param standingBy since when it was not observed, because another operator process is at work
+ * @param deferrals for how many passes in a row its decision has given way to others
  */
 public record ResourceMemory(
         String uid,
@@ -29,7 +31,7 @@ public record ResourceMemory(
         FullCopies fullCopies,
         KeyCounts keyCounts,
         NamespaceDeletion namespaceDeletion,
-        IdleState idle,
+        AtomicInteger deferrals,
         ClientMemory clients,
         ReportedErrors errors,
         MaintenanceLog log) {
@@ -47,7 +49,7 @@ public record ResourceMemory(
                 new FullCopies(),
                 new KeyCounts(),
                 new NamespaceDeletion(),
-                new IdleState(),
+                new AtomicInteger(),
                 new ClientMemory(),
                 new ReportedErrors(),
                 new MaintenanceLog());

@@ -38,6 +38,7 @@ public final class RevertedChanges {
 
     private Optional<Roles> roles = Optional.empty();
     private Optional<Marks> marks = Optional.empty();
+    private volatile Reverted last = Reverted.NOTHING;
 
     /** Counts how often one change was found reverted. */
     private static final class Counter {
@@ -115,6 +116,16 @@ public final class RevertedChanges {
     private record Marks(List<Object> key, Counter setting, Counter label) {}
 
     public Reverted observe(NodeMaintenance resource, Situation s, Instant now) {
+        last = count(resource, s, now);
+        return last;
+    }
+
+    /** Returns the result of the last observation. Any thread may ask. */
+    public Reverted last() {
+        return last;
+    }
+
+    private Reverted count(NodeMaintenance resource, Situation s, Instant now) {
         if (!Intent.wants(resource) || Intent.dryRun(resource) || !s.begun()) {
             roles = Optional.empty();
             marks = Optional.empty();

@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.memory;
 
-import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.server.Denied;
 import dev.redismaintenance.server.Endpoint;
@@ -17,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ServerAnswers {
     private final Map<Endpoint, NodeReport> reports = new ConcurrentHashMap<>();
     private final Map<String, ServerException> silent = new ConcurrentHashMap<>();
-    private final Map<Endpoint, Denied> denied;
+    private final Map<Endpoint, Denied> denied = new ConcurrentHashMap<>();
     private final Reader reader;
 
     /** Asks one server. */
@@ -31,15 +30,6 @@ public final class ServerAnswers {
     }
 
     public ServerAnswers(Reader reader) {
-        this(new ConcurrentHashMap<>(), reader);
-    }
-
-    ServerAnswers(Map<Endpoint, Denied> denied) {
-        this(denied, Servers::report);
-    }
-
-    private ServerAnswers(Map<Endpoint, Denied> denied, Reader reader) {
-        this.denied = denied;
         this.reader = reader;
     }
 
@@ -79,9 +69,5 @@ public final class ServerAnswers {
 
     public void noteDenied(Endpoint server, Denied commands) {
         denied.put(server, commands);
-    }
-
-    void forget(NodeId node) {
-        reports.values().removeIf(report -> report.id().equals(node));
     }
 }

@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.observe;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.node.Copies;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
@@ -27,6 +28,7 @@ import java.util.stream.Collectors;
 /**
  * What one reconciliation has read about a pod and its cluster.
  *
+ * @param pods      those that were read, by name
  * @param endpoints the address of each node that has a pod
  * @param others    the placements in the snapshots of other pods, including leftover snapshots
  * @param going     those of {@code others} whose maintenances are in progress
@@ -38,6 +40,7 @@ import java.util.stream.Collectors;
  */
 public record Observation(
         Situation situation,
+        Map<String, PodFacts> pods,
         Map<NodeId, Endpoint> endpoints,
         List<Placement> others,
         List<Placement> going,
@@ -54,7 +57,7 @@ public record Observation(
     }
 
     Observation with(Situation other) {
-        return new Observation(other, endpoints, others, going, guests, wanted, copies, blocked, cluster);
+        return new Observation(other, pods, endpoints, others, going, guests, wanted, copies, blocked, cluster);
     }
 
     /** Returns the servers that have no room for an atomic migration. */

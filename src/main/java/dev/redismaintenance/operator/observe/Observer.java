@@ -69,7 +69,7 @@ import org.slf4j.LoggerFactory;
  * Takes one look at the cluster behind a pod.
  *
  * <ol>
- * <li>The other maintenances, the snapshots, and the pods. Only the own pod is read from the API server.</li>
+ * <li>The other maintenances, the snapshots, and the pods, all from the caches.</li>
  * <li>The cluster is found from any one pod: the target, or, when that is down or knows nobody, a pod that the snapshot
  *     recorded, or one that lists the target; from there {@link ClusterDiscovery} finds the others.</li>
  * <li>Pods that a snapshot recorded and no address names are asked as well. Whoever was found counts when the others know it by its id.</li>
@@ -100,7 +100,7 @@ public final class Observer {
         this(kubernetes, servers, memory, discovery, snapshotsKept, Purpose.MAINTENANCE);
     }
 
-    /** Returns one for a drain that nobody has begun. No step follows, so cached pods suffice, and it waits for no absent server. */
+    /** Returns one for a drain that nobody has begun. It waits for no absent server. */
     static Observer ofPreview(Kubernetes kubernetes, Servers servers, OperatorMemory memory, ClusterDiscovery discovery) {
         return new Observer(kubernetes, servers, memory, discovery, 0, Purpose.PREVIEW);
     }
@@ -121,12 +121,10 @@ public final class Observer {
         this.names = new AnnouncedNames();
     }
 
-    /** @param preflight whether to ask what the account may not run */
-    public Observation look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now) throws KubernetesException {
-        return look(self, all, preflight, now, new ServerAnswers());
-    }
-
-    /** @param answers those that other observations have got from the servers; it receives the new ones */
+    /**
+     * @param preflight whether to ask what the account may not run
+     * @param answers   those that other observations have got from the servers; it receives the new ones
+     */
     public Observation look(NodeMaintenance self, List<NodeMaintenance> all, boolean preflight, Instant now, ServerAnswers answers)
             throws KubernetesException {
         Observation seen = new Look(self, all, preflight, now, answers).take();
@@ -214,7 +212,7 @@ public final class Observer {
             Situation situation = new AutomaticSurvey(self, all, members, chosen)
                     .addTo(PasswordSurvey.addTo(plain, endpoints), pods.values(),
                             purpose == Purpose.PREVIEW ? new Absences(FOR_LONG) : cluster.absences(), now);
-            return new Observation(purpose == Purpose.RELEASE ? situation : withClients(situation, memory, endpoints), endpoints, ofOtherPods(),
+            return new Observation(purpose == Purpose.RELEASE ? situation : withClients(situation, memory, endpoints), pods, endpoints, ofOtherPods(),
                     going(), guests(view), requested.look(self, all), members.copies(),
                     found.invalid().or(choice::trouble).or(() -> MissedSnapshot.trouble(self, pod, choice)), cluster);
         }
@@ -230,11 +228,7 @@ public final class Observer {
             // a snapshot names only a controller that may recreate the pod under another name, as "kind name"
             List<Reach.Controller> controllers = ofThisPod().flatMap(p -> p.controller().stream()).map(text -> text.split(" ", 2))
                     .filter(words -> words.length == 2).map(words -> new Reach.Controller(words[0], words[1], false)).toList();
-            return own(podName).and(PodQuery.named(members.toList())).and(PodQuery.ownedBy(controllers));
-        }
-
-        private PodQuery own(String name) {
-            return purpose != Purpose.MAINTENANCE ? PodQuery.named(List.of(name)) : PodQuery.fresh(List.of(name));
+            return PodQuery.named(List.of(podName)).and(PodQuery.named(members.toList())).and(PodQuery.ownedBy(controllers));
         }
 
         @Override
@@ -248,7 +242,7 @@ public final class Observer {
         public PodQuery leads(MemberSearch done) {
             Set<NodeId> recorded = snapshots.stream().flatMap(s -> s.placement().stream()).flatMap(p -> p.positions().values().stream())
                     .filter(p -> pods.containsKey(p.podName())).map(Position::id).collect(Collectors.toSet());
-            return done.leads(recorded).and(own(called()));
+            return done.leads(recorded).and(PodQuery.named(List.of(called())));
         }
 
         @Override

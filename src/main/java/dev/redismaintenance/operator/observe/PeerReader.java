@@ -130,8 +130,7 @@ final class PeerReader {
                 Map.entry(
                         Peer.Is.EXCLUSIVE,
                         (hasTurn && isUpdate(self)) || (!settled && (movedSlots(m) || beganInOwnShard(m)))),
-                Map.entry(Peer.Is.ENTERING, stage == Stage.ENTERING),
-                Map.entry(Peer.Is.CLEANING_UP, stage == Stage.CLEANING_UP)));
+                Map.entry(Peer.Is.ENTERING, stage == Stage.ENTERING)));
         // a snapshot may be another maintenance's, or be taken after the pod has moved; nodeName cannot change
         Optional<String> serviced =
                 worker.map(o -> o.getSpec().getNodeName()).or(() -> placement(m).flatMap(Placement::machine));

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks one cluster and writes its ProtectedCluster. It changes nothing else, so it needs neither the Lease nor the lock of the cluster.
+ * Checks one cluster and writes its ProtectedCluster. It changes nothing else, so it needs neither the Lease nor a pass of the cluster.
  * Every operator pod may run it: a write names the version that it replaces.
  */
 public record ClusterCheck(

@@ -34,6 +34,7 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
+import dev.redismaintenance.plan.Relocation;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.pod.Differences;
@@ -402,7 +403,9 @@ public final class StatusReport {
         Optional<Condition> before = restoredBefore();
         boolean cleaningUp = Set.of(Reason.CleaningUp, Reason.ReturningToService, Reason.Restored).contains(decision.reason());
         boolean unseen = s.recorded().isEmpty() && refusedByApiServer();
-        if (before.isPresent() && (s.recorded().isPresent() && cleaningUp || unseen)) {
+        // only the maintenance that ends last sees the final placement, which may be after it was found restored
+        boolean risky = cleaningUp && !resource.getSpec().isSkipShardsRestore() && Relocation.of(s).flatMap(Relocation::warning).isPresent();
+        if (before.isPresent() && !risky && (s.recorded().isPresent() && cleaningUp || unseen)) {
             conditions.keep(before.get());
         } else if (endedElsewhere()) {
             conditions.add(ConditionType.Restored, Unknown, Finding.EndedElsewhere, Finding.EndedElsewhere.sentence());

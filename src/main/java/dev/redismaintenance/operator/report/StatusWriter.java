@@ -91,7 +91,7 @@ public record StatusWriter(Kubernetes kubernetes) {
      * earlier is not to have the last word. Between this question and the answer being written milliseconds are left, instead of the seconds of a look.
      */
     public boolean overtaken(NodeMaintenance resource) throws KubernetesException {
-        kubernetes.refresh(resource.getMetadata().getNamespace());
+        kubernetes.refreshMaintenances(resource.getMetadata().getNamespace());
         return kubernetes.maintenances(resource.getMetadata().getNamespace()).stream()
                 .noneMatch(m -> m.getMetadata().getUid().equals(resource.getMetadata().getUid()) && Objects.equals(m.getStatus(), resource.getStatus()));
     }

@@ -21,6 +21,8 @@ import java.util.Optional;
  * and is owned by it.
  */
 public final class Children {
+    /** Keeps a NodeMaintenance until it is restored. A child has it from its creation, which saves the write of the SDK. */
+    public static final String FINALIZER = "redis-maintenance.dev/restore";
     /** Whose turn it was: the last one leaves first. */
     static final String TURN = "redis-maintenance.dev/turn";
     /** On one that is to move to another Kubernetes Node and to serve there, for the others of its shard cannot leave before. */
@@ -112,7 +114,8 @@ public final class Children {
         child.setMetadata(new ObjectMetaBuilder().withNamespace(owner.getMetadata().getNamespace()).withName(name(owner, pod, all))
                 .withAnnotations(Map.of(TURN, String.valueOf(turn), HANDED_ON, digest(owner, owner.getSpec().isDryRun())))
                 .addToAnnotations(moves ? Map.of(MOVES, "true") : Map.of()).withLabels(Automatic.labels(owner))
-                .addToAnnotations(OWNER, owner.getMetadata().getUid()).withOwnerReferences(referenceTo(owner)).build());
+                .addToAnnotations(OWNER, owner.getMetadata().getUid()).withOwnerReferences(referenceTo(owner))
+                .withFinalizers(FINALIZER).build());
         child.setSpec(spec(owner, pod));
         return child;
     }

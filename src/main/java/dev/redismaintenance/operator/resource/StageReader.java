@@ -51,11 +51,7 @@ public final class StageReader {
         if (Reported.is(m, ConditionType.Ready)) {
             return Stage.ENDED;
         }
-        return dryRun(m, reason).orElseGet(() -> switch (reason) {
-            case WaitingForUpdate -> Stage.AWAITING_UPDATE;
-            case CleaningUp -> Stage.CLEANING_UP;
-            default -> Stage.RETURNING;
-        });
+        return dryRun(m, reason).orElse(reason == Reason.WaitingForUpdate ? Stage.AWAITING_UPDATE : Stage.RETURNING);
     }
 
     /** A maintenance that became a dry run in the middle of a slot move counts as one when that move has stopped. */

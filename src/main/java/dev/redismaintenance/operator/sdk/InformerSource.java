@@ -6,6 +6,7 @@ import dev.redismaintenance.kubernetes.watch.InformerState;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.threads.WorkQueue;
 import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.health.InformerHealthIndicator;
@@ -30,32 +31,43 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
     /** The start waits this long for the first lists. Until they are complete, reconciliations list for themselves. */
     private static final Duration FIRST_LISTS = Duration.ofSeconds(5);
 
+    private static final int GATE_THREADS = 8;
+
     private final Informers informers;
-    private final InServiceQueue gates;
+    private final WorkQueue<ResourceID> gates;
+    private volatile Runnable onStop = () -> {};
     private volatile Optional<InformerWrappingEventSourceHealthIndicator<?>> maintenances = Optional.empty();
 
     public InformerSource(Informers informers, InServiceKeeper keeper) {
         super(Void.class, "informers");
         this.informers = informers;
-        this.gates = new InServiceQueue(keeper::keep);
+        this.gates = new WorkQueue<>("in-service", GATE_THREADS, pod -> {
+            keeper.keep(pod.getNamespace().orElseThrow(), pod.getName());
+            return Optional.empty();
+        });
     }
 
     /** Returns this source, which from now on knows the state of the controller's own informers. */
-    InformerSource of(EventSourceContext<NodeMaintenance> context) {
+    InformerSource of(EventSourceContext<NodeMaintenance> context, Runnable stopPasses) {
+        onStop = stopPasses;
         maintenances = Optional.of((InformerWrappingEventSourceHealthIndicator<?>) context.getPrimaryCache());
         return this;
     }
 
     /** Checks all readiness gates again, in case a change was lost. */
     void checkAllGates() {
-        informers.gatedPods().forEach((namespace, pods) -> pods.forEach(pod -> gates.add(namespace, pod)));
+        informers.gatedPods().forEach((namespace, pods) -> pods.forEach(pod -> checkGate(namespace, pod)));
+    }
+
+    private void checkGate(String namespace, String pod) {
+        gates.add(new ResourceID(pod, namespace));
     }
 
     @Override
     public void start() {
         super.start();
         try {
-            informers.start(this::maintenanceInformers, gates::add, FIRST_LISTS);
+            informers.start(this::maintenanceInformers, this::checkGate, FIRST_LISTS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -63,6 +75,7 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
 
     @Override
     public void stop() {
+        onStop.run();
         informers.stop();
         gates.stop();
         super.stop();
@@ -89,8 +102,7 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
                 : InformerState.Phase.CONNECTING;
     }
 
-    /** Has the resource reconciled at once. */
-    void trigger(ResourceID resource) {
+    private void trigger(ResourceID resource) {
         if (isRunning()) {
             getEventHandler().handleEvent(new Event(resource));
         }
@@ -98,11 +110,13 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
 
     @Override
     public void onResourceCreated(NodeMaintenance resource) {
+        informers.maintenances().put(resource);
         changed(resource, true);
     }
 
     @Override
     public void onResourceUpdated(NodeMaintenance resource, NodeMaintenance before) {
+        informers.maintenances().put(resource);
         Stage stage = StageReader.of(resource);
         boolean progress = stage != StageReader.of(before)
                 || !Objects.equals(
@@ -116,6 +130,7 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
 
     @Override
     public void onResourceDeleted(NodeMaintenance resource) {
+        informers.maintenances().remove(resource);
         changed(resource, true);
         triggerOwner(resource);
     }
@@ -135,7 +150,7 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
         Optional.ofNullable(resource.getSpec())
                 .map(NodeMaintenanceSpec::getPodName)
                 .filter(pod -> informers.isGated(namespace, pod))
-                .ifPresent(pod -> gates.add(namespace, pod));
+                .ifPresent(pod -> checkGate(namespace, pod));
     }
 
     @Override

@@ -13,7 +13,6 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.gate.Moment;
-import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -101,7 +100,7 @@ public final class LeavePlanner {
         return Stream.<Supplier<Optional<Decision>>>of(
                         this::reunite, this::stopMoves, this::load, this::mend, this::finishHalfWay, this::awaitName, this::open,
                         this::restoreFunctions, this::giveBackSlots, this::giveBackRole, this::gatherReplicas, this::returnSpares,
-                        this::returnMigratedReplicas, this::awaitEndOfOthers, this::chooseRoles, this::putSettingsBack, this::cleanUp)
+                        this::returnMigratedReplicas, this::chooseRoles, this::putSettingsBack, this::cleanUp)
                 .flatMap(step -> step.get().stream()).findFirst().orElseThrow();
     }
 
@@ -349,14 +348,6 @@ public final class LeavePlanner {
         }
         return Candidates.handOver(s, owner, node, s.awayWithoutTarget(), node.id(), Reason.RestoringShards,
                 "failing over the shard (slots " + owner.slots() + ") from " + owner.name() + " back to " + node.name());
-    }
-
-    /** The maintenance that ends last answers for the placement ({@link Relocation}), so it must know that it is the last. */
-    private Optional<Decision> awaitEndOfOthers() {
-        List<Peer> others = s.peers().stream().filter(Peer::begun).toList();
-        boolean last = !request.skipShardsRestore() && s.mark().isPresent() && others.stream().allMatch(p -> p.is(Peer.Is.CLEANING_UP));
-        return others.stream().filter(p -> last).findFirst()
-                .map(p -> Decisions.wait(Reason.WaitingForTurn, "waiting for NodeMaintenance " + p.name() + ", which is about to end"));
     }
 
     private Optional<Decision> chooseRoles() {

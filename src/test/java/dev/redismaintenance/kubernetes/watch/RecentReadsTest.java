@@ -33,7 +33,7 @@ class RecentReadsTest {
         api.close();
     }
 
-    private String read(RecentReads.Reader<String> reader) throws KubernetesException {
+    private String read(ApiRequest<String> reader) throws KubernetesException {
         return reads.of(Informers.Kind.MAINTENANCES, "all", "cache", reader);
     }
 

@@ -10,20 +10,16 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
-import dev.redismaintenance.operator.memory.IdleState;
-import dev.redismaintenance.operator.memory.NamespaceMemory;
+import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.Servers;
 import java.lang.reflect.Proxy;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -56,11 +52,14 @@ class ReadyMonitorTest {
                 });
     }
 
-    private List<String> outdated() {
-        List<String> woken = new ArrayList<>();
-        operator.wakeThrough(resource -> woken.add(resource.getName()));
-        operator.checkReady();
+    private List<WorkItem> outdated() {
+        List<WorkItem> woken = new ArrayList<>();
+        operator.checkReady(woken::add);
         return woken;
+    }
+
+    private WorkItem item() {
+        return operator.itemOf(world.kubernetes.get("patch").orElseThrow());
     }
 
     private void settle() {
@@ -69,44 +68,42 @@ class ReadyMonitorTest {
         for (int i = 0; i < 5; i++) {
             world.turn(operator);
         }
+        assertEquals(List.of(item()), outdated(), "a pass follows the first reading");
+        world.turn(operator);
     }
 
     @Test
     void a_settled_maintenance_is_looked_at_in_full_once_a_minute() throws Exception {
         settle();
         lists.set(0);
-        for (int i = 0; i < 600; i++) {
-            world.turn(operator);
+        long due = 0;
+        for (int second = 0; second < 600; second++) {
+            if (second >= due) {
+                due = second
+                        + operator.pass(item(), any -> true)
+                                .again()
+                                .orElseThrow()
+                                .toSeconds();
+            }
+            world.pass();
+            assertEquals(List.of(), outdated());
         }
         assertTrue(lists.get() <= 11, () -> lists + " full looks in ten minutes");
-        assertEquals(List.of(), outdated());
     }
 
     @Test
     void slots_that_it_is_given_show_at_the_next_turn() throws Exception {
         settle();
-        Thread.sleep(600);
         world.foreignHands();
         world.cluster.personMovesSlots("cache-0", "cache-1", SlotRanges.of(0, 9));
-        assertEquals(List.of("patch"), outdated());
-        operator.reconcile(InMemoryKubernetes.NAMESPACE, "patch");
+        assertEquals(List.of(item()), outdated());
+        world.reconcile(operator, "patch");
         assertTrue(world.ready("patch").startsWith("False"), world.ready("patch"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
     void a_server_that_does_not_answer_delays_no_check_of_another_cluster(String slow) throws Exception {
-        NamespaceMemory namespace = operator.memory().of(InMemoryKubernetes.NAMESPACE);
-        for (String name : List.of("a", "b")) {
-            world.kubernetes.apply(name, name + "-0", spec -> {});
-            Endpoint server = new Endpoint(name, 6379, ConnectionSettings.PLAIN);
-            IdleState.Reading before =
-                    new IdleState.Reading(Optional.of(0), Set.of(), Map.of(server, "as before"), Optional.empty());
-            namespace
-                    .of(world.kubernetes.get(name).orElseThrow())
-                    .idle()
-                    .setBaseline(Optional.of(new IdleState.Baseline(before, Set.of(server), Set.of(), Instant.MAX)));
-        }
         CompletableFuture<String> late = new CompletableFuture<>();
         Servers servers = (Servers) Proxy.newProxyInstance(
                 Servers.class.getClassLoader(),
@@ -114,8 +111,13 @@ class ReadyMonitorTest {
                 (proxy, method, args) -> ((Endpoint) args[0]).host().equals(slow) ? late.join() : "changed");
         BlockingQueue<String> woken = new LinkedBlockingQueue<>();
         try {
-            new ReadyMonitor(watched(), servers, task -> new Thread(task).start())
-                    .check(List.of(namespace), (in, name) -> woken.add(name));
+            ReadyMonitor monitor = new ReadyMonitor(watched(), servers, task -> new Thread(task).start());
+            for (String name : List.of("a", "b")) {
+                Set<Endpoint> server = Set.of(new Endpoint(name, 6379, ConnectionSettings.PLAIN));
+                monitor.monitor(
+                        new WorkItem.Worker("cache", name), Optional.of(new ReadyMonitor.Scope(server, Set.of())));
+            }
+            monitor.check(item -> woken.add(((WorkItem.Worker) item).maintenance()));
 
             assertEquals(slow.equals("a") ? "b" : "a", woken.poll(30, TimeUnit.SECONDS));
             assertEquals(slow, woken.poll(30, TimeUnit.SECONDS));
@@ -127,10 +129,9 @@ class ReadyMonitorTest {
     @Test
     void a_change_in_Kubernetes_brings_a_full_look() {
         settle();
-        lists.set(0);
         changes.incrementAndGet();
-        world.turn(operator);
-        assertEquals(1, lists.get());
+        assertEquals(List.of(item()), outdated());
+        assertEquals(List.of(), outdated());
     }
 
     @Test
@@ -144,7 +145,7 @@ class ReadyMonitorTest {
                     return method.invoke(world.kubernetes, args);
                 }));
         try {
-            broken.reconcile(InMemoryKubernetes.NAMESPACE, "patch");
+            world.reconcile(broken, "patch");
         } catch (Exception expected) {
             assertEquals("what nobody thought of", expected.getMessage());
         }

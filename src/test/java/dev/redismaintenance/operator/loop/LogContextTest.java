@@ -5,15 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.slots.Inventory;
 import dev.redismaintenance.memory.Topology;
-import dev.redismaintenance.operator.sdk.MissingPermissions;
-import dev.redismaintenance.operator.sdk.OperatorMetrics;
-import dev.redismaintenance.operator.sdk.SdkMetrics;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.support.LogTape;
@@ -21,11 +17,9 @@ import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.SlotWork;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -66,16 +60,11 @@ class LogContextTest {
     void the_lines_of_a_turn_and_of_the_thread_that_works_on_slots_are_about_the_maintenance() throws Exception {
         World world = new World(Topology.of(3, 0, 0));
         world.kubernetes.apply("patch", "cache-1", spec -> { });
-        NodeMaintenance resource = world.kubernetes.get("patch").orElseThrow();
         ExecutorService labour = Executors.newSingleThreadExecutor();
         MaintenanceLoop loop = new MaintenanceLoop(world.kubernetes, world.cluster, BROKEN, Runnable::run, labour, (r, d) -> { }, Clock.systemUTC(), Pace.DEFAULT,
                 new OperatorSettings(false, false, 0), NamespaceLease.Candidate.named("process", Duration.ofSeconds(15), System::nanoTime));
-        SdkMetrics sdk = new SdkMetrics(new OperatorMetrics(new SimpleMeterRegistry()),
-                new MissingPermissions(world.kubernetes, loop.memory()), (namespace, name) -> { });
         try (LogTape log = new LogTape()) {
-            sdk.reconciliationStarted(resource, Map.of());
-            loop.reconcile(InMemoryKubernetes.NAMESPACE, "patch");
-            sdk.reconciliationFinished(resource, null, Map.of());
+            world.reconcile(loop, "patch");
             labour.shutdown();
             assertTrue(labour.awaitTermination(30, TimeUnit.SECONDS));
             assertEquals(List.of(ABOUT), log.with("this server does not count").stream().map(LogTape.Line::about).distinct().toList());

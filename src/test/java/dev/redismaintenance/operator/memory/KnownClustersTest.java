@@ -1,10 +1,8 @@
 package dev.redismaintenance.operator.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.memory.Flavour;
@@ -62,49 +60,5 @@ class KnownClustersTest {
         ClusterMemory again = known.identify(simulation.view(), Set.of(), old, NOW);
         assertNotSame(old, again);
         assertEquals(Optional.of(again), known.ofPod("cache-0"));
-    }
-
-    @Test
-    void the_lock_of_a_cluster_holds_up_nobody_in_another() {
-        assertTrue(identify(cache).tryLock("a", NOW));
-        assertTrue(identify(queue).tryLock("b", NOW));
-        assertFalse(identify(cache).tryLock("c", NOW));
-    }
-
-    @Test
-    void the_release_of_a_lock_names_the_maintenances_in_the_order_in_which_they_asked() {
-        ClusterMemory cluster = identify(cache);
-        List.of("a", "c", "b", "c").forEach(name -> cluster.tryLock(name, NOW));
-        assertEquals(Optional.of("c"), cluster.unlock(NOW));
-        assertTrue(cluster.tryLock("c", NOW));
-        assertEquals(Optional.of("b"), cluster.unlock(NOW));
-        assertTrue(cluster.tryLock("b", NOW));
-        assertEquals(Optional.empty(), cluster.unlock(NOW));
-    }
-
-    @Test
-    void a_worker_that_was_overtaken_for_a_second_gets_the_lock_next() {
-        ClusterMemory cluster = overtakeWorkerUntil(NOW.plusSeconds(1));
-        assertFalse(cluster.tryLock("pod", NOW.plusMillis(1010)));
-        assertTrue(cluster.tryLockForWorker("worker", NOW.plusMillis(1500)));
-        assertEquals(Optional.of("pod"), cluster.unlock(NOW.plusMillis(1600)));
-    }
-
-    @Test
-    void a_reservation_that_is_not_used_ends_after_a_second() {
-        ClusterMemory cluster = overtakeWorkerUntil(NOW.plusSeconds(1));
-        assertTrue(cluster.tryLock("pod", NOW.plusSeconds(2)));
-        assertEquals(Optional.empty(), cluster.unlock(NOW.plusSeconds(2)));
-        assertTrue(cluster.tryLock("pod", NOW.plusSeconds(2)));
-    }
-
-    private ClusterMemory overtakeWorkerUntil(Instant end) {
-        ClusterMemory cluster = identify(cache);
-        for (Instant now : List.of(NOW, end)) {
-            assertTrue(cluster.tryLock("pod", now));
-            assertFalse(cluster.tryLockForWorker("worker", now));
-            assertEquals(Optional.of("worker"), cluster.unlock(now));
-        }
-        return cluster;
     }
 }

@@ -97,8 +97,9 @@ class NamespaceDeletionTest {
         var resource = world.kubernetes.get("patch").orElseThrow();
         assertFalse(endings.detect(world.kubernetes, resource, now), "an ordinary deletion has ended by the next time");
         assertTrue(endings.detect(world.kubernetes, resource, now.plus(NamespaceDeletion.EVERY)));
-        endings.skipRestoreIfEnding(resource);
-        assertTrue(resource.getSpec().isSkipShardsRestore() && Intent.endsWithNamespace(resource));
+        var ending = endings.skipRestoreIfEnding(resource);
+        assertTrue(ending.getSpec().isSkipShardsRestore() && Intent.endsWithNamespace(ending));
+        assertFalse(resource.getSpec().isSkipShardsRestore(), "the cached resource stays as it is");
         resource.getMetadata().setDeletionTimestamp(null);
         NamespaceDeletion others = new NamespaceDeletion();
         assertFalse(others.detect(world.kubernetes, resource, now) || others.detect(world.kubernetes, resource, now.plusSeconds(60)));

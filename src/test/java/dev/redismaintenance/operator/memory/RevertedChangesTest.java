@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.memory;
 
-import static dev.redismaintenance.operator.simulation.world.InMemoryKubernetes.NAMESPACE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -124,7 +123,7 @@ class RevertedChangesTest {
         revertSettingTwice(world, operator, "cache-3");
         // the label may date from before the second revert, so it has to be set once more
         world.pods.label("cache-3", false);
-        operator.reconcile(NAMESPACE, "patch-cache-3");
+        world.reconcile(operator, "patch-cache-3");
         assertTrue(world.pods.marks().get("cache-3").drainable());
     }
 
@@ -145,7 +144,7 @@ class RevertedChangesTest {
             throws KubernetesException {
         int changed = 0;
         for (int second = 1; second <= 60; second++) {
-            operator.reconcile(NAMESPACE, "patch-" + pod);
+            world.reconcile(operator, "patch-" + pod);
             world.pass();
             if (second % 10 == 0 && "no".equals(world.cluster.setting(pod, Setting.ALLOW_REPLICA_MIGRATION))) {
                 changed++;

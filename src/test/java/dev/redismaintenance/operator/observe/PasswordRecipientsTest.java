@@ -114,7 +114,7 @@ class PasswordRecipientsTest {
                         memory,
                         new ClusterDiscovery(cluster.api(), new JedisServers(), Runnable::run),
                         0)
-                .look(resource, List.of(resource), false, Instant.EPOCH)
+                .look(resource, List.of(resource), false, Instant.EPOCH, new ServerAnswers())
                 .situation()
                 .trouble()
                 .orElseThrow()

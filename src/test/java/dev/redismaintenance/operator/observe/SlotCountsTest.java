@@ -70,6 +70,7 @@ class SlotCountsTest {
                 new Observation(
                         Situation.NOTHING_SEEN.with(known),
                         Map.of(),
+                        Map.of(),
                         List.of(),
                         List.of(),
                         List.of(),

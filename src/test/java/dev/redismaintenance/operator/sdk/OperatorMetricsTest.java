@@ -11,9 +11,11 @@ import dev.redismaintenance.api.GateStatus;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.kubernetes.LeaseState;
+import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -36,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -161,17 +164,18 @@ class OperatorMetricsTest {
     }
 
     @Test
-    void one_that_was_removed_in_the_middle_of_a_turn_is_shown_no_more_after_it() {
-        SdkMetrics sdk = new SdkMetrics(metrics, missingPermissions(), (namespace, name) -> { });
-        sdk.reconciliationStarted(resource("patch"), OURS);
-        sdk.cleanupDone(new ResourceID("patch", "cache"), OURS);
-        metrics.seen(resource("patch"), status(Reason.InMaintenance));
-        sdk.reconciliationFinished(resource("patch"), null, OURS);
+    void one_that_was_removed_in_the_middle_of_a_pass_is_shown_no_more_after_it() {
+        World world = new World(Topology.of(3, 1, 0)).watchedBy(metrics);
+        AtomicReference<MaintenanceLoop> operator = new AtomicReference<>();
+        operator.set(world.operator(new CallCounter(0), FaultyKubernetes.of(world.kubernetes, call -> {
+            if (call.equals("writeStatus")) {
+                operator.get().gone(InMemoryKubernetes.NAMESPACE, "patch");
+            }
+            return FaultyKubernetes.Fault.NONE;
+        })));
+        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.turn(operator.get());
         assertEquals(Map.of(), shown());
-        sdk.reconciliationStarted(resource("patch"), OURS);
-        metrics.seen(resource("patch"), status(Reason.InMaintenance));
-        sdk.reconciliationFinished(resource("patch"), null, OURS);
-        assertEquals(6, shown().size(), "a new one of the same name is shown");
     }
 
     @Test

@@ -22,7 +22,10 @@ import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
 import dev.redismaintenance.operator.sdk.InformerSource;
+import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
+import dev.redismaintenance.operator.sdk.OperatorMetrics;
+import dev.redismaintenance.operator.sdk.PassRunner;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -31,6 +34,7 @@ import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.Operator;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
@@ -198,7 +202,10 @@ class DrainOperatorsTest {
     private static void see(Kubernetes kubernetes, List<Machine> machines) throws KubernetesException {
         DrainLoop loop = drainLoop(kubernetes, process(kubernetes));
         loop.see(machines);
-        loop.reconcile(NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-1"), Set.of()), machines);
+        // the second check finds nothing to do, and gives the Lease up
+        for (int check = 0; check < 2; check++) {
+            loop.reconcile(NAMESPACE, new DrainLoop.Asking(Set.of("cache-0", "cache-1"), Set.of()), machines);
+        }
     }
 
     private static DrainLoop drainLoop(Kubernetes kubernetes, MaintenanceLoop process) {
@@ -219,7 +226,14 @@ class DrainOperatorsTest {
                 .start(timer, new DrainCheckSchedule());
         Operator operator = new Operator(o -> o.withKubernetesClient(client).withCloseClientOnStop(false));
         operator.register(new NodeMaintenanceReconciler(
-                loop, new InformerSource(informers, new InServiceKeeper(kubernetes)), timer));
+                loop,
+                new PassRunner(
+                        loop,
+                        client,
+                        new OperatorMetrics(new SimpleMeterRegistry()),
+                        new MissingPermissions(kubernetes, loop.memory())),
+                new InformerSource(informers, new InServiceKeeper(kubernetes)),
+                timer));
         return operator;
     }
 

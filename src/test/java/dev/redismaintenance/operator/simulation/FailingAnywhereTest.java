@@ -14,7 +14,6 @@ import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes.Fault;
-import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Seeds;
@@ -213,7 +212,7 @@ class FailingAnywhereTest {
         world.turn(operator);
         int told = world.kubernetes.events().size();
         for (int i = 0; i < 10; i++) {
-            assertThrows(KubernetesException.class, () -> operator.reconcile(InMemoryKubernetes.NAMESPACE, "patch"));
+            assertThrows(KubernetesException.class, () -> world.reconcile(operator, "patch"));
             world.turn(operator);
         }
         assertEquals(told, world.kubernetes.events().size(), () -> "" + world.kubernetes.events());

@@ -16,7 +16,6 @@ import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.report.EventReason;
-import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.ServerException.Kind;
@@ -139,7 +138,7 @@ class LoopTest {
         world.until(operator, "held", () -> world.ready("second").equals("False HeldByOthers"));
         world.kubernetes.apply("first", "cache-1", spec -> spec.setMode(Mode.Off));
         for (int i = 0; i < 30; i++) {
-            operator.reconcile(InMemoryKubernetes.NAMESPACE, "first");
+            world.reconcile(operator, "first");
             world.pass();
         }
         assertEquals("False CleaningUp", world.ready("first"));
@@ -173,7 +172,7 @@ class LoopTest {
             spec.setOverrideGates(admitted ? List.of() : List.of("QuorumSafe"));
         });
         for (int i = 0; i < turns; i++) {
-            operator.reconcile(InMemoryKubernetes.NAMESPACE, "second");
+            world.reconcile(operator, "second");
             world.pass();
         }
         world.until(operator, "settled", () -> world.kubernetes.get("first").isEmpty() && world.ready("second").equals(admitted ? "True InMaintenance" : "False OverridesOff"));

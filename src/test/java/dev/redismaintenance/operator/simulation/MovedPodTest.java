@@ -66,9 +66,7 @@ class MovedPodTest {
     /** Reconciles only these resources for a minute, so that all others stay where they are. */
     private void reconcileOnly(String... names) throws KubernetesException {
         for (int second = 0; second < 60; second++) {
-            for (String name : names) {
-                operator.reconcile(NAMESPACE, name);
-            }
+            world.reconcile(operator, names);
             world.pass();
         }
     }

@@ -2,24 +2,23 @@ package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.ground.EmbeddedApiServer;
-import dev.redismaintenance.kubernetes.Kubernetes;
-import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
-import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.metrics.Metric;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.Pace;
-import dev.redismaintenance.operator.sdk.InServiceKeeper;
-import dev.redismaintenance.operator.sdk.InformerSource;
+import dev.redismaintenance.operator.memory.WorkItem;
+import dev.redismaintenance.operator.sdk.MissingPermissions;
 import dev.redismaintenance.operator.sdk.NodeMaintenanceReconciler;
+import dev.redismaintenance.operator.sdk.OperatorMetrics;
+import dev.redismaintenance.operator.sdk.PassRunner;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes;
 import dev.redismaintenance.operator.simulation.world.FaultyKubernetes.Fault;
 import dev.redismaintenance.operator.simulation.world.World;
@@ -27,12 +26,12 @@ import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.LogTape;
 import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.threads.SharedTimer;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.javaoperatorsdk.operator.api.reconciler.Context;
-import java.lang.reflect.Proxy;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +62,7 @@ class ReconcilerTest {
                 assertEquals(1, maintenances.snapshots().size());
                 maintenances.delete("patch");
                 maintenances.awaitGone("patch");
-                assertFalse(log.with("Rescheduling event with delay").isEmpty(), "the SDK is not heard");
+                assertFalse(log.with("Executing events for custom resource").isEmpty(), "the SDK is not heard");
                 assertEquals(List.of(), log.with("max reconciliation interval"), "its deletion may cancel that timer while it is set");
             }
             assertEquals(0, maintenances.snapshots().size());
@@ -81,51 +80,47 @@ class ReconcilerTest {
             NodeMaintenance old = maintenances.get("patch").orElseThrow();
             maintenances.delete("patch");
             maintenances.awaitGone("patch");
-            // as the loop sees it there is none at all
-            NodeMaintenanceReconciler reconciler = reconciler(new World(Topology.of(3, 1, 0)).operator(), client);
-            reconciler.cleanup(old, context(client));
+            PassRunner passes = passes(new World(Topology.of(3, 1, 0)).operator(), client, new SimpleMeterRegistry());
+            passes.removeFinalizer(old);
             maintenances.on("patch", "cache-1");
             client.resource(maintenances.get("patch").orElseThrow()).edit(m -> {
                 m.addFinalizer(NodeMaintenanceReconciler.FINALIZER);
                 return m;
             });
-            reconciler.cleanup(old, context(client));
+            passes.removeFinalizer(old);
             assertEquals(List.of(NodeMaintenanceReconciler.FINALIZER), maintenances.get("patch").orElseThrow().getMetadata().getFinalizers());
-            reconciler.cleanup(maintenances.get("patch").orElseThrow(), context(client));
+            passes.removeFinalizer(maintenances.get("patch").orElseThrow());
             assertEquals(List.of(), maintenances.get("patch").orElseThrow().getMetadata().getFinalizers());
         }
     }
 
     @Test
-    void a_conflict_leads_to_a_new_observation_and_only_other_failures_reach_the_sdk() throws Exception {
+    void a_conflict_leads_to_a_new_observation_and_only_other_failures_are_counted() throws Exception {
         World world = new World(Topology.of(3, 1, 0));
         world.kubernetes.apply("patch", "cache-1", spec -> { });
-        NodeMaintenance resource = world.kubernetes.get("patch").orElseThrow();
         AtomicReference<Fault> fault = new AtomicReference<>(Fault.CONFLICT);
-        Kubernetes faulty = FaultyKubernetes.of(world.kubernetes, call -> call.equals("writeStatus") ? fault.get() : Fault.NONE);
+        MaintenanceLoop loop = world.operator(new CallCounter(0),
+                FaultyKubernetes.of(world.kubernetes, call -> call.equals("writeStatus") ? fault.get() : Fault.NONE));
+        WorkItem item = loop.itemOf(world.kubernetes.get("patch").orElseThrow());
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (EmbeddedApiServer api = EmbeddedApiServer.start(); KubernetesClient client = api.client()) {
-            NodeMaintenanceReconciler reconciler = reconciler(world.operator(new CallCounter(0), faulty), client);
+            PassRunner passes = passes(loop, client, registry);
+            Counter failed = registry.get(Metric.RECONCILIATIONS.text()).tag("outcome", "Failed").counter();
+            assertEquals(Optional.empty(), passes.run(item), "nothing begins before the SDK has set the finalizer");
+            world.kubernetes.addFinalizer("patch", NodeMaintenanceReconciler.FINALIZER);
 
-            assertEquals(Optional.of(500L), reconciler.reconcile(resource, context(client)).getScheduleDelay());
-            assertEquals(Optional.of(500L), reconciler.cleanup(resource, context(client)).getScheduleDelay());
+            assertEquals(Optional.of(Duration.ofMillis(500)), passes.run(item));
+            assertEquals(0, failed.count());
 
             fault.set(Fault.REFUSED);
-            assertThrows(KubernetesException.class, () -> reconciler.reconcile(resource, context(client)));
+            assertEquals(Optional.of(Duration.ofMillis(500)), passes.run(item));
+            assertEquals(1, failed.count());
         }
     }
 
-    private static NodeMaintenanceReconciler reconciler(MaintenanceLoop loop, KubernetesClient client) {
-        return new NodeMaintenanceReconciler(loop,
-                new InformerSource(new Informers(client, List.of(), false), new InServiceKeeper(new Fabric8Kubernetes(client))),
-                new SharedTimer());
-    }
-
-    @SuppressWarnings("unchecked")
-    private static Context<NodeMaintenance> context(KubernetesClient client) {
-        return (Context<NodeMaintenance>) Proxy.newProxyInstance(Context.class.getClassLoader(), new Class<?>[] {Context.class}, (proxy, method, args) -> {
-            assertEquals("getClient", method.getName());
-            return client;
-        });
+    private static PassRunner passes(MaintenanceLoop loop, KubernetesClient client, SimpleMeterRegistry registry) {
+        MissingPermissions missing = new MissingPermissions(new Fabric8Kubernetes(client), loop.memory());
+        return new PassRunner(loop, client, new OperatorMetrics(registry), missing);
     }
 
     private static Map<String, String> labels(KubernetesClient client) {

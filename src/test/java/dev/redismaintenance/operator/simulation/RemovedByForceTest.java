@@ -56,7 +56,7 @@ class RemovedByForceTest {
     /** How many events a turn makes. */
     private int told(MaintenanceLoop loop) {
         int before = world.kubernetes.writes();
-        assertThrows(KubernetesException.class, () -> loop.reconcile(InMemoryKubernetes.NAMESPACE, "patch"));
+        assertThrows(KubernetesException.class, () -> world.reconcile(loop, "patch"));
         return world.kubernetes.writes() - before;
     }
 
@@ -96,8 +96,7 @@ class RemovedByForceTest {
         assertTrue(endings.detect(world.kubernetes, deleted, NOW.plus(NamespaceDeletion.EVERY)));
         loop.gone(InMemoryKubernetes.NAMESPACE, "patch");
         endings = loop.memory().of(InMemoryKubernetes.NAMESPACE).of(resource).namespaceDeletion();
-        endings.skipRestoreIfEnding(deleted);
-        assertFalse(deleted.getSpec().isSkipShardsRestore());
+        assertFalse(endings.skipRestoreIfEnding(deleted).getSpec().isSkipShardsRestore());
         assertFalse(endings.detect(world.kubernetes, deleted, NOW.plus(NamespaceDeletion.EVERY.multipliedBy(3))),
                 "it is asked for the first time");
     }

@@ -534,6 +534,11 @@ public final class InMemoryKubernetes implements Kubernetes {
         resources.get(name).getMetadata().setOwnerReferences(List.of());
     }
 
+    public synchronized void addFinalizer(String name, String finalizer) {
+        copies.remove(name);
+        resources.get(name).addFinalizer(finalizer);
+    }
+
     /** A ResourceQuota allows so many ConfigMaps from now on. */
     public synchronized void limitConfigMaps(int limit) {
         configMapLimit = Optional.of(limit);

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 
 /**
  * What one operator process knows of Kubernetes from its informers: the pods and workers as they were some seconds ago. As in production, a
- * pod that the process has written or read itself is newer, and a list of NodeMaintenances is kept until it is refreshed.
+ * pod that the process has written or read itself is newer, and a list of NodeMaintenances gets only its own writes.
  */
 final class LaggingCache implements DrainInput {
 
@@ -100,10 +100,20 @@ final class LaggingCache implements DrainInput {
                 listed = listed.isPresent() ? listed : Optional.of(api.maintenances(NAMESPACE));
                 yield listed.orElseThrow();
             }
-            case "refresh", "refreshPodsAndMaintenances" -> {
-                boolean kept = listed.isPresent();
+            case "refreshMaintenances" -> {
                 listed = Optional.empty();
-                yield kept;
+                yield true;
+            }
+            case "writeStatus",
+                    "createMaintenance",
+                    "changeMaintenance",
+                    "deleteMaintenance",
+                    "annotateMaintenance",
+                    "removeAnnotation" -> {
+                method.invoke(api, arguments);
+                String name = ((NodeMaintenance) arguments[0]).getMetadata().getName();
+                listed = listed.map(kept -> withNewest(kept, name));
+                yield null;
             }
             case "mark", "unmark", "sayDrainable", "recordAdmission", "evict", "deletePod" -> {
                 Object answer = method.invoke(api, arguments);
@@ -116,6 +126,16 @@ final class LaggingCache implements DrainInput {
 
     private void readAgain(String pod) {
         read.put(pod, new Read(now(), namespace.pods.find(pod)));
+    }
+
+    private List<NodeMaintenance> withNewest(List<NodeMaintenance> kept, String name) {
+        Map<String, NodeMaintenance> all = new TreeMap<>();
+        kept.forEach(m -> all.put(m.getMetadata().getName(), m));
+        all.remove(name);
+        namespace.kubernetes.maintenances(NAMESPACE).stream()
+                .filter(m -> m.getMetadata().getName().equals(name))
+                .forEach(m -> all.put(name, m));
+        return List.copyOf(all.values());
     }
 
     private List<PodFacts> selected(PodQuery query) {

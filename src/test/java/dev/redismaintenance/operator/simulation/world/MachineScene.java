@@ -1,6 +1,6 @@
 package dev.redismaintenance.operator.simulation.world;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConditionType;
@@ -9,6 +9,7 @@ import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.plan.Reason;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -50,11 +51,7 @@ public final class MachineScene {
     /** Runs all maintenances but one, which is slower than the others, until the condition holds. */
     public static void untilWithout(World world, MaintenanceLoop operator, String slow, BooleanSupplier reached) {
         for (int turn = 0; turn < 100 && !reached.getAsBoolean(); turn++) {
-            for (String name : world.kubernetes.names()) {
-                if (!name.equals(slow)) {
-                    assertDoesNotThrow(() -> operator.reconcile(InMemoryKubernetes.NAMESPACE, name));
-                }
-            }
+            assertEquals(List.of(), world.passes(operator, name -> !name.equals(slow), () -> { }));
             world.pass();
         }
         assertTrue(reached.getAsBoolean());

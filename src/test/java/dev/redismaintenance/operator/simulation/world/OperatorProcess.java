@@ -128,8 +128,12 @@ public final class OperatorProcess {
         });
     }
 
-    void reconcile(String name) {
-        whileRunning(() -> namespace.world.reconcile(loop, name));
+    void runPasses(Runnable afterEach) {
+        whileRunning(() -> {
+            for (KubernetesException refusal : namespace.world.passes(loop, name -> true, afterEach)) {
+                throw refusal;
+            }
+        });
     }
 
     private record AllOptedIn(SharedNamespace namespace) implements FreshOptIns {

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 
 /**
  * Runs a {@link World} as production does: whole operator processes, which learn of work only through resources and the webhook's requests.
- * Its clusters share the workers, the Lease and the API. In each second the activities act, each process reconciles each resource once, and
+ * Its clusters share the workers, the Lease and the API. In each second the activities act, each process runs one pass for each worker and cluster, and
  * the servers advance. The rules of {@link WatchedCluster} are checked after each of these steps, and whenever a pod stops.
  */
 public final class SharedNamespace {
@@ -280,11 +280,10 @@ public final class SharedNamespace {
         for (OperatorProcess process : operators.all()) {
             process.check();
             check();
-            for (String name : kubernetes.names()) {
-                process.reconcile(name);
+            process.runPasses(() -> {
                 moves.startQueued();
                 check();
-            }
+            });
         }
         operators.replaceDead();
     }

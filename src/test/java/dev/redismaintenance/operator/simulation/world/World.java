@@ -23,6 +23,8 @@ import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
+import dev.redismaintenance.operator.loop.PassResult;
+import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.sdk.InServiceKeeper;
 import dev.redismaintenance.operator.underway.NamespaceLease;
@@ -34,16 +36,22 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * In-memory clusters with their pods and Kubernetes around them, and the operator's loop over both. Time is the clusters': a
@@ -197,25 +205,50 @@ public final class World {
         return operator(new CallCounter(0));
     }
 
-    /** One turn for each resource, then a second passes. */
+    /** One pass for each worker and each cluster, then a second passes. */
     public void turn(MaintenanceLoop operator) {
-        for (String name : kubernetes.names()) {
-            try {
-                reconcile(operator, name);
-            } catch (KubernetesException e) {
-                failed(e);
-            }
-        }
+        passes(operator, name -> true, () -> { }).forEach(this::failed);
         keepGates(operator);
         pass();
     }
 
-    /** Reconciles one resource, and removes the finalizer of a deleted one that the operator has let go. */
-    void reconcile(MaintenanceLoop operator, String name) throws KubernetesException {
-        boolean deleting = kubernetes.get(name).filter(m -> m.getMetadata().getDeletionTimestamp() != null).isPresent();
-        if (operator.reconcile(InMemoryKubernetes.NAMESPACE, name).released() && deleting) {
-            kubernetes.released(name);
+    /** Works on these resources only, as if the operator had not heard of the others yet. */
+    public void reconcile(MaintenanceLoop operator, String... names) throws KubernetesException {
+        for (KubernetesException failure : passes(operator, List.of(names)::contains, () -> { })) {
+            throw failure;
         }
+    }
+
+    /**
+     * Runs each item once, and then those that a pass has asked for. A resource that is created meanwhile waits for the next turn.
+     *
+     * @return what the API server has refused. Any other failure is thrown
+     */
+    List<KubernetesException> passes(MaintenanceLoop operator, Predicate<String> names, Runnable afterEach) {
+        List<NodeMaintenance> resources = kubernetes.names().stream().filter(names).map(name -> kubernetes.get(name).orElseThrow()).toList();
+        Set<String> unserved = resources.stream().map(m -> m.getMetadata().getUid()).collect(Collectors.toCollection(HashSet::new));
+        Deque<WorkItem> queue = resources.stream().map(operator::itemOf).distinct().collect(Collectors.toCollection(ArrayDeque::new));
+        List<KubernetesException> refusals = new ArrayList<>();
+        while (!queue.isEmpty()) {
+            WorkItem item = queue.remove();
+            try {
+                PassResult result = operator.pass(item, m -> unserved.contains(m.getMetadata().getUid()));
+                resources.stream().filter(m -> unserved.contains(m.getMetadata().getUid()) && operator.itemOf(m).equals(item))
+                        .forEach(m -> unserved.remove(m.getMetadata().getUid()));
+                result.next().stream().filter(other -> !queue.contains(other)).forEach(queue::add);
+                result.removeFinalizers(m -> kubernetes.released(m.getMetadata().getName()));
+                for (PassResult.Failure failure : result.failures()) {
+                    if (failure.cause() instanceof RuntimeException error) {
+                        throw error;
+                    }
+                    refusals.add((KubernetesException) failure.cause());
+                }
+            } catch (KubernetesException e) {
+                refusals.add(e);
+            }
+            afterEach.run();
+        }
+        return refusals;
     }
 
     /** As at the change of a pod or a maintenance, and when the process starts. */

@@ -11,6 +11,7 @@ import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.memory.OperatorMemory;
+import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.observe.ClusterDiscovery;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
@@ -95,7 +96,7 @@ final class LargeClusterObservation {
 
     Observation take() {
         try {
-            Observation seen = observer.look(resource, List.of(resource), false, NOW);
+            Observation seen = observer.look(resource, List.of(resource), false, NOW, new ServerAnswers());
             if (seen.situation().view().all().size() != answers.size()
                     || !seen.situation().view().agreed()) {
                 throw new IllegalStateException("not all were seen");

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class DecisionDependenciesTest {
+class EffectTest {
 
     @Test
     void every_pod_that_is_to_receive_slots_is_read_again() {
@@ -24,8 +24,8 @@ class DecisionDependenciesTest {
                 .mapToObj(i -> new Transfer(cluster.id("cache-0"), cluster.id("cache-" + i), SlotRanges.of(i, i)))
                 .toList();
 
-        Set<String> read = DecisionDependencies.of(
-                simulation.situation(simulation.ask("patch", "cache-0")), new Step.MoveSlots(transfers));
+        Set<String> read = Effect.pods(
+                simulation.situation(simulation.ask("patch", "cache-0")), Effect.nodes(new Step.MoveSlots(transfers)));
 
         assertEquals(Set.copyOf(topology.pods()), read);
     }

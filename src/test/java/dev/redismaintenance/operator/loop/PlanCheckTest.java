@@ -18,7 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The cache of pods lags behind the API server. No failover and no release may rest on it. */
-class PodPlannerTest {
+class PlanCheckTest {
     private final World world = new World(Topology.of(3, 1, 0));
 
     /** The API server no longer has these pods. Their servers still answer, and the cache lists them until they are read. */

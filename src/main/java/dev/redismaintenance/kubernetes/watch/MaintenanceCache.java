@@ -1,0 +1,90 @@
+package dev.redismaintenance.kubernetes.watch;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The NodeMaintenances as the SDK's informer reports them, together with the answers to this process's own writes. Of two copies, the one
+ * with the higher resourceVersion stays, as in the mutation cache of client-go. So a pass never misses what the one before has written.
+ */
+public final class MaintenanceCache {
+    private final Map<String, Map<String, NodeMaintenance>> namespaces = new HashMap<>();
+    /** The informer calls its handlers later than it says that it has listed, so a namespace is listed once before the cache answers. */
+    private final Map<String, Object> complete = new HashMap<>();
+    /** The answer to a write may arrive after the informer has reported the deletion. */
+    private final ExpiringMap<String, Boolean> deletedUids = new ExpiringMap<>();
+
+    /** Returns the resources by name. It lists them if the cache is not known to be complete. */
+    public List<NodeMaintenance> in(String namespace, ApiRequest<List<NodeMaintenance>> list)
+            throws KubernetesException {
+        Object attempt = new Object();
+        List<NodeMaintenance> before;
+        synchronized (this) {
+            before = cached(namespace);
+            if (Boolean.TRUE.equals(complete.get(namespace))) {
+                return before;
+            }
+            complete.put(namespace, attempt);
+        }
+        List<NodeMaintenance> listed = list.send();
+        Set<String> uids = listed.stream().map(MaintenanceCache::uid).collect(Collectors.toSet());
+        synchronized (this) {
+            before.stream().filter(m -> !uids.contains(uid(m))).forEach(this::remove);
+            listed.forEach(this::put);
+            // a list that began before the last call of outdate may lack what that call was about
+            complete.replace(namespace, attempt, true);
+            return cached(namespace);
+        }
+    }
+
+    /** Has the next reader list the namespace. */
+    public synchronized void outdate(String namespace) {
+        complete.remove(namespace);
+    }
+
+    public synchronized void put(NodeMaintenance resource) {
+        if (!deletedUids.keys().contains(uid(resource))) {
+            namespaces
+                    .computeIfAbsent(resource.getMetadata().getNamespace(), none -> new TreeMap<>())
+                    .merge(resource.getMetadata().getName(), resource, MaintenanceCache::newer);
+        }
+    }
+
+    public synchronized void remove(NodeMaintenance resource) {
+        deletedUids.use(uid(resource), () -> true);
+        namespaces.computeIfPresent(resource.getMetadata().getNamespace(), (namespace, named) -> {
+            named.values().removeIf(known -> uid(known).equals(uid(resource)));
+            return named.isEmpty() ? null : named;
+        });
+    }
+
+    synchronized void expire() {
+        deletedUids.expire(uid -> false);
+        complete.keySet().retainAll(namespaces.keySet());
+    }
+
+    private List<NodeMaintenance> cached(String namespace) {
+        return List.copyOf(namespaces.getOrDefault(namespace, Map.of()).values());
+    }
+
+    private static NodeMaintenance newer(NodeMaintenance known, NodeMaintenance other) {
+        Comparator<String> byNumber = Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder());
+        return byNumber.compare(
+                                other.getMetadata().getResourceVersion(),
+                                known.getMetadata().getResourceVersion())
+                        > 0
+                ? other
+                : known;
+    }
+
+    private static String uid(NodeMaintenance resource) {
+        return resource.getMetadata().getUid();
+    }
+}

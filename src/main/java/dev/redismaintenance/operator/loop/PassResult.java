@@ -1,0 +1,114 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.idle.ReadyMonitor;
+import dev.redismaintenance.operator.memory.WorkItem;
+import dev.redismaintenance.threads.WorkQueue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Collects what a pass has found for its resources. One that fails does not hold up the others. */
+public final class PassResult {
+    private final ErrorReporter errors;
+    private final List<ReconcileResult> results = new ArrayList<>();
+    private final List<Reconciliation> released = new ArrayList<>();
+    private final List<Failure> failures = new ArrayList<>();
+    private final Set<WorkItem> next = new LinkedHashSet<>();
+
+    /** The work on one resource has ended with an exception, and is tried again. */
+    public record Failure(NodeMaintenance resource, Exception cause) {}
+
+    /** Removes the operator's finalizer from a resource. */
+    @FunctionalInterface
+    public interface FinalizerRemover {
+        void remove(NodeMaintenance resource) throws KubernetesException;
+    }
+
+    interface Work<T> {
+        T run() throws KubernetesException;
+    }
+
+    PassResult(ErrorReporter errors) {
+        this.errors = errors;
+    }
+
+    /** Runs a part of the work on a resource. Returns empty if that fails. */
+    <T> Optional<T> attempt(Reconciliation r, Work<Optional<T>> work) {
+        LogContext.begin(r.namespace().name(), r.name());
+        try {
+            return work.run();
+        } catch (KubernetesException | RuntimeException e) {
+            fail(r, e);
+            return Optional.empty();
+        } finally {
+            LogContext.end();
+        }
+    }
+
+    void fail(Reconciliation r, Exception cause) {
+        again(WorkQueue.retryAfter(errors.report(r, cause)));
+        failures.add(new Failure(r.resource(), cause));
+    }
+
+    /** Runs the last part of the work on a resource. */
+    void finish(Reconciliation r, Work<ReconcileResult> work) {
+        attempt(r, () -> Optional.of(untilNamespaceEnds(r, work.run()))).ifPresent(result -> {
+            results.add(result);
+            if (result.released() && r.resource().isMarkedForDeletion()) {
+                released.add(r);
+            } else {
+                r.memory().errors().succeeded();
+            }
+        });
+    }
+
+    private ReconcileResult untilNamespaceEnds(Reconciliation r, ReconcileResult result) throws KubernetesException {
+        boolean ends =
+                !result.released() && r.memory().namespaceDeletion().detect(errors.kubernetes(), r.resource(), r.now());
+        return ends ? ReconcileResult.after(Duration.ZERO) : result;
+    }
+
+    void again(Duration delay) {
+        results.add(ReconcileResult.after(delay));
+    }
+
+    void wake(WorkItem other) {
+        next.add(other);
+    }
+
+    Optional<ReadyMonitor.Scope> monitored() {
+        return results.stream().flatMap(result -> result.monitored().stream()).reduce(ReadyMonitor.Scope::and);
+    }
+
+    /** Returns the time until the next pass, or empty if the item has no resource left. */
+    public Optional<Duration> again() {
+        return results.stream().map(ReconcileResult::again).min(Comparator.naturalOrder());
+    }
+
+    /** Lets the deleted resources go whose maintenances have ended. Their status stays as it is if that fails. */
+    public void removeFinalizers(FinalizerRemover remover) {
+        for (Reconciliation r : released) {
+            try {
+                remover.remove(r.resource());
+            } catch (KubernetesException e) {
+                again(WorkQueue.retryAfter(r.memory().errors().failed(r.now())));
+                failures.add(new Failure(r.resource(), e));
+            }
+        }
+    }
+
+    public List<Failure> failures() {
+        return List.copyOf(failures);
+    }
+
+    /** Returns the other items for which this pass has found work. */
+    public Set<WorkItem> next() {
+        return Set.copyOf(next);
+    }
+}

@@ -1,0 +1,41 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.snapshot.Snapshot;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Defers the steps and releases that rest on an outdated cache. It reads what they depend on from the API server, once for all. */
+record PlanCheck(Kubernetes kubernetes) {
+    /** A pod that differs is read from the API server from then on, until the cache has caught up. */
+    List<PodPlan> confirm(Pass pass, List<PodPlan> plans) throws KubernetesException {
+        Set<String> needed = plans.stream()
+                .flatMap(plan -> plan.effect().stream())
+                .flatMap(effect -> effect.pods().stream())
+                .collect(Collectors.toSet());
+        if (needed.isEmpty() || !kubernetes.selectsPods()) {
+            return plans;
+        }
+        String namespace = pass.namespace().name();
+        List<Snapshot> snapshots = kubernetes.snapshots(namespace);
+        kubernetes.refresh(namespace);
+        boolean outdated = pass.missedMaintenance(kubernetes) || !snapshots.equals(kubernetes.snapshots(namespace));
+        Map<String, PodFacts> fresh = kubernetes.pods(namespace, PodQuery.fresh(needed)).stream()
+                .collect(Collectors.toMap(PodFacts::name, pod -> pod));
+        return plans.stream()
+                .map(plan -> plan.effect().isPresent() && (outdated || differs(plan, fresh)) ? plan.defer() : plan)
+                .toList();
+    }
+
+    private static boolean differs(PodPlan plan, Map<String, PodFacts> fresh) {
+        Map<String, PodFacts> seen = plan.seen().orElseThrow().pods();
+        return plan.effect().orElseThrow().pods().stream()
+                .anyMatch(pod -> !Objects.equals(seen.get(pod), fresh.get(pod)));
+    }
+}

@@ -1,0 +1,132 @@
+package dev.redismaintenance.operator.sdk;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.ApiCalls;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.metrics.Outcome;
+import dev.redismaintenance.operator.loop.LogContext;
+import dev.redismaintenance.operator.loop.MaintenanceLoop;
+import dev.redismaintenance.operator.loop.PassResult;
+import dev.redismaintenance.operator.memory.WorkItem;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.threads.WorkQueue;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the passes of the loop from a queue, and removes the finalizer of each maintenance that has ended. */
+public final class PassRunner {
+    /** Deletion waits until the node has left maintenance. */
+    static final String FINALIZER = Children.FINALIZER;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PassRunner.class);
+    /** A pass takes a fraction of a second, so few threads get through many clusters. Each needs the memory of an observation. */
+    private static final int THREADS = 24;
+
+    private final MaintenanceLoop loop;
+    private final KubernetesClient client;
+    private final OperatorMetrics metrics;
+    private final MissingPermissions missing;
+    private final WorkQueue<WorkItem> queue = new WorkQueue<>("pass", THREADS, this::run);
+
+    public PassRunner(
+            MaintenanceLoop loop, KubernetesClient client, OperatorMetrics metrics, MissingPermissions missing) {
+        this.loop = loop;
+        this.client = client;
+        this.metrics = metrics;
+        this.missing = missing;
+    }
+
+    void add(NodeMaintenance resource) {
+        queue.add(loop.itemOf(resource));
+    }
+
+    void checkReady() {
+        loop.checkReady(queue::add);
+    }
+
+    void stop() {
+        queue.stop();
+    }
+
+    /** Runs one pass, and returns the time until the next one. */
+    public Optional<Duration> run(WorkItem item) throws KubernetesException {
+        Outcome outcome = Outcome.Failed;
+        try {
+            PassResult result = loop.pass(item, resource -> resource.hasFinalizer(FINALIZER));
+            result.next().forEach(queue::add);
+            result.removeFinalizers(this::removeFinalizer);
+            result.failures().forEach(failure -> report(failure.resource(), failure.cause()));
+            if (result.failures().stream().map(PassResult.Failure::cause).allMatch(PassRunner::isConflict)) {
+                outcome = Outcome.Succeeded;
+            }
+            return result.again().map(delay -> Spread.next(delay, item.toString(), Instant.now()));
+        } catch (KubernetesException e) {
+            loop.memory().of(item.namespace()).referencesTo(item).forEach(resource -> missing.failed(resource, e));
+            throw e;
+        } finally {
+            metrics.reconciled(outcome);
+        }
+    }
+
+    /**
+     * The SDK must not do this. It would note under the resource's name that the deletion was processed, and ignore the timers of a new
+     * resource of that name for ever (5.3.2, {@code RecreatedIT}).
+     */
+    public void removeFinalizer(NodeMaintenance resource) throws KubernetesException {
+        try {
+            NodeMaintenance fresh = client.resource(resource).get();
+            if (fresh == null
+                    || !fresh.getMetadata()
+                            .getUid()
+                            .equals(resource.getMetadata().getUid())) {
+                return;
+            }
+            List<String> others = fresh.getMetadata().getFinalizers().stream()
+                    .filter(f -> !f.equals(FINALIZER))
+                    .toList();
+            // the version makes it fail, and be tried again, when somebody has changed the list since
+            String patch = Serialization.asJson(Map.of(
+                    "metadata",
+                    Map.of("resourceVersion", fresh.getMetadata().getResourceVersion(), "finalizers", others)));
+            client.resource(fresh).patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+        } catch (KubernetesClientException e) {
+            // every operator pod removes the finalizer, and the resource is gone after the first
+            if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+                throw ApiCalls.failure("patch", "nodemaintenances", e);
+            }
+        }
+    }
+
+    private void report(NodeMaintenance resource, Exception cause) {
+        LogContext.begin(
+                resource.getMetadata().getNamespace(), resource.getMetadata().getName());
+        try {
+            if (isConflict(cause)) {
+                LOG.info("another writer came first, so the operator observes again: {}", cause.getMessage());
+            } else if (cause instanceof KubernetesException) {
+                LOG.warn("the operator tries again: {}", cause.getMessage());
+            } else {
+                LOG.error("the operator has met an error of its own, and tries again", cause);
+            }
+            missing.failed(resource, cause);
+        } finally {
+            LogContext.end();
+        }
+    }
+
+    /** A conflict is normal beside a second operator pod or a user. */
+    private static boolean isConflict(Exception cause) {
+        return cause instanceof KubernetesException e && e.conflict();
+    }
+}

@@ -1,0 +1,110 @@
+package dev.redismaintenance.threads;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs work by key, like the work queue of client-go: never twice at a time for one key, and once for any number of requests that wait.
+ * Different keys do not wait for each other while a thread is free.
+ */
+public final class WorkQueue<K> {
+    private static final Logger LOG = LoggerFactory.getLogger(WorkQueue.class);
+    private static final Duration FIRST_RETRY = Duration.ofMillis(500);
+    private static final Duration LONGEST_RETRY = Duration.ofSeconds(30);
+
+    private final Work<K> work;
+    private final ScheduledThreadPoolExecutor executor;
+    private final Map<K, Future<?>> scheduled = new HashMap<>();
+    /** The value says whether the key was added again since its work began. */
+    private final Map<K, Boolean> running = new HashMap<>();
+
+    private final Map<K, Duration> retries = new HashMap<>();
+
+    /** The work for one key. */
+    @FunctionalInterface
+    public interface Work<K> {
+        /** Returns when to run again without a request. After an exception, the queue chooses that time. */
+        Optional<Duration> run(K key) throws Exception;
+    }
+
+    public WorkQueue(String name, int threads, Work<K> work) {
+        this.work = work;
+        this.executor = new ScheduledThreadPoolExecutor(threads, DaemonThreads.named(name));
+        executor.setRemoveOnCancelPolicy(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /** Returns the pause before another attempt, which doubles with the time that attempts have been failing. */
+    public static Duration retryAfter(Duration failing) {
+        return Collections.min(List.of(failing.plus(FIRST_RETRY), LONGEST_RETRY));
+    }
+
+    /** Has the work run at once, or right after the run that is under way. It never blocks. */
+    public synchronized void add(K key) {
+        if (running.replace(key, true) == null) {
+            schedule(key, Duration.ZERO);
+        }
+    }
+
+    /** Starts no more work. What is under way goes on. */
+    public synchronized void stop() {
+        scheduled.values().forEach(timer -> timer.cancel(false));
+        scheduled.clear();
+        executor.shutdown();
+    }
+
+    private void schedule(K key, Duration delay) {
+        if (!executor.isShutdown()) {
+            Future<?> timer = executor.schedule(() -> run(key), delay.toNanos(), TimeUnit.NANOSECONDS);
+            Optional.ofNullable(scheduled.put(key, timer)).ifPresent(earlier -> earlier.cancel(false));
+        }
+    }
+
+    private void run(K key) {
+        if (!begin(key)) {
+            return;
+        }
+        Optional<Duration> again = Optional.empty();
+        boolean failed = true;
+        try {
+            again = work.run(key);
+            failed = false;
+        } catch (RuntimeException e) {
+            LOG.error("the work on {} has failed, and is tried again", key, e);
+        } catch (Exception e) {
+            LOG.warn("{}: {}", key, e.getMessage());
+        } finally {
+            end(key, again, failed);
+        }
+    }
+
+    /** A timer that had started before it was cancelled finds its key running, or no longer scheduled. */
+    private synchronized boolean begin(K key) {
+        if (running.containsKey(key) || !scheduled.containsKey(key)) {
+            return false;
+        }
+        scheduled.remove(key).cancel(false);
+        running.put(key, false);
+        return true;
+    }
+
+    private synchronized void end(K key, Optional<Duration> again, boolean failed) {
+        Duration failing = retries.getOrDefault(key, Duration.ZERO);
+        Optional<Duration> delay = failed ? Optional.of(retryAfter(failing)) : again;
+        retries.compute(key, (same, before) -> failed ? failing.plus(delay.orElseThrow()) : null);
+        if (running.remove(key)) {
+            schedule(key, Duration.ZERO);
+        } else {
+            delay.ifPresent(time -> schedule(key, time));
+        }
+    }
+}
