@@ -39,6 +39,8 @@ public final class E2e {
         List<ClientResult> clients;
         List<ScaleReport> scale;
         List<HoldScenario.Result> holds;
+        String loops;
+        String costs;
         String verdicts;
         String releases;
         String soak;
@@ -53,6 +55,8 @@ public final class E2e {
             comparisons = e2e.comparisons(client, options);
             clients = e2e.clients(client, options);
             scale = e2e.scale(client, options);
+            loops = e2e.loops(client, options);
+            costs = e2e.costs(client, options);
             holds = e2e.holds(client, options);
             verdicts = e2e.verdicts(client, options);
             releases = e2e.releases(client, options);
@@ -60,8 +64,7 @@ public final class E2e {
             failures = e2e.failures;
             installation.show();
         }
-        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds) + verdicts
-                + releases + soak
+        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds) + verdicts + releases + soak + loops + costs
                 + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients)
                 + scale.stream().map(report -> "\n### " + report.scaleCase().text() + "\n" + report.text()).collect(Collectors.joining());
         Files.writeString(Options.TABLE, text);
@@ -75,6 +78,7 @@ public final class E2e {
             Pages.write(results.where(), comparisons);
             Pages.writeClients(results.where(), clients);
             Pages.writeScale(results.where(), scale);
+            Pages.writeDrains(results.where(), loops, costs);
         }
         return good;
     }
@@ -123,6 +127,20 @@ public final class E2e {
         List<ScaleReport> reports = tried("scale", () -> new ScaleScenario(client, options, installation).run()).orElse(List.of());
         reports.forEach(report -> failures.addAll(report.violations()));
         return reports;
+    }
+
+    private String loops(KubernetesClient client, Options options) {
+        List<LoopResult> results = options.loopCases().stream().filter(one -> options.stories().contains(ScenarioKind.LOOP))
+                .flatMap(one -> tried(one, () -> new LoopScenario(client, options, one).run(installation)).stream()).toList();
+        results.forEach(result -> failures.addAll(result.violations()));
+        return LoopResult.table(results);
+    }
+
+    private String costs(KubernetesClient client, Options options) {
+        List<CostScenario.Result> results = options.costCases().stream().filter(one -> options.stories().contains(ScenarioKind.COST))
+                .flatMap(one -> tried(one, () -> new CostScenario(client, options, installation).run(one)).stream()).toList();
+        failures.addAll(CostScenario.violations(results));
+        return CostScenario.table(results);
     }
 
     private List<HoldScenario.Result> holds(KubernetesClient client, Options options) {

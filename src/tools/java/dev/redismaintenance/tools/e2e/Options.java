@@ -22,6 +22,8 @@ import java.util.Optional;
  * @param protections  {@code E2E_PROTECTIONS}, of the comparison
  * @param clientCases  {@code E2E_CLIENT_CASES}, of the story with client libraries
  * @param scaleCases   {@code E2E_SCALE_CASES}, of the story with many pods
+ * @param loopCases    {@code E2E_LOOP_CASES}, of the loop of drains
+ * @param costCases    {@code E2E_COST_CASES}, of the story about the operator's cost
  * @param holdCases    {@code E2E_HOLD_CASES}, of the story about holds
  * @param releaseCases {@code E2E_RELEASE_CASES}, of the story about releases
  * @param bursts       {@code E2E_BURSTS}, of evictions in that story
@@ -44,7 +46,8 @@ import java.util.Optional;
  */
 record Options(String operator, String java, List<ScenarioKind> stories, List<String> images, List<Shape> shapes, List<Route> routes,
         List<Way> ways, List<PodLayout> layouts, List<DisruptionCase> cases, List<Protection> protections, List<ClientCase> clientCases,
-        List<ScaleCase> scaleCases, List<HoldCase> holdCases,
+        List<ScaleCase> scaleCases, List<LoopCase> loopCases,
+        List<CostCase> costCases, List<HoldCase> holdCases,
         List<ReleaseCase> releaseCases, int bursts, String earlierImage, Optional<String> earlierChart, long seed, int events,
         Optional<String> storageClass, int operations, int megabytes, int unrelated, int pause, boolean keep,
         boolean write, Optional<String> power, boolean disposable, String shell) {
@@ -60,6 +63,8 @@ record Options(String operator, String java, List<ScenarioKind> stories, List<St
                 constants(Protection.class, "E2E_PROTECTIONS", Comparison.PROTECTIONS.toArray(Protection[]::new)),
                 constants(ClientCase.class, "E2E_CLIENT_CASES", ClientCase.values()),
                 constants(ScaleCase.class, "E2E_SCALE_CASES", ScaleCase.values()),
+                constants(LoopCase.class, "E2E_LOOP_CASES", LoopCase.values()),
+                constants(CostCase.class, "E2E_COST_CASES", CostCase.values()),
                 constants(HoldCase.class, "E2E_HOLD_CASES", HoldCase.values()),
                 constants(ReleaseCase.class, "E2E_RELEASE_CASES", ReleaseCase.byDefault()), Integer.parseInt(text("E2E_BURSTS", "100")),
                 text("E2E_EARLIER_IMAGE", "localhost/redis-maintenance-operator:earlier"), maybe("E2E_EARLIER_CHART"),

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -62,6 +63,15 @@ public final class Pages {
         for (ScaleReport report : reports) {
             if (report.complete()) {
                 put(SCALE, SCALE_CASE.formatted(report.scaleCase().text()), where + report.text());
+            }
+        }
+    }
+
+    /** A table is empty if its story has not run. A missed bar is written too. */
+    static void writeDrains(String where, String loops, String costs) throws IOException {
+        for (Map.Entry<String, String> table : Map.of("loop", loops, "cost", costs).entrySet()) {
+            if (!table.getValue().isEmpty()) {
+                put(SCALE, "<!-- e2e %s: written by make e2e with E2E_WRITE=true -->\n".formatted(table.getKey()), where + table.getValue());
             }
         }
     }

@@ -176,6 +176,13 @@ final class SampleCluster {
             // A replica would otherwise keep the file of its last full copy, and load it at its next start.
             server.getArgs().addAll(List.of("--appendonly", "no", "--save", "", "--rdb-del-sync-files", "yes"));
         }
+        if (variations.contains(Variation.LOCAL_VOLUMES)) {
+            statefulSet.getSpec().getVolumeClaimTemplates().get(0).getSpec().setStorageClassName("local");
+        }
+        if (variations.contains(Variation.NO_VOLUMES)) {
+            statefulSet.getSpec().setVolumeClaimTemplates(List.of());
+            pod.getVolumes().add(new VolumeBuilder().withName("data").withNewEmptyDir().endEmptyDir().build());
+        }
         if (variations.contains(Variation.SLOW_COPY)) {
             server.getArgs().addAll(List.of("--repl-diskless-sync-delay", "15"));
         }

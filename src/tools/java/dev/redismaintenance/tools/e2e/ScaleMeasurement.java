@@ -7,11 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Runs one {@link ScaleTrial} under traffic, on servers that are ready for it. */
-record ScaleMeasurement(Options options, ScaleServers servers, ScaleTrial trial) {
+record ScaleMeasurement(Options options, ScaleServers servers, ScaleTrial trial, Duration drainTimeout) {
     /** One write and one read every 40 ms. Each shard has the same rate in all layouts, so that pauses are comparable. */
     private static final int OPERATIONS_PER_SHARD = 50;
 
-    private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration RESTART_TIMEOUT_PER_POD = Duration.ofSeconds(30);
 
     /** @param allWorkers the workers that the client avoids */
@@ -48,10 +47,10 @@ record ScaleMeasurement(Options options, ScaleServers servers, ScaleTrial trial)
     private void drain() {
         List<CompletableFuture<Drain>> drains = trial.drainedOf(servers.workers()).stream()
                 .map(worker -> CompletableFuture.supplyAsync(
-                        () -> Drain.of(worker, DRAIN_TIMEOUT), task -> new Thread(task).start()))
+                        () -> Drain.of(worker, drainTimeout), task -> new Thread(task).start()))
                 .toList();
         if (!drains.stream().map(CompletableFuture::join).toList().stream().allMatch(Drain::finished)) {
-            throw new IllegalStateException("not drained within " + DRAIN_TIMEOUT.toSeconds() + " s");
+            throw new IllegalStateException("not drained within " + drainTimeout.toSeconds() + " s");
         }
     }
 

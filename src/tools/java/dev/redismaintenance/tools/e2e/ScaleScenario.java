@@ -1,6 +1,7 @@
 package dev.redismaintenance.tools.e2e;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,9 @@ final class ScaleScenario {
                   nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: NotIn, values: [%s] }] }]
             """;
 
-    /** Servers that exist, and the state in which they were formed. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(3);
+
+/** Servers that exist, and the state in which they were formed. */
     private record Formed(ScaleLayout layout, ScaleServers servers, ScaleServers.State state) {}
 
     private final KubernetesClient client;
@@ -33,10 +36,14 @@ final class ScaleScenario {
         this.installation = installation;
     }
 
+    static String values(List<String> workers) {
+        return VALUES.formatted(String.join(", ", workers));
+    }
+
     List<ScaleReport> run() {
         Map<ScaleTrial, ScaleResult> results = new EnumMap<>(ScaleTrial.class);
         try (WorkerPool pool = new WorkerPool(client, options.power())) {
-            installation.use(VALUES.formatted(String.join(", ", pool.all())));
+            installation.use(values(pool.all()));
             for (ScaleTrial trial : trials()) {
                 Cli.say(
                         "# %s, protected by: %s",
@@ -67,7 +74,7 @@ final class ScaleScenario {
                             && old.servers().settled().equals(old.state()))
                     .orElseGet(() -> form(trial.layout(), pool));
             reusable = Optional.of(formed);
-            return new ScaleMeasurement(options, formed.servers(), trial).run(formed.state(), pool.all());
+            return new ScaleMeasurement(options, formed.servers(), trial, DRAIN_TIMEOUT).run(formed.state(), pool.all());
         } catch (RuntimeException e) {
             reusable = Optional.empty();
             Cli.say("# failed: %s", e.getMessage());

@@ -16,6 +16,10 @@ enum ScenarioKind {
     CLIENTS,
     /** Measures each {@link ScaleCase}: many pods, clusters and workers. */
     SCALE,
+    /** Drains the workers one after another in each {@link LoopCase}. */
+    LOOP,
+    /** Measures the operator's CPU time and requests in each {@link CostCase}. */
+    COST,
     /** Runs each {@link HoldCase}: what the webhook holds, and how that ends. */
     HOLDS,
     /** Runs each {@link ReleaseCase}: a pod stops only when its cluster can do without it. */
@@ -40,6 +44,6 @@ enum ScenarioKind {
                 || this == HOLDS
                 || this == PROTECTION
                 || this == RELEASES
-                || this == SOAK;
+                || this == LOOP || this == COST || this == SOAK;
     }
 }

@@ -14,5 +14,9 @@ enum Variation {
     SHARD_ON_ONE_WORKER,
     /** The pod that a rolling update or a scale-down stops first is a primary. In the sample it is always a replica. */
     LAST_POD_PRIMARY,
-    VALKEY_8
+    VALKEY_8,
+    /** Each volume is bound to the worker on which its pod first ran. */
+    LOCAL_VOLUMES,
+    /** The servers have an emptyDir, so each new pod is a new node. */
+    NO_VOLUMES
 }

@@ -1,0 +1,54 @@
+package dev.redismaintenance.tools.e2e;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * What came of one {@link LoopCase}.
+ *
+ * @param rest the time from the last uncordon until nothing of the operator is left
+ * @param samePlaces whether every pod has its first worker and its first role again
+ */
+record LoopResult(LoopCase loopCase, List<Duration> drains, Duration rest, boolean slotsMoved, long lostKeys, Told client,
+        boolean samePlaces) {
+    private static final int MOST_TIMES_THE_FIRST = 4;
+    private static final String HEAD = """
+            | volumes | pause | protection | seconds of the drains | at rest after | slots moved | writes | lost | as before |
+            | --- | --- | --- | --- | --- | --- | --- | --- | --- |
+            """;
+
+    static String table(List<LoopResult> results) {
+        return results.isEmpty() ? "" : "\n" + HEAD + results.stream().map(result -> result.line() + "\n").collect(Collectors.joining());
+    }
+
+    String line() {
+        return Table.cells(
+                loopCase.volumes(),
+                loopCase.pause().toSeconds() + " s",
+                loopCase.protection().text(),
+                drains.stream().map(time -> String.valueOf(Math.round(time.toMillis() / 1000.0))).collect(Collectors.joining(", ")),
+                loopCase == LoopCase.CONTROL ? "" : Table.text(rest),
+                Table.yes(slotsMoved),
+                client.acknowledged(),
+                client.lost(),
+                Table.yes(samePlaces));
+    }
+
+    List<String> violations() {
+        List<String> found = new ArrayList<>();
+        if (slotsMoved) {
+            found.add("slots have moved");
+        }
+        if (client.lost() + client.stale() + lostKeys > 0) {
+            found.add("%d writes and %d loaded keys are lost, and %d reads were stale".formatted(client.lost(), lostKeys, client.stale()));
+        }
+        Duration slowest = Collections.max(drains);
+        if (slowest.compareTo(drains.get(0).multipliedBy(MOST_TIMES_THE_FIRST)) > 0) {
+            found.add("a drain took " + Table.text(slowest) + ", and the first " + Table.text(drains.get(0)));
+        }
+        return loopCase == LoopCase.CONTROL ? List.of() : found.stream().map(text -> loopCase + ": " + text).toList();
+    }
+}
