@@ -133,7 +133,9 @@ final class ConflictingMaintenances {
         Set<NodeId> down = new HashSet<>(theirs);
         down.addAll(question.away().down());
         question.moving().home().ifPresent(down::remove);
-        question.others().peers().forEach(p -> p.node().ifPresent(down::remove));
+        question.others().peers().stream()
+                .filter(p -> !p.is(Peer.Is.AWAY))
+                .forEach(p -> p.node().ifPresent(down::remove));
         return view.survivableFailures(down) >= 0
                 ? Optional.empty()
                 : Optional.of(

@@ -43,7 +43,17 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         /** It can disturb any step: it has moved slots, it began in the same shard, or the other one is an update. */
         EXCLUSIVE,
         /** It takes the steps into maintenance, and waits for nothing that takes long. */
-        ENTERING;
+        ENTERING,
+        /** Its pod has left its worker, and is an ordinary node. */
+        AWAY,
+        /** Its pod is still to leave. No other pod is evicted or promoted for its return meanwhile. */
+        LEAVING,
+        /** Its pod has left its worker, which is in service again. The roles are chosen when the pod has its place. */
+        HOMEWARD,
+        /** It names the same pod as the one that is being decided, but does not share its snapshot. */
+        APART,
+        /** It is apart, has begun, and is the later of the two. */
+        ON_TOP;
 
         /** Those that hold. */
         public static Set<Is> of(Map<Is, Boolean> answers) {

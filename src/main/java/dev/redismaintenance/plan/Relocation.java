@@ -32,7 +32,7 @@ public final class Relocation {
                 .toList();
         this.nodes = new RecordedNodes(recorded, s.view());
         this.reserved = s.peers().stream()
-                .filter(Peer::begun)
+                .filter(peer -> peer.begun() || peer.is(Peer.Is.APART))
                 .flatMap(p -> p.node().stream())
                 .collect(Collectors.toSet());
     }

@@ -48,6 +48,31 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
         return subject.trouble();
     }
 
+    /** Returns whether the pod has left the worker of its maintenance. */
+    public boolean hasLeft() {
+        return subject.presence() != Presence.HERE;
+    }
+
+    /** Returns whether the pod is an ordinary node for now. It does not go home while another pod of its cluster is to leave. */
+    public boolean servesElsewhere() {
+        return subject.presence() == Presence.AWAY || (hasLeft() && (leavingPeer().isPresent() || laterOnPod().isPresent()));
+    }
+
+    /** Returns a maintenance whose pod is still to leave. */
+    public Optional<Peer> leavingPeer() {
+        return peers().stream().filter(p -> p.is(Peer.Is.LEAVING)).findFirst();
+    }
+
+    /** Returns a maintenance that has begun later on the same pod, with a snapshot of its own. It restores the pod first. */
+    public Optional<Peer> laterOnPod() {
+        return peers().stream().filter(p -> p.is(Peer.Is.ON_TOP)).findFirst();
+    }
+
+    /** Returns whether the pod only visits its worker: an earlier maintenance knows its home and its role. */
+    public boolean visits() {
+        return peers().stream().anyMatch(p -> p.is(Peer.Is.APART) && p.is(Peer.Is.AWAY) && !p.is(Peer.Is.ON_TOP));
+    }
+
     public List<Peer> peers() {
         return others.peers();
     }
@@ -178,7 +203,7 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
      * of the pod count too.
      */
     public Set<NodeId> machineOfTarget() {
-        Set<NodeId> nodes = node().map(Set::of).orElse(Set.of());
+        Set<NodeId> nodes = node().filter(id -> !servesElsewhere()).map(Set::of).orElse(Set.of());
         Set<NodeId> down = down(nodes, began());
         boolean known = subject.machine().isPresent() || recorded.filter(r -> r.by() == Recorded.By.ITSELF).isPresent();
         down.addAll(known ? Set.of() : view.withMachines(nodes));
@@ -204,7 +229,8 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
 
     private Set<NodeId> onMachinesOf(List<Peer> maintenances) {
         Set<NodeId> nodes = new TreeSet<>();
-        maintenances.forEach(p -> p.node().ifPresent(id -> nodes.addAll(down(Set.of(id), p.machine()))));
+        maintenances.forEach(p -> p.node()
+                .ifPresent(id -> nodes.addAll(down(p.is(Peer.Is.AWAY) ? Set.of() : Set.of(id), p.machine()))));
         return nodes;
     }
 
@@ -256,7 +282,7 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
 
     /** Other resources that ask for maintenance of the same pod: activations add up. */
     public List<Peer> alsoHeldBy() {
-        return peers().stream().filter(Peer::wants).filter(p -> pod().filter(f -> f.name().equals(p.podName())).isPresent()
+        return peers().stream().filter(p -> p.wants() && !p.is(Peer.Is.APART)).filter(p -> pod().filter(f -> f.name().equals(p.podName())).isPresent()
                 || node().isPresent() && p.node().equals(node())).toList();
     }
 }

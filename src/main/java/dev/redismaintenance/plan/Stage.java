@@ -26,8 +26,8 @@ public enum Stage {
     GIVEN_UP,
     /** It restores its node. */
     RETURNING,
-    /** Its node serves again, and only its primary role waits for the update of other pods. */
-    AWAITING_UPDATE,
+    /** The rest of its return waits until other pods have left or are updated. */
+    POSTPONED,
     /** A person has to act before it goes on with the return. */
     RETURN_STALLED,
     /** Nothing is left to restore. */
@@ -36,8 +36,7 @@ public enum Stage {
     /** Returns whether it changes nothing until a person, an update or another pod does something. */
     public boolean settled() {
         return switch (this) {
-            case VACATED, RELEASED, PLANNING, PLANNED, STALLED, GIVEN_UP, AWAITING_UPDATE, RETURN_STALLED, ENDED ->
-                true;
+            case VACATED, RELEASED, PLANNING, PLANNED, STALLED, GIVEN_UP, POSTPONED, RETURN_STALLED, ENDED -> true;
             case PENDING, QUEUED, ENTERING, COPYING, MOVING_SLOTS, RETURNING -> false;
         };
     }
@@ -58,6 +57,6 @@ public enum Stage {
 
     /** Returns whether its end was asked for. */
     public boolean returns() {
-        return this == RETURNING || this == AWAITING_UPDATE || this == RETURN_STALLED || this == ENDED;
+        return this == RETURNING || this == POSTPONED || this == RETURN_STALLED || this == ENDED;
     }
 }

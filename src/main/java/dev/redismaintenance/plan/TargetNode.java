@@ -13,12 +13,21 @@ import java.util.Optional;
  * @param machine the Kubernetes Node that the owner of the maintenance names, if it has an owner
  */
 public record TargetNode(
-        Optional<PodFacts> pod, Optional<NodeId> node, Optional<Trouble> trouble, Optional<String> machine) {
+        Optional<PodFacts> pod,
+        Optional<NodeId> node,
+        Optional<Trouble> trouble,
+        Optional<String> machine,
+        Presence presence) {
     public static final TargetNode NOBODY =
             new TargetNode(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
+    public TargetNode(
+            Optional<PodFacts> pod, Optional<NodeId> node, Optional<Trouble> trouble, Optional<String> machine) {
+        this(pod, node, trouble, machine, Presence.HERE);
+    }
+
     /** Returns a copy with another pod, or with newer facts about the same pod. */
     public TargetNode in(Optional<PodFacts> other) {
-        return new TargetNode(other, node, trouble, machine);
+        return new TargetNode(other, node, trouble, machine, presence);
     }
 }

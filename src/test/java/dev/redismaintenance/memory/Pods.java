@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.Revision;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
 
 /** The pods behind one or more {@link InMemoryCluster}s: where they run, whether they are ready, and their marks. */
 public final class Pods {
+    private final Set<String> emptyDirs = new HashSet<>();
     private static final String FIRST = "cache";
 
     /** The clusters by the name of their StatefulSet. */
@@ -110,7 +112,7 @@ public final class Pods {
     private Optional<PodFacts> plain(String pod) {
         if (scheduler.pending(pod)) {
             return Optional.of(new PodFacts(pod, uid(pod), Optional.empty(), Optional.empty(), Optional.empty(), false, false, false,
-                    false, List.of("data-" + pod), markOf(pod), 0, Optional.empty(), InServiceGate.NOT_DECLARED,
+                    false, volumes(pod), markOf(pod), 0, Optional.empty(), InServiceGate.NOT_DECLARED,
                     reach(pod), revision(pod), List.of(), approval(pod)));
         }
         if (!incarnations.containsKey(pod) || missing.contains(pod)) {
@@ -120,7 +122,7 @@ public final class Pods {
         String machine = machines.get(pod);
         PodFacts facts = new PodFacts(pod, uid(pod), Optional.of(cluster(pod).ip(pod)),
                 Optional.of(machine), Optional.ofNullable(zones.get(pod)), cordoned.contains(machine), up, up && !unready.contains(pod),
-                terminating.contains(pod), List.of("data-" + pod), markOf(pod),
+                terminating.contains(pod), volumes(pod), markOf(pod),
                 cluster(pod).containerLimit(pod), Optional.empty(),
                 gated.contains(pod) ? gates.getOrDefault(pod, InServiceGate.NOT_SET) : InServiceGate.NOT_DECLARED,
                 reach(pod), revision(pod), List.of(), approval(pod));
@@ -129,6 +131,15 @@ public final class Pods {
 
     private Optional<Mark> markOf(String pod) {
         return Optional.ofNullable(marks.get(pod)).map(mark -> mark.drainable(labels.containsKey(pod)));
+    }
+
+    /** From now on the pod has an emptyDir, so each successor is a new node. */
+    public void withoutVolume(String pod) {
+        emptyDirs.add(pod);
+    }
+
+    private List<String> volumes(String pod) {
+        return emptyDirs.contains(pod) ? List.of() : List.of("data-" + pod);
     }
 
     private DisruptionApproval approval(String pod) {
@@ -362,7 +373,11 @@ public final class Pods {
 
     void place(String pod, String machine) {
         machines.put(pod, machine);
-        recreate(pod);
+        if (emptyDirs.contains(pod)) {
+            recreateEmpty(pod);
+        } else {
+            recreate(pod);
+        }
     }
 
     /** The power is cut: all pods are gone at once, and all come back at new addresses. */

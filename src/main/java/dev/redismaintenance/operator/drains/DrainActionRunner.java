@@ -129,12 +129,13 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
 
     /**
      * Returns the name of the Node or pod, unless another maintenance has it. The name of an automatic one for this Node counts as free
-     * unless that cannot end, so that the API server refuses a second one during an upgrade from a version that creates them without the
+     * unless that is ending, so that the API server refuses a second one during an upgrade from a version that creates them without the
      * Lease.
      */
     private String freeName(String wanted) throws KubernetesException {
         Set<String> names = kubernetes.maintenances(namespace).stream()
                 .filter(m -> !(Automatic.is(m)
+                        && m.getMetadata().getDeletionTimestamp() == null
                         && StageReader.of(m) != Stage.RETURN_STALLED
                         && wanted.equals(m.getSpec().getNodeName())))
                 .map(m -> m.getMetadata().getName())

@@ -124,7 +124,8 @@ final class RequestedDrains {
 
     /**
      * Returns false for an ending maintenance whose pod is asked to leave again, as in a rollback. That pod gets a new maintenance, which
-     * takes the snapshot over. A worker gets one too if its last one cannot end, because the cause may be in another cluster.
+     * takes the snapshot over. A worker gets one too if its last one cannot end, because the cause may be in another cluster,
+     * or if that one only waits to bring pods home.
      */
     private boolean isCurrent(NodeMaintenance m) {
         Stage stage = StageReader.of(m);
@@ -132,8 +133,9 @@ final class RequestedDrains {
                 && askedOf(RunningDrains.target(m)).findAny().isPresent();
         boolean givesWay = Automatic.ofSinglePod(m)
                 ? stage.returns() && (replaced || stage.settled())
-                : stage == Stage.RETURN_STALLED && m.getMetadata().getDeletionTimestamp() != null;
-        return Set.of(DrainPlanner.Pods.SCALED_AWAY, DrainPlanner.Pods.DELETED).contains(running.where(m)) || !givesWay;
+                : m.getMetadata().getDeletionTimestamp() != null
+                        && (stage == Stage.RETURN_STALLED || (!Automatic.declined(m) && running.onlyRemembersHomes(m)));
+        return running.hasLostPod(m) || !givesWay;
     }
 
     private String lapsed(NodeMaintenance m) {

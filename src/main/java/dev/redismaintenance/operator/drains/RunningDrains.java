@@ -112,15 +112,38 @@ record RunningDrains(
             boolean begun = Intent.wants(own) && Reported.notedBegun(own);
             namespace
                     .clusterOf(own)
-                    .ifPresent(c -> turns.add(
-                            new DrainPlanner.PodTurn(own.getMetadata().getName(), c.id(), waits, begun, where)));
+                    .ifPresent(c -> turns.add(new DrainPlanner.PodTurn(
+                            own.getMetadata().getName(), c.id(), waits, begun, where, isOrdinary(own))));
         }
         nodes(m).stream()
                 .filter(node -> Intent.hasNodeName(m) && node.getMaintenance() == null)
                 .flatMap(node -> namespace.clusters().ofPod(node.getPodName()).stream())
                 .forEach(c -> turns.add(new DrainPlanner.PodTurn(
-                        m.getMetadata().getName(), c.id(), StageReader.of(m).held(), false, DrainPlanner.Pods.HERE)));
+                        m.getMetadata().getName(),
+                        c.id(),
+                        StageReader.of(m).held(),
+                        false,
+                        DrainPlanner.Pods.HERE,
+                        false)));
         return turns;
+    }
+
+    private boolean isOrdinary(NodeMaintenance own) {
+        return !copiesData(own)
+                && podOf(own)
+                        .filter(pod -> pod.name().equals(own.getSpec().getPodName()))
+                        .isPresent();
+    }
+
+    /** Returns whether all that is left of a worker's maintenance is the way home of its pods. */
+    boolean onlyRemembersHomes(NodeMaintenance m) {
+        return !ofPods(m).isEmpty() && ofPods(m).stream().allMatch(own -> where(own) != DrainPlanner.Pods.HERE);
+    }
+
+    /** Returns whether a pod will not return, so that its maintenance has to be ended. */
+    boolean hasLostPod(NodeMaintenance m) {
+        return Set.of(DrainPlanner.Pods.SCALED_AWAY, DrainPlanner.Pods.DELETED).contains(where(m))
+                || ofPods(m).stream().anyMatch(own -> where(own) == DrainPlanner.Pods.SCALED_AWAY);
     }
 
     private List<NodeMaintenance> ofPods(NodeMaintenance m) {

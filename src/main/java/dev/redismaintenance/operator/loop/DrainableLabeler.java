@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.resource.Children;
@@ -33,7 +34,7 @@ record DrainableLabeler(Kubernetes kubernetes) {
 
     /** Runs before anything else is done with an observation, also in a process that only stands by. */
     void withdrawUnlessGranted(Reconciliation r, Situation seen, Decision decision) throws KubernetesException {
-        Optional<PodFacts> released = seen.pod().filter(pod -> pod.leave().released() && answersFor(r, pod));
+        Optional<PodFacts> released = seen.pod().filter(pod -> pod.leave().released() && answersFor(r, seen, pod));
         if (released.isPresent() && !release(r).holds(seen, decision)) {
             withdraw(r.namespace().name(), released.get());
         }
@@ -59,7 +60,13 @@ record DrainableLabeler(Kubernetes kubernetes) {
         }
     }
 
-    private static boolean answersFor(Reconciliation r, PodFacts pod) {
+    /** A dry run has closed no pod. A pod that has left, or that a later maintenance has, may be released for another request. */
+    private static boolean answersFor(Reconciliation r, Situation seen, PodFacts pod) {
+        boolean own = Children.isMarkedBy(r.name(), pod)
+                && seen.alsoHeldBy().stream().allMatch(peer -> peer.is(Peer.Is.AWAY));
+        if (seen.hasLeft() || seen.laterOnPod().isPresent()) {
+            return own;
+        }
         return !Intent.dryRun(r.resource()) || Children.isMarkedBy(r.name(), pod);
     }
 

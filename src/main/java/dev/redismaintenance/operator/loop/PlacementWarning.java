@@ -33,7 +33,7 @@ final class PlacementWarning {
         if (!ends
                 || Intent.dryRun(r.resource())
                 || Intent.endsWithNamespace(r.resource())
-                || s.peers().stream().anyMatch(Peer::begun)) {
+                || s.peers().stream().anyMatch(peer -> peer.begun() || peer.is(Peer.Is.APART))) {
             return;
         }
         AtRiskPods labels = new AtRiskPods(kubernetes, r.namespace().name());

@@ -13,6 +13,7 @@ import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.member.Reunion;
+import dev.redismaintenance.plan.pod.AwayPlanner;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.FailoverPacing;
 import dev.redismaintenance.plan.pod.LeavePlanner;
@@ -32,6 +33,7 @@ import java.util.Set;
  * <ol>
  * <li>Settings that only earlier versions changed are restored first, whatever else waits ({@link UpgradePlanner}).</li>
  * <li>A problem that prevents all work is a refusal, unless the resource asks for something that does not need the work.</li>
+ * <li>A pod that has left its worker serves, or prepares to go home ({@link AwayPlanner}).</li>
  * <li>A dry run asks the planner for all steps to the end ({@link Rehearsal}).</li>
  * <li>{@link EnterPlanner} or {@link LeavePlanner} decides. A requested snapshot is taken first ({@link SnapshotPlanner}).</li>
  * <li>A step that the settings do not allow is refused, and a step during a failover waits ({@link FailoverPacing}).</li>
@@ -65,6 +67,12 @@ final class PodDecider {
         Request asked = seen.request(resource, now);
         Request request = situation.remembered().reverted().replicaRole() ? asked.staying() : asked;
         Optional<Decision> blocked = seen.hindrance(resource, request, outOfPatience);
+        if (blocked.isEmpty() && Intent.wants(resource) && situation.hasLeft()) {
+            Decision away = Intent.dryRun(resource)
+                    ? AwayPlanner.rest(situation, request)
+                    : AwayPlanner.decide(situation, request);
+            return PodDecision.of(FailoverPacing.apply(asAllowed(away), situation, request.name(), now));
+        }
         if (blocked.isEmpty() && Intent.dryRun(resource)) {
             Rehearsal rehearsal = Rehearsal.of(situation, request, Intent.wants(resource));
             // the resource may have become a dry run in the middle of a move

@@ -14,6 +14,8 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PresenceReader;
+import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
@@ -29,6 +31,7 @@ import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.WorkerPod;
 import dev.redismaintenance.plan.machine.WorkerSituation;
+import dev.redismaintenance.plan.pod.AwayPlanner;
 import dev.redismaintenance.plan.pod.EnterPlanner;
 import dev.redismaintenance.plan.pod.ReadyCheck;
 import java.time.Clock;
@@ -96,6 +99,12 @@ final class PodEvictor {
             Reconciliation r, Step.EvictPod step, NodeMaintenance child, WorkerSituation worker)
             throws KubernetesException {
         NodeMaintenance owner = r.resource();
+        boolean stalled = StageReader.of(child).stalled();
+        if (PresenceReader.serves(child) && !stalled) {
+            return Optional.of(Decisions.wait(
+                    Reason.EvictingPods,
+                    "pod " + step.pod() + " is evicted for its return when no other pod of its cluster is to leave"));
+        }
         kubernetes.pods(r.namespace().name(), PodQuery.fresh(List.of(step.pod())));
         Observation seen = observer.look(child, r.all(), false, r.now(), answers);
         Request move = seen.request(child, r.now()).in(Scope.MOVE);
@@ -104,11 +113,13 @@ final class PodEvictor {
         Situation s = seen.situation().with(Remembered.only(reverted));
         Decision left = seen.blocked()
                 .map(Trouble::refusal)
-                .orElseGet(() -> ReadyCheck.apply(EnterPlanner.decide(s, move), s, move));
+                .orElseGet(() -> s.hasLeft()
+                        ? AwayPlanner.decide(s, move)
+                        : ReadyCheck.apply(EnterPlanner.decide(s, move), s, move));
         if (left.reason() != Reason.WaitingForRelease) {
             String message = "pod " + step.pod() + " is not evicted yet: " + left.message();
             return Optional.of(
-                    left instanceof Decision.Refuse && !Intent.wants(owner)
+                    (left instanceof Decision.Refuse || (stalled && s.hasLeft())) && !Intent.wants(owner)
                             ? new Decision.Refuse(Reason.EvictingPods, message, left.gates())
                             : new Decision.Wait(Reason.EvictingPods, message, left.gates()));
         }

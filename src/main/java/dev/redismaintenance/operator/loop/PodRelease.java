@@ -38,6 +38,7 @@ record PodRelease(NodeMaintenance resource, List<NodeMaintenance> all, Duration 
     boolean grants(Situation seen, Decision decision) {
         return seen.pod().filter(pod -> !pod.leave().drainable()).isPresent()
                 && !Intent.dryRun(resource)
+                && seen.laterOnPod().isEmpty()
                 && (seen.mark().isEmpty() || !(redirectsClients(seen) || awaitsFailoverOfSibling(seen)))
                 && holds(seen, decision);
     }
@@ -59,7 +60,7 @@ record PodRelease(NodeMaintenance resource, List<NodeMaintenance> all, Duration 
 
     private ReleaseRequest.Progress progress(Situation seen, Decision decision) {
         boolean returns = !Intent.wants(resource) && seen.mark().isPresent() && decision.changes();
-        if (returns || isProtectedAgain(seen)) {
+        if (returns || seen.servesElsewhere() || isProtectedAgain(seen)) {
             return ReleaseRequest.Progress.ENDING;
         }
         boolean atRest = decision.reason() == Reason.InMaintenance || decision.reason() == Reason.WaitingForRelease;
@@ -94,7 +95,7 @@ record PodRelease(NodeMaintenance resource, List<NodeMaintenance> all, Duration 
                         .isPresent();
     }
 
-    /** A drained pod that is ready on another worker is a replica like any other. Its next eviction has to be asked for again. */
+    /** A drained pod that stays closed on another worker is protected there too. Its next eviction has to be asked for again. */
     private boolean isProtectedAgain(Situation seen) {
         NodeMaintenance self = resource;
         boolean elsewhere = seen.pod()

@@ -65,7 +65,9 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
 
     /** Returns whether {@code Ready} may stay while gossip spreads. It may not if the machine could hold a needed copy by now. */
     boolean viewsSettle(Reconciliation r, PodPlan plan, Phase phase) {
-        if (!Reported.settled(r.resource()) || plan.decision().reason() != Reason.WaitingForViews) {
+        if (!Reported.settled(r.resource())
+                || plan.situation().hasLeft()
+                || plan.decision().reason() != Reason.WaitingForViews) {
             return false;
         }
         Situation s = plan.situation();

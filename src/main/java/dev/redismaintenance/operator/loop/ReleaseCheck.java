@@ -14,6 +14,7 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.pod.HoldText;
@@ -162,11 +163,13 @@ public final class ReleaseCheck {
                         .filter(m -> pod.leave().request().isPresent()
                                 && Automatic.requestedBy(m).isPresent()
                                 && StageReader.holds(m))
-                        .filter(m -> names(m, pod)
+                        .filter(m -> (names(m, pod) && !PresenceReader.serves(m))
                                 || (Intent.hasNodeName(m)
                                         && pod.kubernetesNode()
                                                 .equals(Optional.of(m.getSpec().getNodeName()))));
-        return candidates.min(Comparator.comparing(Intent::hasNodeName).thenComparing(m -> !StageReader.holds(m)));
+        return candidates.min(Comparator.comparing(Intent::hasNodeName)
+                .thenComparing(PresenceReader::serves)
+                .thenComparing(m -> !StageReader.holds(m)));
     }
 
     private static boolean names(NodeMaintenance m, PodFacts pod) {

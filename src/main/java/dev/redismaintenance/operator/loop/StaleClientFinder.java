@@ -52,6 +52,7 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
         boolean gaveUpSlots = Intent.wants(r.resource())
                 && !Intent.dryRun(r.resource())
                 && s.begun()
+                && !s.hasLeft()
                 && s.target().filter(Member::voter).isEmpty();
         Optional<Member> node = s.target().filter(target -> gaveUpSlots && target.reachable());
         Optional<String> obstacle = node.flatMap(ClientAccess::cannotList);

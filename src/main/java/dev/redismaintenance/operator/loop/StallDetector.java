@@ -26,7 +26,7 @@ final class StallDetector {
                 || !situation.takeovers().isEmpty()
                 || situation.slots().failure().isPresent();
         return decision.reason() == Reason.WaitingForRelease
-                || decision.reason() == Reason.WaitingForUpdate
+                || decision.reason().postpones()
                 || decision.reason() == Reason.WaitingForClients
                 || (decision.reason() == Reason.WaitingForTurn && !foreign);
     }

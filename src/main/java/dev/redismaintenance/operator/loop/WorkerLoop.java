@@ -68,6 +68,7 @@ record WorkerLoop(
             }
             Decision checked = new WriteCheck(kubernetes).ofWorker(r, seen, decided.get(0));
             heldPods.review(r, seen, checked, result);
+            runner.noteGoingHome(r, seen, decided).forEach(result::wake);
             return carryOut(r, seen, checked.equals(decided.get(0)) ? decided : List.of(checked));
         } catch (KubernetesException e) {
             e.unlessForbidden();

@@ -4,6 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.memory.WorkItem;
 import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.report.EventReason;
@@ -12,20 +13,26 @@ import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.machine.PodLocation;
 import dev.redismaintenance.plan.machine.WorkerSituation;
 import dev.redismaintenance.server.ServerException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +87,31 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
             }
             throw e;
         }
+    }
+
+    /** Stores which pods are to be closed for their return, and returns the clusters for which that is new. */
+    Set<WorkItem> noteGoingHome(Reconciliation r, WorkerObservation seen, List<Decision> decisions)
+            throws KubernetesException {
+        Set<String> wanted = decisions.stream()
+                .map(decision -> decision instanceof Decision.Act act
+                                && act.step() instanceof Step.EvictPod evict
+                                && evict.purpose() == EvictionRecord.Purpose.RETURN
+                        ? evict.uid()
+                        : "")
+                .filter(uid -> !uid.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+        // the UID of a pod that has gone does no harm, and is not worth a write
+        Set<String> noted = new HashSet<>(PresenceReader.goingHome(r.resource()));
+        noted.retainAll(seen.situation().parts().stream()
+                .flatMap(part -> part.seat().stream())
+                .filter(pod -> !pod.terminating())
+                .map(PodLocation::uid)
+                .toList());
+        if (noted.equals(wanted) || r.lease().take(r.name()).isPresent()) {
+            return Set.of();
+        }
+        kubernetes.annotateMaintenance(r.resource(), PresenceReader.GOING_HOME, String.join(",", wanted));
+        return seen.children().stream().map(r.namespace()::itemOf).collect(Collectors.toSet());
     }
 
     /** Ends the maintenance of a pod whose eviction is refused. */

@@ -126,7 +126,7 @@ public final class RevertedChanges {
     }
 
     private Reverted count(NodeMaintenance resource, Situation s, Instant now) {
-        if (!Intent.wants(resource) || Intent.dryRun(resource) || !s.begun()) {
+        if (!Intent.wants(resource) || Intent.dryRun(resource) || !s.begun() || s.hasLeft()) {
             roles = Optional.empty();
             marks = Optional.empty();
             return Reverted.NOTHING;

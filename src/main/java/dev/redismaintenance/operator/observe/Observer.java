@@ -36,6 +36,7 @@ import dev.redismaintenance.operator.resource.OverrideRequest;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Permissions;
+import dev.redismaintenance.plan.Presence;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Remembered;
@@ -151,7 +152,10 @@ public final class Observer {
         /** As the request names it; its pod may have been made anew under another name. */
         private final String podName;
         private Map<String, PodFacts> pods;
+        private List<Snapshot> listed;
+        /** Those of other pods, and those of this one that its maintenance may use. */
         private List<Snapshot> snapshots;
+        private PodSnapshots ofPod;
         private Optional<PodFacts> pod = Optional.empty();
         private ConnectionChoice chosen;
         private MemberSearch members;
@@ -170,7 +174,8 @@ public final class Observer {
             NamespaceMemory memory = operatorMemory.of(namespace);
             // a move that ends while the servers are asked is half done in what they say
             Optional<SlotsSeen> moving = Optional.of(memory.workers().seen(podName, SlotRanges.NONE, now)).filter(SlotsSeen::moving);
-            snapshots = kubernetes.snapshots(namespace);
+            listed = kubernetes.snapshots(namespace);
+            snapshots = listed;
             ClusterDiscovery.Found found = discovery.find(namespace, Optional.ofNullable(self.getSpec().getConnection()),
                     recordedPods(), this,
                     answers);
@@ -198,9 +203,10 @@ public final class Observer {
             SlotRanges left = purpose == Purpose.RELEASE ? SlotRanges.NONE
                     : cluster.leftSlots().look(view, ours, endpoints, servers::keysInSlot, now);
             TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble(view, node, begun),
-                    Children.owner(self, all).map(owner -> owner.getSpec().getNodeName()));
+                    Children.owner(self, all).map(owner -> owner.getSpec().getNodeName()),
+                    called().equals(podName) ? ofPod.presence(self) : Presence.HERE);
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
-            List<Peer> peers = new PeerReader(self, all, pods, snapshots, view, memory.drains().withoutTurn()).read().stream()
+            List<Peer> peers = new PeerReader(ofPod, view, memory.drains().withoutTurn()).read().stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();
             OtherOperations beside = new OtherOperations(peers, lentByOthers(), guests,
                     rollouts(view), cluster.foreignFailovers().look(view, now));
@@ -234,6 +240,8 @@ public final class Observer {
         @Override
         public List<PodFacts> begin(Map<String, PodFacts> known) {
             pods = known;
+            ofPod = new PodSnapshots(self, all, listed, known);
+            snapshots = ofPod.usable();
             pod = find(name -> Optional.empty());
             return Stream.concat(pod.stream(), podsOfSnapshots()).toList();
         }

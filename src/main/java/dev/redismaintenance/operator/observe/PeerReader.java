@@ -13,6 +13,7 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.Presence;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.Comparator;
@@ -26,10 +27,7 @@ import java.util.stream.Stream;
 
 /** Finds the other NodeMaintenances of a cluster, and how each relates to the one that is being decided. */
 final class PeerReader {
-    private static final Comparator<NodeMaintenance> OLDEST_FIRST = Comparator.comparing((NodeMaintenance m) ->
-                    Optional.ofNullable(m.getMetadata().getCreationTimestamp()).orElse(""))
-            .thenComparing(m -> m.getMetadata().getUid());
-
+    private final PodSnapshots ofPod;
     private final NodeMaintenance self;
     private final List<NodeMaintenance> all;
     private final Map<String, PodFacts> pods;
@@ -43,20 +41,15 @@ final class PeerReader {
     private final Map<String, NodeId> nodes = new HashMap<>();
 
     /** @param withoutTurn the automatic maintenances whose pods have been away for too long to be waited for */
-    PeerReader(
-            NodeMaintenance self,
-            List<NodeMaintenance> all,
-            Map<String, PodFacts> pods,
-            List<Snapshot> snapshots,
-            ClusterView view,
-            Set<String> withoutTurn) {
-        this.self = self;
-        this.all = all;
-        this.pods = pods;
+    PeerReader(PodSnapshots ofPod, ClusterView view, Set<String> withoutTurn) {
+        this.ofPod = ofPod;
+        this.self = ofPod.self();
+        this.all = ofPod.all();
+        this.pods = ofPod.pods();
         this.view = view;
         this.withoutTurn = withoutTurn;
         this.ownWorker = Children.owner(self, all);
-        snapshots.forEach(s -> s.placement().ifPresent(p -> this.snapshots.putIfAbsent(p.activation(), s)));
+        ofPod.snapshots().forEach(s -> s.placement().ifPresent(p -> this.snapshots.putIfAbsent(p.activation(), s)));
         view.all().forEach(m -> m.pod().ifPresent(pod -> nodes.putIfAbsent(pod.name(), m.id())));
     }
 
@@ -83,6 +76,8 @@ final class PeerReader {
                 true,
                 Peer.Is.EARLIER,
                 earlier(worker),
+                Peer.Is.LEAVING,
+                !StageReader.of(worker).settled(),
                 Peer.Is.STARTED,
                 started,
                 Peer.Is.SETTLED,
@@ -113,14 +108,16 @@ final class PeerReader {
         boolean sibling = ownWorker.filter(own -> Children.ownedBy(m, own)).isPresent();
         boolean hasTurn = !sibling && hasTurn(m, stage);
         boolean settled = isSettled(m, stage, sibling);
+        boolean left = Intent.wants(m) && ofPod.presence(m) != Presence.HERE;
+        boolean apart = ofPod.isApart(m);
         boolean skips = m.getSpec().isSkipShardsRestore();
         Set<Peer.Is> is = Peer.Is.of(Map.ofEntries(
                 Map.entry(Peer.Is.WANTING, StageReader.holds(m)),
-                Map.entry(Peer.Is.EARLIER, earlier(m)),
+                Map.entry(Peer.Is.EARLIER, apart ? Children.OLDEST_FIRST.compare(m, self) < 0 : goesFirst(m)),
                 Map.entry(Peer.Is.BEGUN, hasBegun(m)),
                 Map.entry(Peer.Is.SETTLED, settled),
-                Map.entry(Peer.Is.RESTORING, StageReader.restores(m) && Reported.notedBegun(m) && !skips),
-                Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && StageReader.restores(m) && skips),
+                Map.entry(Peer.Is.RESTORING, StageReader.restores(m) && Reported.notedBegun(m) && !skips && !apart),
+                Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && StageReader.restores(m) && skips && !apart),
                 Map.entry(Peer.Is.RELEASED, StageReader.releases(m) && Intent.wants(worker.orElse(m))),
                 Map.entry(Peer.Is.SIBLING, sibling),
                 Map.entry(Peer.Is.STARTED, started),
@@ -130,7 +127,19 @@ final class PeerReader {
                 Map.entry(
                         Peer.Is.EXCLUSIVE,
                         (hasTurn && isUpdate(self)) || (!settled && (movedSlots(m) || beganInOwnShard(m)))),
-                Map.entry(Peer.Is.ENTERING, stage == Stage.ENTERING)));
+                Map.entry(Peer.Is.ENTERING, stage == Stage.ENTERING && !left),
+                Map.entry(Peer.Is.AWAY, isAway(m)),
+                Map.entry(Peer.Is.LEAVING, !left && !sibling && isLeaving(m, stage)),
+                Map.entry(
+                        Peer.Is.HOMEWARD,
+                        left && !apart && ofPod.presence(m) == Presence.GOING_HOME && !stage.stalled()),
+                Map.entry(Peer.Is.APART, apart),
+                Map.entry(
+                        Peer.Is.ON_TOP,
+                        apart
+                                && ofPod.of(m).isPresent()
+                                && ofPod.of(self).isPresent()
+                                && Children.OLDEST_FIRST.compare(m, self) > 0)));
         // a snapshot may be another maintenance's, or be taken after the pod has moved; nodeName cannot change
         Optional<String> serviced =
                 worker.map(o -> o.getSpec().getNodeName()).or(() -> placement(m).flatMap(Placement::machine));
@@ -138,7 +147,7 @@ final class PeerReader {
     }
 
     private boolean isSettled(NodeMaintenance m, Stage stage, boolean sibling) {
-        boolean aboutToReturn = sibling && stage.servesNothing() && returns(m);
+        boolean aboutToReturn = sibling && stage.servesNothing() && returns(m) && ofPod.presence(m) == Presence.HERE;
         // an update may wait for a pod that cannot be restored, which must not hold up evictions as well
         boolean queuedUpdate = isUpdate(m) && !isUpdate(self) && stage == Stage.QUEUED && !hasBegun(m);
         return isOfOwnPod(m) || queuedUpdate || (stage.settled() && !aboutToReturn);
@@ -150,9 +159,46 @@ final class PeerReader {
         return Automatic.is(self)
                 && Automatic.is(m)
                 && hasBegun(m)
-                && stage != Stage.AWAITING_UPDATE
+                && stage != Stage.POSTPONED
+                && !(isAway(m) && (isUpdate(self) || isReady(m, stage)))
                 && !stuck
                 && !withoutTurn.contains(uid(m));
+    }
+
+    private boolean isReady(NodeMaintenance m, Stage stage) {
+        return stage.settled()
+                && Optional.ofNullable(pods.get(pod(m))).filter(PodFacts::ready).isPresent();
+    }
+
+    private boolean isAway(NodeMaintenance m) {
+        return Intent.wants(m) && ofPod.servesElsewhere(m);
+    }
+
+    /**
+     * A released pod counts until the drain has repeated its eviction. An update does not count: it goes on only when its last pod is
+     * restored, and only its first pod could wait for the return of others.
+     */
+    private boolean isLeaving(NodeMaintenance m, Stage stage) {
+        boolean asked = Optional.ofNullable(pods.get(pod(m)))
+                .flatMap(pod -> pod.leave().request())
+                .isPresent();
+        boolean awaitsEviction =
+                asked && stage.servesNothing() && Automatic.requestedBy(m).isPresent();
+        return StageReader.holds(m) && Intent.wants(request(m)) && !isUpdate(m) && (!stage.settled() || awaitsEviction);
+    }
+
+    /** Returns whether the other one is first in the one order of a cluster: by {@link #rank}, and then by age. */
+    private boolean goesFirst(NodeMaintenance m) {
+        int byRank = Integer.compare(rank(m), rank(self));
+        return byRank == 0 ? !isAway(self) && earlier(m) : byRank < 0;
+    }
+
+    /** A pod that joins its shard again is first, because the others may wait for its copy. One that is closed to go home is last. */
+    private int rank(NodeMaintenance m) {
+        if (isAway(m)) {
+            return 0;
+        }
+        return ofPod.presence(m) == Presence.GOING_HOME ? 2 : 1;
     }
 
     /** No node can replicate from a primary that is down. */
@@ -177,7 +223,7 @@ final class PeerReader {
 
     /** The maintenance of a worker's pod is as old as that of the worker. */
     private boolean earlier(NodeMaintenance m) {
-        int age = OLDEST_FIRST.compare(request(m), ownWorker.orElse(self));
+        int age = Children.OLDEST_FIRST.compare(request(m), ownWorker.orElse(self));
         return (age == 0 ? orderOfSiblings().compare(m, self) : age) < 0;
     }
 

@@ -14,6 +14,7 @@ import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.EvictionRecord.Purpose;
 import dev.redismaintenance.plan.PlacementRisks;
 import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.PodLocation;
@@ -107,7 +108,17 @@ public final class PodLocations {
                 unowned,
                 asked,
                 returnReasons,
-                newNodes ? settings.rescheduleTimeout() : Duration.ZERO);
+                newNodes ? settings.rescheduleTimeout() : Duration.ZERO,
+                awaitsHome(resource, now));
+    }
+
+    /** Only with the webhook can the worker get its next maintenance meanwhile. A person who deletes a maintenance wants it gone. */
+    private static boolean awaitsHome(NodeMaintenance resource, Instant now) {
+        return Automatic.requestedBy(resource).isPresent()
+                && !Automatic.declined(resource)
+                && Optional.ofNullable(resource.getMetadata().getDeletionTimestamp())
+                        .filter(ended -> now.isBefore(Instant.parse(ended).plus(DrainPlanner.AWAY)))
+                        .isPresent();
     }
 
     /** Reads the Kubernetes Nodes only for a moved pod that has used up its usual time, because there may be thousands. */

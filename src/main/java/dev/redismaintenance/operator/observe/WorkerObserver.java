@@ -18,6 +18,7 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Scope;
@@ -72,8 +73,9 @@ public final class WorkerObserver {
     /** Returns what the resources alone show, for a status that says why nothing else could be read. */
     public static WorkerObservation fromResources(NodeMaintenance resource, List<NodeMaintenance> all) {
         List<NodeMaintenance> children = Children.of(resource, all);
-        List<WorkerPod> parts =
-                children.stream().map(child -> part(child, resource, Map.of())).toList();
+        List<WorkerPod> parts = children.stream()
+                .map(child -> part(child, resource, all, Map.of()))
+                .toList();
         return new WorkerObservation(
                 WorkerSituation.unknown(resource.getSpec().getNodeName(), parts, Automatic.is(resource)),
                 all,
@@ -87,8 +89,9 @@ public final class WorkerObserver {
         String worker = resource.getSpec().getNodeName();
         List<NodeMaintenance> children = Children.of(resource, all);
         Map<String, PodLocation> located = locations.of(children);
-        List<WorkerPod> parts =
-                children.stream().map(child -> part(child, resource, located)).toList();
+        List<WorkerPod> parts = children.stream()
+                .map(child -> part(child, resource, all, located))
+                .toList();
         EvictionPolicy evictions = locations.evicting(resource, children, located, settings, now);
         PendingPods.Found coming;
         if (!Intent.wants(resource)) {
@@ -176,7 +179,8 @@ public final class WorkerObserver {
                 .orElse(Duration.ZERO);
     }
 
-    private static WorkerPod part(NodeMaintenance child, NodeMaintenance owner, Map<String, PodLocation> located) {
+    private static WorkerPod part(
+            NodeMaintenance child, NodeMaintenance owner, List<NodeMaintenance> all, Map<String, PodLocation> located) {
         String pod = child.getSpec().getPodName();
         Function<Boolean, WorkerPod> part = told -> new WorkerPod(
                 pod,
@@ -188,6 +192,8 @@ public final class WorkerObserver {
                         .map(Condition::getMessage)
                         .orElse("its maintenance starts"),
                 Children.scope(child) == Scope.MOVE,
+                PresenceReader.serves(child),
+                PresenceReader.visits(child, all),
                 Optional.ofNullable(located.get(pod)));
         WorkerPod known = part.apply(Children.knows(child, owner));
         // a dry run of the end stops a pod that is still on its way in

@@ -23,6 +23,7 @@ public enum EventReason {
     Cordoned(ConditionType.Closed, Finding.Cordoned),
     CordonedByOthers(ConditionType.Closed, Finding.CordonedByOthers),
     MovedAway(Type.Normal, ConditionType.Closed, ConditionStatus.True, Finding.MovedAway),
+    ServesElsewhere(Type.Normal, ConditionType.Closed, ConditionStatus.False, Finding.ServesElsewhere),
     NotClosed(Type.Warning, ConditionType.Closed, ConditionStatus.False, Finding.NotClosed),
     PodAbsent(Type.Normal, ConditionType.Closed, ConditionStatus.Unknown, Finding.PodAbsent),
     Uncordoned(Type.Warning, ConditionType.Closed, ConditionStatus.False, Finding.Uncordoned),

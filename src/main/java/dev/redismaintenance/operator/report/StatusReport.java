@@ -137,9 +137,9 @@ public final class StatusReport {
         restored();
         Optional<String> since = since();
         since.ifPresent(this::overdue);
-        if (entering) {
+        if (entering && !s.hasLeft()) {
             RiskReport.entering(conditions, s, Reported.request(resource, now), decision, rehearsal);
-        } else {
+        } else if (!entering) {
             RiskReport.leaving(conditions, s, decision);
         }
         LostKeysReport.add(conditions, LostKeysReport.ofPod(resource, s, decision));
@@ -295,7 +295,10 @@ public final class StatusReport {
     private void closed() {
         Optional<Mark> mark = s.mark();
         Optional<Trouble> unclosed = entering ? RefusingServer.of(s) : Optional.empty();
-        if (mark.isPresent() && unclosed.isPresent()) {
+        if (entering && s.hasLeft()) {
+            Finding finding = s.servesElsewhere() || mark.isEmpty() ? Finding.ServesElsewhere : Finding.GoingHome;
+            conditions.add(ConditionType.Closed, finding == Finding.GoingHome ? True : False, finding, finding.sentence());
+        } else if (mark.isPresent() && unclosed.isPresent()) {
             conditions.add(ConditionType.Closed, False, Finding.NotClosed, unclosed.get().message());
         } else if (mark.isPresent()) {
             Mark m = mark.get();
@@ -458,11 +461,12 @@ public final class StatusReport {
         s.pod().flatMap(PodFacts::kubernetesNode).ifPresent(node::setKubernetesNode);
         node.setRole(member.map(m -> m.role() == Role.PRIMARY ? NodeRole.PRIMARY : NodeRole.REPLICA).orElse(NodeRole.UNKNOWN));
         boolean closed = s.mark().filter(m -> !m.open()).isPresent() || entering && s.pod().isEmpty() && s.begun();
-        node.setShards((member.filter(Member::voter).isPresent() ? 1 : 0) + "/" + (closed ? 0 : 1));
+        String shards = (member.filter(Member::voter).isPresent() ? 1 : 0) + "/" + (closed ? 0 : 1);
+        node.setShards(entering && s.hasLeft() ? "0/0" : shards);
         node.setSlots(member.map(m -> m.slots().count()).orElse(0));
         s.recorded().filter(Recorded::thisActivation).map(r -> r.placement().dataBytes()).ifPresent(node::setDataBytes);
         int underWay = entering ? Progress.leaving(s) : Progress.returning(s);
-        int percent = decision instanceof Decision.Done ? 100 : underWay;
+        int percent = decision instanceof Decision.Done || (entering && s.hasLeft()) ? 100 : underWay;
         // a snapshot that somebody wrote may speak of any number of bytes
         node.setProgressPercent(Math.max(0, Math.min(100, percent)));
         return node;

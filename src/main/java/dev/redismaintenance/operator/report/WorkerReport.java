@@ -22,14 +22,15 @@ import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PodFindings;
+import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.machine.WorkerPlanner;
+import dev.redismaintenance.plan.machine.WorkerPod;
 import dev.redismaintenance.plan.machine.WorkerSituation;
 import dev.redismaintenance.plan.machine.WorkerStep;
-import dev.redismaintenance.plan.machine.WorkerPod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Duration;
 import java.time.Instant;
@@ -156,7 +157,8 @@ public final class WorkerReport {
 
     /** As the first says for whom it is not so; as all say where it is. */
     private void step(ConditionType type) {
-        List<NodeMaintenance> all = seen.children();
+        // what a pod is on another worker says nothing about this one
+        List<NodeMaintenance> all = seen.children().stream().filter(c -> !entering || !PresenceReader.serves(c)).toList();
         boolean toCome = s.parts().stream().anyMatch(p -> !p.begun());
         Optional<NodeMaintenance> lacking = all.stream().filter(c -> ConditionList.find(c, type).filter(found -> found.getStatus() == True).isEmpty()).findFirst();
         boolean disowned = decision instanceof Decision.Act act && act.step() instanceof Step.DisownCordon || s.uncordoned();
@@ -166,26 +168,28 @@ public final class WorkerReport {
         // an automatic maintenance never cordons, so a Kubernetes Node that only has a taint was not uncordoned
         boolean ofCordon = s.cordon().filter(c -> c.unschedulable() || !s.automatic()).isPresent();
         if (type == ConditionType.Closed && entering && ofCordon && (disowned || marked || released)) {
-            closed(s.cordon().get(), marked);
+            closed(s.cordon().get(), marked ? all.size() : 0);
         } else if (lacking.isPresent() && ConditionList.find(lacking.get(), type).isPresent()) {
             Condition c = ConditionList.find(lacking.get(), type).get();
             conditions.add(type, c.getStatus(), finding(c), "pod " + lacking.get().getSpec().getPodName() + ": " + c.getMessage());
+        } else if (all.isEmpty() && !toCome && !seen.children().isEmpty() && conditions.before(type).isPresent()) {
+            conditions.keep(conditions.before(type).get());
         } else if (all.isEmpty() || lacking.isPresent() || toCome) {
             Finding none = type == ConditionType.Closed ? Finding.Open : Finding.NotAsked;
             conditions.add(type, type == ConditionType.Closed ? False : Unknown, none, none.sentence());
         } else {
             Condition c = ConditionList.find(all.get(0), type).orElseThrow();
             conditions.add(type, True, finding(c), (all.size() == 1 ? "" : "the same for all " + all.size() + " pods; ")
-                    + s.parts().get(0).pod() + ": " + c.getMessage());
+                    + all.get(0).getSpec().getPodName() + ": " + c.getMessage());
         }
     }
 
-    private void closed(Cordon cordon, boolean marked) {
+    private void closed(Cordon cordon, int marked) {
         Finding cordoned = cordon.holders().isEmpty() ? Finding.CordonedByOthers : Finding.Cordoned;
         Finding finding = cordon.unschedulable() ? cordoned : Finding.Uncordoned;
         String moved = String.join("; ", movedAway());
         conditions.add(ConditionType.Closed, cordon.unschedulable() ? True : False, moved.isEmpty() || !cordon.unschedulable() ? finding : Finding.MovedAway,
-                (marked ? Plural.of(seen.children().size(), "pod") + " labelled as in maintenance; " : "") + "worker "
+                (marked > 0 ? Plural.of(marked, "pod") + " labelled as in maintenance; " : "") + "worker "
                         + s.kubernetesNode() + ": " + finding.sentence()
                         + since().map(at -> " Put into maintenance " + StatusReport.who(resource, at)).orElse("")
                         + (moved.isEmpty() ? "" : "; " + moved));
@@ -196,8 +200,8 @@ public final class WorkerReport {
         return children().flatMap(c -> c.getStatus().getNodes().stream().findFirst().stream()
                 .filter(n -> n.getKubernetesNode() != null && !n.getKubernetesNode().equals(s.kubernetesNode()))
                 .map(n -> "pod " + n.getPodName() + " now runs on worker " + n.getKubernetesNode()
-                        + " and stays in maintenance there. To have it serve there, delete its NodeMaintenance "
-                        + c.getMetadata().getName())).toList();
+                        + (PresenceReader.serves(c) ? ""
+                                : " and stays in maintenance there. To have it serve there, delete its NodeMaintenance " + c.getMetadata().getName()))).toList();
     }
 
     private static Finding finding(Condition c) {

@@ -51,7 +51,7 @@ public final class StageReader {
         if (Reported.is(m, ConditionType.Ready)) {
             return Stage.ENDED;
         }
-        return dryRun(m, reason).orElse(reason == Reason.WaitingForUpdate ? Stage.AWAITING_UPDATE : Stage.RETURNING);
+        return dryRun(m, reason).orElse(reason.postpones() ? Stage.POSTPONED : Stage.RETURNING);
     }
 
     /** A maintenance that became a dry run in the middle of a slot move counts as one when that move has stopped. */

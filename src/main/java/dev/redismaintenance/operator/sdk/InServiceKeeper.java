@@ -10,6 +10,7 @@ import dev.redismaintenance.operator.report.RefusalEvents;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.pod.InService;
 import dev.redismaintenance.snapshot.NodeLocator;
@@ -60,13 +61,13 @@ public final class InServiceKeeper {
     private boolean staysInService(String namespace, PodFacts pod) throws KubernetesException {
         List<NodeMaintenance> its = kubernetes.maintenances(namespace).stream()
                 .filter(m -> pod.name().equals(m.getSpec().getPodName()) || Children.isMarkedBy(m.getMetadata().getName(), pod))
-                .filter(m -> Intent.wants(m) || !Reported.restored(m) || Automatic.is(m)).toList();
+                .filter(m -> Intent.wants(m) ? !PresenceReader.serves(m) : !Reported.restored(m) || Automatic.is(m)).toList();
         return !its.isEmpty() && its.stream().allMatch(m -> Automatic.requestedBy(m).isPresent());
     }
 
     private boolean begun(String namespace, PodFacts pod) throws KubernetesException {
         List<NodeMaintenance> unfinished = kubernetes.maintenances(namespace).stream().filter(m -> !Intent.hasNodeName(m))
-                .filter(m -> Intent.wants(m) || !Reported.restored(m)).toList();
+                .filter(m -> Intent.wants(m) ? !PresenceReader.serves(m) : !Reported.restored(m)).toList();
         List<NodeMaintenance> its = unfinished.stream().filter(m -> pod.name().equals(m.getSpec().getPodName())).toList();
         boolean renamed = its.isEmpty() && pod.mark().isEmpty() && pod.reach().controller().filter(c -> !c.statefulSet()).isPresent();
         List<NodeMaintenance> asked = renamed ? unfinished : its;

@@ -59,6 +59,11 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
         informers.gatedPods().forEach((namespace, pods) -> pods.forEach(pod -> checkGate(namespace, pod)));
     }
 
+    /** The SDK does not report its own write of the finalizer as a change (5.3.2), so the cache learns of that from here. */
+    void remember(NodeMaintenance resource) {
+        informers.maintenances().put(resource);
+    }
+
     private void checkGate(String namespace, String pod) {
         gates.add(new ResourceID(pod, namespace));
     }

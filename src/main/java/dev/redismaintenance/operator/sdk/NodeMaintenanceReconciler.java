@@ -65,6 +65,7 @@ public final class NodeMaintenanceReconciler implements Reconciler<NodeMaintenan
             Duration again = Spread.next(loop.report(resource), resource.getMetadata().getUid(), Instant.now());
             return UpdateControl.<NodeMaintenance>noUpdate().rescheduleAfter(again);
         }
+        informers.remember(resource);
         passes.add(resource);
         return UpdateControl.noUpdate();
     }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * <li>An automatic maintenance that a person has deleted is not created again during the same cordon.</li>
  * <li>A maintenance ends when its worker is schedulable again or gone, and the drained pods return. It also ends when all its pods run
  * elsewhere, and then they stay there. That happens after {@link #AWAY}, or at once if the worker will be removed.</li>
- * <li>A pod that runs elsewhere serves again at once if another pod of its cluster is waiting.</li>
+ * <li>A pod that runs elsewhere gets its slots back, and frees its spare, if another pod of its cluster is waiting.</li>
  * <li>A maintenance whose pods were scaled away or deleted ends without a restore: nothing is left to give roles or slots back to.</li>
  * <li>Drain tools choose their own order of workers and do not publish it. So if no pod is evicted for {@link #TURN} while a real request
  * waits in the same cluster, the maintenance ends. Each fruitless turn of a worker doubles the length of its next one.</li>
@@ -118,8 +118,10 @@ public final class DrainPlanner {
      * @param maintenance the pod's own, or its worker's while it has none
      * @param waits it cannot go on: it waits for its turn, or is refused
      * @param begun it has a snapshot, and was not asked to end
+     * @param ordinary on another worker, it is an ordinary node and keeps nothing that others may need
      */
-    public record PodTurn(String maintenance, ClusterId cluster, boolean waits, boolean begun, Pods where) {}
+    public record PodTurn(
+            String maintenance, ClusterId cluster, boolean waits, boolean begun, Pods where, boolean ordinary) {}
 
     /**
      * An automatic maintenance.
@@ -182,8 +184,13 @@ public final class DrainPlanner {
             return Stream.of(
                     new DrainAction.EndWithoutRestore(r.maintenance(), "its pods and their StatefulSet were deleted"));
         }
-        if (r.ending()) {
-            return Stream.empty();
+        List<DrainAction> removed = r.turns().stream()
+                .filter(turn -> turn.where() == Pods.SCALED_AWAY)
+                .<DrainAction>map(turn ->
+                        new DrainAction.EndWithoutRestore(turn.maintenance(), "a scale-down has removed its pod"))
+                .toList();
+        if (r.ending() || !removed.isEmpty()) {
+            return removed.stream();
         }
         Optional<Leaving> target = find(r.target());
         if (target.isEmpty()) {
@@ -203,7 +210,7 @@ public final class DrainPlanner {
     private List<DrainAction> endMovedPods(Running r) {
         Map<PodTurn, Running> awaited = new LinkedHashMap<>();
         r.turns().stream()
-                .filter(turn -> turn.begun() && turn.where() == Pods.ELSEWHERE)
+                .filter(turn -> turn.begun() && turn.where() == Pods.ELSEWHERE && !turn.ordinary())
                 .forEach(turn ->
                         waitingIn(turn.cluster(), r.target()).findFirst().ifPresent(other -> awaited.put(turn, other)));
         if (!awaited.isEmpty() && awaited.size() == r.turns().size()) {

@@ -163,6 +163,14 @@ final class EvictionPlanner {
     /** Evicts a moved pod before its maintenance ends. If the pod does not become ready, that maintenance ends anyway and reports it. */
     Optional<Decision> evictToReturn(WorkerPod p) {
         Optional<EvictionRecord> asked = request(p, Purpose.RETURN);
+        // another drain is just moving the pod, and it is not known yet where to
+        if (asked.isEmpty()
+                && s.evicting().awaitsHome()
+                && p.away()
+                && p.seat().flatMap(PodLocation::machine).isEmpty()) {
+            return Optional.of(
+                    Decisions.wait(Reason.WaitingToReturn, "pod " + p.pod() + " runs on no worker at the moment"));
+        }
         if (asked.isPresent() && !stillExists(p, asked.get())) {
             return isReady(p) || asked.get().age().compareTo(START_TIMEOUT) >= 0
                     ? Optional.empty()
@@ -172,11 +180,28 @@ final class EvictionPlanner {
                                     + s.kubernetesNode() + ", and is not ready yet"
                                     + unreadyCause(p).map(w -> ": " + w).orElse("")));
         }
-        boolean schedulable = s.cordon().filter(c -> !c.unschedulable()).isPresent();
         // a pod that is not scheduled yet needs no eviction to return
-        return Optional.ofNullable(s.evicting().returnReasons().get(p.pod()))
-                .filter(why -> schedulable && s.evicting().whenNeeded() && isElsewhere(p))
-                .flatMap(why -> evict(p, Purpose.RETURN, "it can return to worker " + s.kubernetesNode() + "; " + why));
+        Optional<String> reason = Optional.ofNullable(
+                        s.evicting().returnReasons().get(p.pod()))
+                .filter(why -> s.cordon().isPresent() && s.evicting().whenNeeded() && isElsewhere(p) && !p.visits());
+        if (s.cordon().filter(Cordon::unschedulable).isPresent()) {
+            return reason.filter(why -> s.evicting().awaitsHome())
+                    .map(why -> Decisions.wait(
+                            Reason.WaitingToReturn,
+                            "pod " + p.pod() + " returns when worker " + s.kubernetesNode() + " is uncordoned"));
+        }
+        return reason.flatMap(
+                why -> evict(p, Purpose.RETURN, "it can return to worker " + s.kubernetesNode() + "; " + why));
+    }
+
+    /** A pod that only visited the worker has no way back to remember. */
+    Optional<Decision> endVisit(WorkerPod p) {
+        return Optional.of(p)
+                .filter(pod -> pod.visits() && isElsewhere(pod) && isReady(pod))
+                .map(pod -> Decisions.act(
+                        new Step.EndPod(pod.pod()),
+                        Reason.EvictingPods,
+                        "pod " + pod.pod() + " has left worker " + s.kubernetesNode() + ", which it only visited"));
     }
 
     private Optional<Decision> evict(WorkerPod p, Purpose purpose, String why) {

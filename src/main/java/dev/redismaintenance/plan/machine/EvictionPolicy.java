@@ -18,6 +18,7 @@ import java.util.Set;
  * @param asked         the evictions requested so far
  * @param returnReasons by pod, why it should return from another worker
  * @param newNodeTime   how long an evicted pod may wait for a new Kubernetes Node; zero if none is expected
+ * @param awaitsHome    pods that are to return wait while their worker is cordoned again
  */
 public record EvictionPolicy(
         boolean whenNeeded,
@@ -25,9 +26,10 @@ public record EvictionPolicy(
         Set<String> unowned,
         List<EvictionRecord> asked,
         Map<String, String> returnReasons,
-        Duration newNodeTime) {
+        Duration newNodeTime,
+        boolean awaitsHome) {
     public static final EvictionPolicy NEVER =
-            new EvictionPolicy(false, false, Set.of(), List.of(), Map.of(), Duration.ZERO);
+            new EvictionPolicy(false, false, Set.of(), List.of(), Map.of(), Duration.ZERO, false);
 
     /** How long a recreated pod may fail to start: image pulls are retried, and the scheduler waits for room. */
     public static final Duration START_TIMEOUT = Duration.ofSeconds(60);

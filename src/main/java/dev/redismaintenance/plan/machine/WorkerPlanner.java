@@ -213,8 +213,8 @@ public final class WorkerPlanner {
         EvictionPlanner evictions = new EvictionPlanner(s);
         Stream<Decision> underWay = s.parts().stream()
                 .flatMap(p -> Optional.of(p)
-                        .filter(pod -> pod.moves() && !pod.ending())
-                        .flatMap(evictions::move)
+                        .filter(pod -> !pod.ending())
+                        .flatMap(pod -> pod.moves() ? evictions.move(pod) : evictions.endVisit(pod))
                         .or(() -> underWay(p, false))
                         .stream());
         List<Decision> all = Stream.of(
@@ -468,14 +468,23 @@ public final class WorkerPlanner {
         String open = cordon.unschedulable() ? cordoned : schedulable;
         String nodes = s.parts().isEmpty()
                 ? "no cluster node of this namespace runs on worker " + s.kubernetesNode()
-                : "worker " + s.kubernetesNode() + " may be serviced: "
-                        + pods(s.parts().stream().map(WorkerPod::pod).toList()) + " in maintenance";
+                : "worker " + s.kubernetesNode() + " may be serviced: " + whereabouts();
         return new Decision.Done(
                 Reason.InMaintenance,
                 nodes + "; " + open + unowned() + ignored()
                         + (s.automatic() ? "; pods that do not ask for automatic maintenance were not checked" : "")
                         + stalledElsewhere(),
                 List.of());
+    }
+
+    private String whereabouts() {
+        Map<Boolean, List<String>> byAway = s.parts().stream()
+                .collect(Collectors.partitioningBy(
+                        WorkerPod::away, Collectors.mapping(WorkerPod::pod, Collectors.toList())));
+        return Stream.of(false, true)
+                .filter(away -> !byAway.get(away).isEmpty())
+                .map(away -> pods(byAway.get(away)) + (away ? " elsewhere" : " in maintenance"))
+                .collect(Collectors.joining(", and "));
     }
 
     /** A pod that has left does not keep the worker from being serviced, but the cause of its stall should be seen here too. */

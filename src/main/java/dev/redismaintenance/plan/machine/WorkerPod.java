@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param reason  that of its condition Ready, if this version knows it
  * @param message that of the same condition, to be quoted
  * @param moves   it is to serve on another worker
+ * @param away    it has run on another worker as an ordinary node
+ * @param visits  it came here from another worker in maintenance, which is its home
  * @param seat    where the pod is now; empty if there is none
  */
 public record WorkerPod(
@@ -22,11 +24,10 @@ public record WorkerPod(
         boolean told,
         Optional<Reason> reason,
         String message,
-        boolean moves,
-        Optional<PodLocation> seat) {
+        boolean moves, boolean away, boolean visits, Optional<PodLocation> seat) {
 
     public static WorkerPod ahead(String pod) {
-        return new WorkerPod(pod, Stage.PENDING, false, true, Optional.empty(), "", false, Optional.empty());
+        return new WorkerPod(pod, Stage.PENDING, false, true, Optional.empty(), "", false, false, false, Optional.empty());
     }
 
     /** Returns whether the pod has left the worker. Whatever is done to it then keeps nobody from servicing that worker. */

@@ -31,7 +31,7 @@ public final class Differences {
     }
 
     public static List<String> of(Situation s) {
-        if (s.recorded().isEmpty()) {
+        if (s.recorded().isEmpty() || s.visits()) {
             return List.of();
         }
         if (s.view().blind()) {

@@ -13,7 +13,9 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Verdict;
+import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -105,6 +107,13 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> release() {
+        // maintenances of one pod that have a snapshot each end in reverse order, unless the earlier one has closed the pod again
+        Optional<Peer> first = s.laterOnPod()
+                .or(() -> s.peers().stream().filter(p -> p.is(Peer.Is.APART) && p.wants() && p.earlier() && !p.is(Peer.Is.AWAY)).findFirst());
+        if (first.isPresent() && s.begun() && !request.skipShardsRestore()) {
+            return Succession.record(s, request.podName()).or(() -> Optional.of(Decisions.wait(Reason.WaitingToReturn,
+                    "pod " + request.podName() + " is restored after NodeMaintenance " + first.get().name() + ", which needs it too")));
+        }
         if (!s.alsoHeldBy().isEmpty()) {
             // all is put back and the mark is gone: to whoever asks now its own snapshot would be a stranger's that nobody removes
             boolean own = s.begun() && s.recorded().filter(r -> r.placement().activation().equals(request.uid())).isPresent();
@@ -323,7 +332,7 @@ public final class LeavePlanner {
             // a restart has lost the pin; it is taken off with the other settings, when nothing is under way any more
             return Pin.pin(node, s.recorded()).or(() -> Optional.of(replicate(node, owner)));
         }
-        if (was.role() == Role.PRIMARY && !isCanary(owner, node)
+        if (was.role() == Role.PRIMARY && !s.visits() && !isCanary(owner, node)
                 && RolePlanner.of(s).filter(roles -> roles.postponesFailback(owner, node)).isEmpty()) {
             return Optional.of(failBack(owner, node));
         }
@@ -346,13 +355,18 @@ public final class LeavePlanner {
             return Decisions.wait(Reason.WaitingForUpdate, node.name() + " is an in-sync replica of " + owner.name()
                     + ". It becomes primary again after the update of " + String.join(", ", outdated));
         }
+        Optional<Peer> first = s.peers().stream().filter(p -> p.is(Peer.Is.LEAVING) || p.is(Peer.Is.HOMEWARD)).findFirst();
+        // a person waits for the end of their own maintenance, and its pod is out of its Services until then
+        if (first.isPresent() && s.automatic().flatMap(AutomaticRequest::kind).isPresent()) {
+            return Decisions.wait(Reason.WaitingToReturn, node.name() + " is a replica of " + owner.name() + ". It becomes primary again when "
+                    + "pod " + first.get().podName() + " has left for NodeMaintenance " + first.get().name());
+        }
         return Candidates.handOver(s, owner, node, s.awayWithoutTarget(), node.id(), Reason.RestoringShards,
                 "failing over the shard (slots " + owner.slots() + ") from " + owner.name() + " back to " + node.name());
     }
 
     private Optional<Decision> chooseRoles() {
-        return request.skipShardsRestore() ? Optional.empty()
-                : RolePlanner.of(s).flatMap(roles -> roles.next().or(() -> postponedFailback(roles)));
+        return request.skipShardsRestore() || s.visits() ? Optional.empty() : RolePlanner.of(s).flatMap(roles -> roles.next().or(() -> postponedFailback(roles)));
     }
 
     private Optional<Decision> postponedFailback(RolePlanner roles) {

@@ -29,7 +29,7 @@ public final class Promotion {
 
     /** Returns when the promotion was first seen. Returns empty if the node owns no slot or has not handed its shard over yet. */
     public static Optional<Instant> since(Situation s, Request request) {
-        if (!s.begun() || s.target().filter(Member::voter).isEmpty()) {
+        if (!s.begun() || s.hasLeft() || s.target().filter(Member::voter).isEmpty()) {
             return Optional.empty();
         }
         return request.replicaUntil()

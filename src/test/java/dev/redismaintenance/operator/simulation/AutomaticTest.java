@@ -259,9 +259,7 @@ class AutomaticTest {
             drain(machine);
         }
         assertTrue(MACHINES.stream().allMatch(machine -> on(machine).isEmpty()));
-        until(
-                "the first two are over",
-                () -> world.kubernetes.names().stream().allMatch(name -> name.startsWith("worker-0")));
+        until("no pod is in maintenance", () -> world.pods.closed().isEmpty());
         assertTrue(List.of("cache-1", "cache-5", "cache-2", "cache-3").stream().noneMatch(this::drainable));
     }
 

@@ -251,7 +251,7 @@ class MovedPodTest {
         world.kubernetes.apply("later", "cache-3", spec -> {});
         world.untilReady(operator, "later", Reason.InMaintenance);
         turns(world, operator, 20);
-        assertEquals(0, toleranceInMaintenance("patch-cache-3"));
+        assertEquals(0, toleranceInMaintenance("later"));
         operator = restart ? world.operator() : operator;
         assertRedundancyCheckOfLastCopy(GateAnswer.Refused);
     }

@@ -58,15 +58,15 @@ class DrainPlannerTest {
                 worker,
                 Duration.ofSeconds(quiet),
                 Pods.HERE,
-                new PodTurn(worker + "-0", CACHE, false, true, Pods.HERE));
+                new PodTurn(worker + "-0", CACHE, false, true, Pods.HERE, false));
     }
 
     private static Running waiting(String worker, ClusterId cluster) {
-        return running(worker, Duration.ZERO, Pods.HERE, new PodTurn(worker, cluster, true, false, Pods.HERE));
+        return running(worker, Duration.ZERO, Pods.HERE, new PodTurn(worker, cluster, true, false, Pods.HERE, false));
     }
 
     private static Running gone(String worker, Pods where, Duration away) {
-        return running(worker, away, where, new PodTurn(worker + "-0", CACHE, false, true, where));
+        return running(worker, away, where, new PodTurn(worker + "-0", CACHE, false, true, where, false));
     }
 
     private static List<DrainAction> next(List<Leaving> leaving, Running... running) {
@@ -146,8 +146,8 @@ class DrainPlannerTest {
                 "b",
                 Duration.ZERO,
                 Pods.HERE,
-                new PodTurn("b-cache-0", CACHE, false, true, Pods.ELSEWHERE),
-                new PodTurn("b", QUEUE, true, false, Pods.HERE));
+                new PodTurn("b-cache-0", CACHE, false, true, Pods.ELSEWHERE, false),
+                new PodTurn("b", QUEUE, true, false, Pods.HERE, false));
         assertEnds("b-cache-0", true, next(List.of(cordoned("a", 10), cordoned("b", 11)), half, waiting("a", CACHE)));
     }
 

@@ -22,8 +22,15 @@ record CostScenario(KubernetesClient client, Options options, Installation insta
 
     record Result(CostCase costCase, ScaleResult.Measured drain, OperatorCost cost) {
         String line() {
-            return Table.cells(costCase.earlier() ? "earlier" : "present", costCase.limited() ? "200m" : "none", Table.text(drain.took()),
-                    Table.text(drain.back().orElseThrow()), Table.text(cost.cpu()), cost.lists(), cost.writes(), cost.failedCalls(),
+            return Table.cells(
+                    costCase.earlier() ? "earlier" : "present",
+                    costCase.limited() ? "200m" : "none",
+                    Table.text(drain.took()),
+                    Table.text(drain.back().orElseThrow()),
+                    Table.text(cost.cpu()),
+                    cost.lists(),
+                    cost.writes(),
+                    cost.failedCalls(),
                     drain.client().lost());
         }
     }
@@ -41,10 +48,14 @@ record CostScenario(KubernetesClient client, Options options, Installation insta
         try {
             ScaleServers.State formed = servers.create(options.storageClass());
             servers.protect(ScaleTrial.LARGE_DRAIN);
-            Polling.untilNothing("the verdict", Drain.LONG, () -> Optional.of(Kube.in("get", "protectedclusters", "--no-headers"))
-                    .filter(table -> !table.matches("(?s)\\S+ +15 +30 +True +True .*")));
+            Polling.untilNothing(
+                    "the verdict",
+                    Drain.LONG,
+                    () -> Optional.of(Kube.in("get", "protectedclusters", "--no-headers"))
+                            .filter(table -> !table.matches("(?s)\\S+ +15 +30 +True +True .*")));
             OperatorCost before = OperatorCost.now(client);
-            ScaleResult.Measured drain = new ScaleMeasurement(options, servers, ScaleTrial.LARGE_DRAIN, DRAIN_TIMEOUT).run(formed, workers);
+            ScaleResult.Measured drain =
+                    new ScaleMeasurement(options, servers, ScaleTrial.LARGE_DRAIN, DRAIN_TIMEOUT).run(formed, workers);
             Result result = new Result(costCase, drain, OperatorCost.now(client).since(before));
             Cli.say("# %s", result.line());
             return result;
@@ -56,22 +67,34 @@ record CostScenario(KubernetesClient client, Options options, Installation insta
     }
 
     static String table(List<Result> results) {
-        return results.isEmpty() ? "" : "\n" + HEAD + results.stream().map(result -> result.line() + "\n").collect(Collectors.joining());
+        return results.isEmpty()
+                ? ""
+                : "\n" + HEAD
+                        + results.stream().map(result -> result.line() + "\n").collect(Collectors.joining());
     }
 
     static List<String> violations(List<Result> results) {
-        Optional<Duration> earlier = results.stream().filter(r -> r.costCase() == CostCase.EARLIER).map(r -> r.cost().cpu()).findFirst();
+        Optional<Duration> earlier = results.stream()
+                .filter(r -> r.costCase() == CostCase.EARLIER)
+                .map(r -> r.cost().cpu())
+                .findFirst();
         List<String> found = new ArrayList<>();
-        for (Result result : results.stream().filter(one -> !one.costCase().earlier()).toList()) {
+        for (Result result :
+                results.stream().filter(one -> !one.costCase().earlier()).toList()) {
             OperatorCost cost = result.cost();
-            if (cost.failedCalls() + result.drain().client().lost() > 0 || !result.drain().restored()) {
-                found.add(result.costCase() + ": a call of the webhook has failed, a write is lost, or a role is not restored");
+            if (cost.failedCalls() + result.drain().client().lost() > 0
+                    || !result.drain().restored()) {
+                found.add(result.costCase()
+                        + ": a call of the webhook has failed, a write is lost, or a role is not restored");
             }
             if (!result.costCase().limited() && (cost.lists() > MOST_LISTS || cost.writes() > MOST_WRITES)) {
-                found.add("%d lists and %d writes, of at most %d and %d".formatted(cost.lists(), cost.writes(), MOST_LISTS, MOST_WRITES));
+                found.add("%d lists and %d writes, of at most %d and %d"
+                        .formatted(cost.lists(), cost.writes(), MOST_LISTS, MOST_WRITES));
             }
-            earlier.filter(old -> !result.costCase().limited() && cost.cpu().multipliedBy(LEAST_CPU_FACTOR).compareTo(old) > 0)
-                    .ifPresent(old -> found.add(Table.text(cost.cpu()) + " of CPU time, which is over a quarter of " + Table.text(old)));
+            earlier.filter(old -> !result.costCase().limited()
+                            && cost.cpu().multipliedBy(LEAST_CPU_FACTOR).compareTo(old) > 0)
+                    .ifPresent(old -> found.add(
+                            Table.text(cost.cpu()) + " of CPU time, which is over a quarter of " + Table.text(old)));
         }
         return found;
     }

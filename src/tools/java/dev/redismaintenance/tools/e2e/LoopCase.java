@@ -28,7 +28,8 @@ enum LoopCase {
     }
 
     Set<Variation> variations() {
-        return Stream.concat(volumes.stream(), Stream.of(Variation.NO_PERSISTENCE)).collect(Collectors.toSet());
+        return Stream.concat(volumes.stream(), Stream.of(Variation.NO_PERSISTENCE))
+                .collect(Collectors.toSet());
     }
 
     Duration pause() {
@@ -40,6 +41,7 @@ enum LoopCase {
     }
 
     String volumes() {
-        return volumes.map(kind -> kind == Variation.LOCAL_VOLUMES ? "local" : "none").orElse("movable");
+        return volumes.map(kind -> kind == Variation.LOCAL_VOLUMES ? "local" : "none")
+                .orElse("movable");
     }
 }

@@ -12,7 +12,13 @@ import java.util.stream.Collectors;
  * @param rest the time from the last uncordon until nothing of the operator is left
  * @param samePlaces whether every pod has its first worker and its first role again
  */
-record LoopResult(LoopCase loopCase, List<Duration> drains, Duration rest, boolean slotsMoved, long lostKeys, Told client,
+record LoopResult(
+        LoopCase loopCase,
+        List<Duration> drains,
+        Duration rest,
+        boolean slotsMoved,
+        long lostKeys,
+        Told client,
         boolean samePlaces) {
     private static final int MOST_TIMES_THE_FIRST = 4;
     private static final String HEAD = """
@@ -21,7 +27,10 @@ record LoopResult(LoopCase loopCase, List<Duration> drains, Duration rest, boole
             """;
 
     static String table(List<LoopResult> results) {
-        return results.isEmpty() ? "" : "\n" + HEAD + results.stream().map(result -> result.line() + "\n").collect(Collectors.joining());
+        return results.isEmpty()
+                ? ""
+                : "\n" + HEAD
+                        + results.stream().map(result -> result.line() + "\n").collect(Collectors.joining());
     }
 
     String line() {
@@ -29,7 +38,9 @@ record LoopResult(LoopCase loopCase, List<Duration> drains, Duration rest, boole
                 loopCase.volumes(),
                 loopCase.pause().toSeconds() + " s",
                 loopCase.protection().text(),
-                drains.stream().map(time -> String.valueOf(Math.round(time.toMillis() / 1000.0))).collect(Collectors.joining(", ")),
+                drains.stream()
+                        .map(time -> String.valueOf(Math.round(time.toMillis() / 1000.0)))
+                        .collect(Collectors.joining(", ")),
                 loopCase == LoopCase.CONTROL ? "" : Table.text(rest),
                 Table.yes(slotsMoved),
                 client.acknowledged(),
@@ -43,12 +54,15 @@ record LoopResult(LoopCase loopCase, List<Duration> drains, Duration rest, boole
             found.add("slots have moved");
         }
         if (client.lost() + client.stale() + lostKeys > 0) {
-            found.add("%d writes and %d loaded keys are lost, and %d reads were stale".formatted(client.lost(), lostKeys, client.stale()));
+            found.add("%d writes and %d loaded keys are lost, and %d reads were stale"
+                    .formatted(client.lost(), lostKeys, client.stale()));
         }
         Duration slowest = Collections.max(drains);
         if (slowest.compareTo(drains.get(0).multipliedBy(MOST_TIMES_THE_FIRST)) > 0) {
             found.add("a drain took " + Table.text(slowest) + ", and the first " + Table.text(drains.get(0)));
         }
-        return loopCase == LoopCase.CONTROL ? List.of() : found.stream().map(text -> loopCase + ": " + text).toList();
+        return loopCase == LoopCase.CONTROL
+                ? List.of()
+                : found.stream().map(text -> loopCase + ": " + text).toList();
     }
 }

@@ -54,13 +54,17 @@ final class LoopScenario {
             Instant uncordoned = Instant.now();
             watch.awaitNoMaintenance();
             Duration rest = Duration.between(uncordoned, Instant.now());
-            Polling.untilNothing("the removal of all that the operator has made", Drain.SHORT,
+            Polling.untilNothing(
+                    "the removal of all that the operator has made",
+                    Drain.SHORT,
                     () -> Optional.of(String.join(", ", Leftovers.in(client))).filter(left -> !left.isEmpty()));
             cluster.servers().awaitContainers();
             boolean same = places().equals(before);
             Told told = traffic.stop();
-            boolean slotsMoved = history.of("cache").anyMatch(entry -> entry.reason().equals(Reason.MovingSlots.name()));
-            return new LoopResult(loopCase, drains, rest, slotsMoved, LiveTraffic.keys(MEGABYTES) - cluster.loadedKeys(), told, same);
+            boolean slotsMoved =
+                    history.of("cache").anyMatch(entry -> entry.reason().equals(Reason.MovingSlots.name()));
+            return new LoopResult(
+                    loopCase, drains, rest, slotsMoved, LiveTraffic.keys(MEGABYTES) - cluster.loadedKeys(), told, same);
         }
     }
 
@@ -78,7 +82,9 @@ final class LoopScenario {
     private List<Object> places() {
         cluster.servers().settled();
         return cluster.servers().pods().stream()
-                .<Object>map(pod -> List.of(pod.getSpec().getNodeName(), SampleCluster.isPrimary(pod.getMetadata().getName())))
+                .<Object>map(pod -> List.of(
+                        pod.getSpec().getNodeName(),
+                        SampleCluster.isPrimary(pod.getMetadata().getName())))
                 .toList();
     }
 }

@@ -24,20 +24,34 @@ record OperatorCost(Duration cpu, long lists, long writes, long failedCalls) {
     static OperatorCost now(KubernetesClient client) {
         Instant asked = Instant.now();
         String metrics = Kube.ctl("get", "--raw", "/metrics");
-        Duration cpu = client.pods().inNamespace(Installation.NAMESPACE).withLabel("app.kubernetes.io/name", Chart.NAME).list()
-                .getItems().stream().map(pod -> cpuAfter(asked, pod)).reduce(Duration.ZERO, Duration::plus);
-        return new OperatorCost(cpu, requests(metrics, Set.of("LIST")), requests(metrics, WRITES), FailedCalls.parse(metrics).total());
+        Duration cpu = client
+                .pods()
+                .inNamespace(Installation.NAMESPACE)
+                .withLabel("app.kubernetes.io/name", Chart.NAME)
+                .list()
+                .getItems()
+                .stream()
+                .map(pod -> cpuAfter(asked, pod))
+                .reduce(Duration.ZERO, Duration::plus);
+        return new OperatorCost(
+                cpu,
+                requests(metrics, Set.of("LIST")),
+                requests(metrics, WRITES),
+                FailedCalls.parse(metrics).total());
     }
 
     OperatorCost since(OperatorCost before) {
-        return new OperatorCost(cpu.minus(before.cpu), lists - before.lists, writes - before.writes, failedCalls - before.failedCalls);
+        return new OperatorCost(
+                cpu.minus(before.cpu), lists - before.lists, writes - before.writes, failedCalls - before.failedCalls);
     }
 
     /** @param metrics what the API server serves as {@code /metrics} */
     static long requests(String metrics, Set<String> verbs) {
         return metrics.lines()
-                .filter(line -> line.startsWith("apiserver_request_total{") && line.contains("resource=\"nodemaintenances\""))
-                .filter(line -> line.contains("dry_run=\"\"") && verbs.stream().anyMatch(verb -> line.contains("verb=\"" + verb + "\"")))
+                .filter(line ->
+                        line.startsWith("apiserver_request_total{") && line.contains("resource=\"nodemaintenances\""))
+                .filter(line -> line.contains("dry_run=\"\"")
+                        && verbs.stream().anyMatch(verb -> line.contains("verb=\"" + verb + "\"")))
                 .mapToLong(line -> Math.round(Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))))
                 .sum();
     }
@@ -49,7 +63,9 @@ record OperatorCost(Duration cpu, long lists, long writes, long failedCalls) {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(2))
                 .atMost(Drain.SHORT)
-                .until(() -> cpuAfter(time, pod.getMetadata().getName(), Kube.ctl("get", "--raw", path)), Optional::isPresent)
+                .until(
+                        () -> cpuAfter(time, pod.getMetadata().getName(), Kube.ctl("get", "--raw", path)),
+                        Optional::isPresent)
                 .orElseThrow();
     }
 

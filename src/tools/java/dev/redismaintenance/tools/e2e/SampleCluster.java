@@ -181,7 +181,12 @@ final class SampleCluster {
         }
         if (variations.contains(Variation.NO_VOLUMES)) {
             statefulSet.getSpec().setVolumeClaimTemplates(List.of());
-            pod.getVolumes().add(new VolumeBuilder().withName("data").withNewEmptyDir().endEmptyDir().build());
+            pod.getVolumes()
+                    .add(new VolumeBuilder()
+                            .withName("data")
+                            .withNewEmptyDir()
+                            .endEmptyDir()
+                            .build());
         }
         if (variations.contains(Variation.SLOW_COPY)) {
             server.getArgs().addAll(List.of("--repl-diskless-sync-delay", "15"));

@@ -22,7 +22,7 @@ final class ScaleScenario {
 
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(3);
 
-/** Servers that exist, and the state in which they were formed. */
+    /** Servers that exist, and the state in which they were formed. */
     private record Formed(ScaleLayout layout, ScaleServers servers, ScaleServers.State state) {}
 
     private final KubernetesClient client;
@@ -74,7 +74,8 @@ final class ScaleScenario {
                             && old.servers().settled().equals(old.state()))
                     .orElseGet(() -> form(trial.layout(), pool));
             reusable = Optional.of(formed);
-            return new ScaleMeasurement(options, formed.servers(), trial, DRAIN_TIMEOUT).run(formed.state(), pool.all());
+            return new ScaleMeasurement(options, formed.servers(), trial, DRAIN_TIMEOUT)
+                    .run(formed.state(), pool.all());
         } catch (RuntimeException e) {
             reusable = Optional.empty();
             Cli.say("# failed: %s", e.getMessage());

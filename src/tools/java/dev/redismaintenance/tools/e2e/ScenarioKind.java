@@ -44,6 +44,8 @@ enum ScenarioKind {
                 || this == HOLDS
                 || this == PROTECTION
                 || this == RELEASES
-                || this == LOOP || this == COST || this == SOAK;
+                || this == LOOP
+                || this == COST
+                || this == SOAK;
     }
 }

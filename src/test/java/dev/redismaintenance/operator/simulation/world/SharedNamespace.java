@@ -18,6 +18,7 @@ import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
@@ -40,7 +41,7 @@ import java.util.stream.Stream;
 /**
  * Runs a {@link World} as production does: whole operator processes, which learn of work only through resources and the webhook's requests.
  * Its clusters share the workers, the Lease and the API. In each second the activities act, each process runs one pass for each worker and cluster, and
- * the servers advance. The rules of {@link WatchedCluster} are checked after each of these steps, and whenever a pod stops.
+ * the servers advance. The rules of {@link WatchedCluster} and {@link WaitCircles} are checked after each of these steps, and whenever a pod stops.
  */
 public final class SharedNamespace {
     /** The names of the clusters and their StatefulSets, in order. */
@@ -59,6 +60,8 @@ public final class SharedNamespace {
     private final Set<String> withDeadline = new HashSet<>();
     private final Map<String, String> refusals = new TreeMap<>();
     private final List<String> harm = new ArrayList<>();
+    private final WaitCircles circles = new WaitCircles();
+    private final List<LoopListener> listeners = new ArrayList<>();
     private boolean control;
     private final Map<String, Consumer<InMemoryCluster>> defects = new TreeMap<>();
     private final List<Activity> activities = new ArrayList<>();
@@ -81,7 +84,10 @@ public final class SharedNamespace {
     }
 
     SharedNamespace(World world) {
-        this.world = world;
+        this.world = world.watchedBy((resource, decision) -> {
+            circles.planned(resource.getMetadata().getName());
+            listeners.forEach(listener -> listener.decided(resource, decision));
+        });
         pods = world.pods;
         kubernetes = world.kubernetes;
         watch(NAMES.get(0), world.topology, world.cluster);
@@ -266,6 +272,10 @@ public final class SharedNamespace {
         activities.remove(activity);
     }
 
+    public void watchedBy(LoopListener listener) {
+        listeners.add(listener);
+    }
+
     public void second() {
         // an activity may start another
         List.copyOf(activities).stream().filter(Activity::act).toList().forEach(activities::remove);
@@ -354,6 +364,7 @@ public final class SharedNamespace {
                 .map(m -> m.getSpec().getNodeName())
                 .collect(Collectors.toSet());
         clusters.forEach(cluster -> cluster.check(released, manual));
+        circles.check(kubernetes.maintenances(InMemoryKubernetes.NAMESPACE), pods.marks());
     }
 
     private static boolean isUpdated(PodFacts pod) {

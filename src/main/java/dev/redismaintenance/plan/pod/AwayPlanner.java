@@ -1,0 +1,125 @@
+package dev.redismaintenance.plan.pod;
+
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.gate.Peer;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.Presence;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Recorded;
+import dev.redismaintenance.plan.Request;
+import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.member.Membership;
+import dev.redismaintenance.plan.member.Reunion;
+import dev.redismaintenance.plan.member.Succession;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The next step for a pod that has left the worker of its maintenance.
+ *
+ * <ol>
+ * <li>It is an ordinary node at once: it joins the cluster, replicates its shard, and has no label. It takes its primary role back only
+ *     when the maintenance ends.</li>
+ * <li>When its worker is back, it is closed once more, so that it can be evicted. That is worth a failover, but no copy of its shard.</li>
+ * </ol>
+ */
+public final class AwayPlanner {
+    private static final Set<Reason> COPIES = Set.of(
+            Reason.CountingSlots,
+            Reason.PreparingMove,
+            Reason.MovingSlots,
+            Reason.MovingReplicaDuty,
+            Reason.WaitingForFailedNode);
+
+    private final Situation s;
+    private final Request request;
+
+    private AwayPlanner(Situation situation, Request request) {
+        this.s = situation;
+        this.request = request;
+    }
+
+    public static Decision decide(Situation situation, Request request) {
+        AwayPlanner planner = new AwayPlanner(situation, request);
+        return situation.servesElsewhere() ? planner.serve() : planner.vacate();
+    }
+
+    /** Returns the decision for a pod on which nothing is to be done. */
+    public static Decision rest(Situation s, Request request) {
+        String message = "pod " + request.podName() + " has left worker "
+                + s.subject().machine().orElseThrow() + ", and is an ordinary node";
+        String first = s.laterOnPod()
+                .or(s::leavingPeer)
+                .filter(peer -> s.subject().presence() == Presence.GOING_HOME)
+                .map(peer -> ". It returns after NodeMaintenance " + peer.name())
+                .orElse("");
+        return new Decision.Done(Reason.InMaintenance, message + first, List.of());
+    }
+
+    private Decision serve() {
+        boolean anotherHasIt =
+                s.laterOnPod().isPresent() || s.alsoHeldBy().stream().anyMatch(peer -> !peer.is(Peer.Is.AWAY));
+        if (!s.begun() || s.pod().filter(PodFacts::terminating).isPresent()) {
+            return rest(s, request);
+        }
+        if (anotherHasIt) {
+            return Succession.record(s, request.podName()).orElseGet(() -> rest(s, request));
+        }
+        Optional<Decision> step = s.target().filter(Member::reachable).flatMap(this::join);
+        // a closed pod is no copy for the others, so its label must not wait for what may wait for them
+        return step.filter(Decision::changes).or(this::unmark).or(() -> step).orElseGet(() -> rest(s, request));
+    }
+
+    private Optional<Decision> join(Member node) {
+        Recorded recorded = s.recorded().orElseThrow();
+        Succession succession = new Succession(s, recorded);
+        if (!recorded.placement().node().equals(node.id())) {
+            return Optional.of(succession.claim(request.podName()));
+        }
+        return Reunion.next(s)
+                .or(() -> Membership.mend(s, node.id()))
+                .or(succession::goOn)
+                .or(() -> replicate(node, recorded.placement().shardSlots(node.id())));
+    }
+
+    /** A node that someone has given slots, or attached to another shard, stays as it is until the maintenance ends. */
+    private Optional<Decision> replicate(Member node, SlotRanges shard) {
+        return s.ownerOfAll(shard)
+                .filter(owner -> node.role() == Role.PRIMARY
+                        && !node.voter()
+                        && !s.lent().contains(node.id()))
+                .map(owner -> Decisions.replicate(
+                        s,
+                        node.id(),
+                        owner.id(),
+                        s.awayWithoutTarget(),
+                        Set.of(node.id()),
+                        Reason.RestoringShards,
+                        node.name() + " becomes a replica of " + owner.name()));
+    }
+
+    private Optional<Decision> unmark() {
+        return s.mark()
+                .filter(mark ->
+                        mark.snapshot().equals(s.recorded().orElseThrow().snapshot()))
+                .map(mark -> Decisions.act(
+                        new Step.RemoveMark(),
+                        Reason.Reopening,
+                        "putting pod " + request.podName() + " back into service"));
+    }
+
+    private Decision vacate() {
+        Request move = request.in(Scope.MOVE);
+        Decision next = ReadyCheck.apply(EnterPlanner.decide(s, move), s, move);
+        return COPIES.contains(next.reason())
+                ? Decisions.refuse(Reason.NoEligibleReplica, "it has become a primary, and no replica can take over")
+                : next;
+    }
+}

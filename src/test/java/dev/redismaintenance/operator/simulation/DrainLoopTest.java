@@ -1,0 +1,146 @@
+package dev.redismaintenance.operator.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.Timing;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.simulation.world.Activities;
+import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
+import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.tier.Seeds;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The loop of a patch day: drain a worker, wait, uncordon it, and drain the next one at once. */
+class DrainLoopTest {
+    private static final Seeds SEEDS = Seeds.from(20261231L, 200);
+    private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
+    /** Each step takes a second here. The shortest time after which the operator gives a wait up is two minutes. */
+    private static final int LONGEST_DRAIN = 90;
+
+    enum Volumes {
+        MOVABLE,
+        LOCAL,
+        NONE
+    }
+
+    static Stream<Arguments> loops() {
+        return Stream.of(Volumes.values())
+                .flatMap(volumes -> Stream.of(0, 4, 15).map(pause -> Arguments.of(volumes, pause)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("loops")
+    void no_drain_takes_over_four_times_as_long_as_the_first(Volumes volumes, int pause) {
+        Loop loop = new Loop(new SharedNamespace(SAMPLE), volumes);
+        loop.namespace.operators.replicas(2);
+
+        List<Long> seconds = Stream.of(0, 1, 2, 0, 1)
+                .map(worker -> loop.patch("worker-" + worker, pause))
+                .toList();
+
+        loop.finish();
+        assertTrue(Collections.max(seconds) <= 4 * seconds.get(0), seconds::toString);
+    }
+
+    @Test
+    void
+            in_any_order_and_with_any_pauses_no_wait_ends_by_a_timeout_and_no_pod_returns_to_a_worker_that_it_only_visited() {
+        SEEDS.forAll(seed -> {
+            // the first numbers of java.util.Random are alike for neighbouring seeds
+            Random random = new Random(new Random(seed).nextLong());
+            int workers = 3 + random.nextInt(2);
+            Topology topology = workers == 3 ? SAMPLE : SharedNamespace.pairs(0, 1, 1, 2, 2, 3, 3, 0);
+            SharedNamespace namespace = new SharedNamespace(
+                    Collections.nCopies(1 + random.nextInt(2), topology),
+                    Flavour.values()[random.nextInt(Flavour.values().length)],
+                    random.nextBoolean() ? Timing.PROMPT : Timing.SLOW);
+            namespace.operators.replicas(1 + random.nextInt(2));
+            Loop loop = new Loop(namespace, Volumes.values()[random.nextInt(Volumes.values().length)]);
+            for (int drain = 0; drain < 5; drain++) {
+                loop.patch("worker-" + random.nextInt(workers), random.nextInt(20));
+                namespace.seconds(random.nextBoolean() ? 0 : random.nextInt(20));
+            }
+            loop.finish();
+        });
+    }
+
+    private static final class Loop {
+        private final SharedNamespace namespace;
+        /** Where each pod ran when no maintenance last wanted it. */
+        private final Map<String, String> homes = new HashMap<>();
+
+        Loop(SharedNamespace namespace, Volumes volumes) {
+            this.namespace = namespace;
+            for (String pod : namespace.pods.known()) {
+                if (volumes == Volumes.LOCAL) {
+                    namespace.pods.scheduler().bind(pod, namespace.pods.machineOf(pod));
+                } else if (volumes == Volumes.NONE) {
+                    namespace.pods.withoutVolume(pod);
+                }
+            }
+            namespace.watchedBy((resource, decision) -> {
+                if (decision instanceof Decision.Act act
+                        && act.step() instanceof Step.EvictPod evict
+                        && evict.purpose() == EvictionRecord.Purpose.RETURN) {
+                    assertEquals(
+                            homes.get(evict.pod()),
+                            resource.getSpec().getNodeName(),
+                            () -> act.message() + "\n" + namespace);
+                }
+            });
+        }
+
+        /** Returns the seconds of the drain. */
+        long patch(String worker, int pause) {
+            Instant began = namespace.world.clock().instant();
+            namespace.start(new Activities(namespace).drain(worker));
+            namespace.within(LONGEST_DRAIN, "the drain of " + worker, () -> {
+                noteHomes();
+                return namespace.pods.cordoned(worker) && namespace.on(worker).isEmpty();
+            });
+            long seconds =
+                    Duration.between(began, namespace.world.clock().instant()).toSeconds();
+            namespace.seconds(pause);
+            namespace.pods.uncordon(worker);
+            return seconds;
+        }
+
+        private void noteHomes() {
+            Set<String> wanted = namespace.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream()
+                    .filter(m -> Intent.wants(m) && !Intent.hasNodeName(m))
+                    .map(m -> m.getSpec().getPodName())
+                    .collect(Collectors.toSet());
+            namespace.pods.known().stream()
+                    .filter(pod -> !wanted.contains(pod))
+                    .forEach(pod -> homes.put(pod, namespace.pods.machineOf(pod)));
+        }
+
+        void finish() {
+            namespace.finish(200);
+            namespace
+                    .clusters()
+                    .forEach(cluster ->
+                            assertFalse(cluster.slotsMoved(), () -> "slots of " + cluster.name + " have moved"));
+        }
+    }
+}
