@@ -69,16 +69,12 @@ public record ApiWrites(KubernetesClient client, ExtraMetadata extra, boolean dr
     /** Sends a merge patch of the given fields. A null label or annotation is removed, and a resourceVersion is a precondition. */
     public HasMetadata patch(HasMetadata fields, ObjectMetaBuilder metadata) throws KubernetesException {
         fields.setMetadata(metadata.build());
-        String namespace = fields.getMetadata().getNamespace();
-        // with a text, fabric8 7.5.2 reads the object first; the overload for objects does not, which would change the
-        // permissions in use
+        // given only a name, fabric8 7.5.2 would read the object first
         String json = client.getKubernetesSerialization().asJson(fields);
-        return call("patch", fields.getPlural(), c -> {
-            var kind = c.resources(fields.getClass());
-            return (namespace == null ? kind : kind.inNamespace(namespace))
-                    .withName(fields.getMetadata().getName())
-                    .patch(options(PatchType.JSON_MERGE).build(), json);
-        });
+        return call(
+                "patch",
+                fields.getPlural(),
+                c -> c.resource(fields).patch(options(PatchType.JSON_MERGE).build(), json));
     }
 
     public PatchContext.Builder options(PatchType type) {

@@ -213,7 +213,7 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
                         : "the pod's node is in maintenance or not yet restored")
                 .endCondition().endStatus().build();
         try {
-            writes.send(c -> c.pods().inNamespace(namespace).withName(pod.name()).subresource("status")
+            writes.send(c -> c.resource(patch).subresource("status")
                     .patch(writes.options(PatchType.STRATEGIC_MERGE).build(), client.getKubernetesSerialization().asJson(patch)));
         } catch (KubernetesClientException e) {
             if (!ApiCalls.podIsGone(e)) {

@@ -96,6 +96,9 @@ record PodLoop(
             return act(r, plan, phase);
         }
         ReconcileResult result = rest(r, report, written);
+        if (r.memory().unwritten().get().isPresent()) {
+            return result.within(pace.gossip());
+        }
         // other maintenances may have waited for this one to get so far
         boolean news =
                 written && !StageReader.reason(r.resource()).equals(Optional.of(decision.reason())) && report.changed();

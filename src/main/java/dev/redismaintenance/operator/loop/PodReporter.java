@@ -34,7 +34,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
             return prepare(r, refused, refused.track(r.memory().phases(), r.now()));
         }
         NodeMaintenanceStatus status = StatusReport.of(
-                r.resource(),
+                new PassingStatus(r, pace).latest(),
                 plan.situation(),
                 plan.details().with(decision),
                 plan.seen().flatMap(Observation::wanted),
@@ -56,7 +56,8 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         writer.store(r.resource(), LostKeysReport.ofPod(r.resource(), plan.situation(), plan.decision()));
         Phase phase = report.phase();
         r.memory().log().state(r.resource(), report.status(), phase.told(plan.decision()), phase.waited(r.now()));
-        boolean written = writer.write(r.resource(), report.status(), r.memory().errors());
+        boolean written = !new PassingStatus(r, pace).skips(report.status())
+                && writer.write(r.resource(), report.status(), r.memory().errors());
         listener.seen(r.resource(), report.status());
         listener.decided(r.resource(), plan.decision());
         MoveEvents.publish(kubernetes, r);

@@ -16,6 +16,10 @@ record ReconcileResult(Duration again, boolean released, Optional<ReadyMonitor.S
         this(again, released, Optional.empty());
     }
 
+    ReconcileResult within(Duration most) {
+        return again.compareTo(most) > 0 ? new ReconcileResult(most, released, monitored) : this;
+    }
+
     static ReconcileResult after(Duration delay) {
         return new ReconcileResult(delay, false);
     }

@@ -161,14 +161,13 @@ record WorkerLoop(
     private ReconcileResult report(Reconciliation r, WorkerObservation seen, Decision decided)
             throws KubernetesException {
         NodeMaintenance resource = r.resource();
-        WorkerSituation s = seen.situation();
-        boolean begun = !seen.children().isEmpty()
+        PassingStatus passing = new PassingStatus(r, pace); WorkerSituation s = seen.situation(); boolean begun = !seen.children().isEmpty()
                 || s.cordon().filter(c -> c.heldFor(s.self())).isPresent();
         boolean stalled = isStalled(r, seen, decided);
         Decision decision =
                 GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided);
         NodeMaintenanceStatus status =
-                WorkerReport.of(resource, seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));
+                WorkerReport.of(passing.latest(), seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));
         List<PodFindings.Entry> findings = WorkerReport.findings(resource, seen.children());
         boolean changed = !status.equals(resource.getStatus());
         Optional<ReconcileResult> deferred = changed ? leases.deferReport(r) : Optional.empty();
@@ -179,7 +178,10 @@ record WorkerLoop(
         if (!quotesPod(decision)) {
             r.memory().log().state(resource, status, decision, r.memory().phases().waited(r.now()));
         }
-        new StatusWriter(kubernetes).write(resource, status, r.memory().errors());
+        boolean skipped = passing.skips(status);
+        if (!skipped) {
+            new StatusWriter(kubernetes).write(resource, status, r.memory().errors());
+        }
         listener.seen(resource, status);
         listener.decided(resource, decision);
         boolean released = decision instanceof Decision.Done && !Intent.wants(resource);
@@ -193,8 +195,9 @@ record WorkerLoop(
                         s.evicting().asked().stream().map(EvictionRecord::age))
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
-        return new ReconcileResult(pace.next(decision, waited, false), released,
+        ReconcileResult result = new ReconcileResult(pace.next(decision, waited, false), released,
                 Optional.of(ReadyMonitor.Scope.WORKER).filter(scope -> decision.reason() == Reason.InMaintenance));
+ return skipped ? result.within(pace.gossip()) : result;
     }
 
     /** The maintenance of that pod has logged what the status quotes. */

@@ -6,6 +6,8 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.Quota;
 import dev.redismaintenance.operator.observe.WorkerObservation;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -23,10 +25,12 @@ import org.slf4j.LoggerFactory;
 record WriteCheck(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(WriteCheck.class);
 
-    /** Returns the plan, or the same plan with a refusal. */
+    /** Returns the plan, or the same plan with a refusal. For the pods of a drain, the maintenance of the worker has asked. */
     PodPlan ofPod(Reconciliation r, PodPlan plan) throws KubernetesException {
         boolean begins = plan.decision() instanceof Decision.Act act && act.step() instanceof Step.TakeSnapshot;
-        if (!begins && !plansToEnter(r.resource(), plan.decision())) {
+        boolean ofDrain = Automatic.requestedBy(r.resource()).isPresent()
+                && Children.owner(r.resource(), r.all()).isPresent();
+        if ((!begins || ofDrain) && !plansToEnter(r.resource(), plan.decision())) {
             return plan;
         }
         return plan.with(checked(r, NeededWrites.ofPod(r.resource(), plan, r.now()), plan.decision()));
@@ -41,7 +45,9 @@ record WriteCheck(Kubernetes kubernetes) {
         if (!begins && !plansToEnter(r.resource(), decided)) {
             return decided;
         }
-        return checked(r, NeededWrites.ofMachine(r.resource(), seen, r.now()), decided);
+        NeededWrites needed = NeededWrites.ofMachine(r.resource(), seen, r.now());
+        // a drain waits for the answers, and may begin for some pods only
+        return checked(r, Automatic.requestedBy(r.resource()).isPresent() ? needed.sample() : needed, decided);
     }
 
     private static boolean plansToEnter(NodeMaintenance resource, Decision decided) {

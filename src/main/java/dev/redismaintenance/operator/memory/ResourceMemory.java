@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.memory;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.operator.resource.Automatic;
 import java.time.Instant;
 import java.util.Optional;
@@ -32,9 +33,13 @@ public record ResourceMemory(
         KeyCounts keyCounts,
         NamespaceDeletion namespaceDeletion,
         AtomicInteger deferrals,
+        AtomicReference<Optional<Unwritten>> unwritten,
         ClientMemory clients,
         ReportedErrors errors,
         MaintenanceLog log) {
+
+    /** @param since when the stored status became outdated */
+    public record Unwritten(NodeMaintenanceStatus status, Instant since) {}
 
     ResourceMemory(NodeMaintenance resource) {
         this(
@@ -50,6 +55,7 @@ public record ResourceMemory(
                 new KeyCounts(),
                 new NamespaceDeletion(),
                 new AtomicInteger(),
+                new AtomicReference<>(Optional.empty()),
                 new ClientMemory(),
                 new ReportedErrors(),
                 new MaintenanceLog());
@@ -58,6 +64,7 @@ public record ResourceMemory(
     /** Restarts the deadlines, because the maintenance has ended or another process carries it out. */
     public void resetDeadlines() {
         phases.reset();
+        unwritten.set(Optional.empty());
         forcedOpening.reset();
     }
 }

@@ -88,6 +88,13 @@ final class CheckSchedule {
                 .orElse(!passed(firstSeen, NEW_PROBLEM, now));
     }
 
+    /** Returns whether the verdict may stand a little longer. */
+    static boolean isRecent(WorkloadGroup group, Instant now) {
+        return group.status()
+                .filter(status -> !passed(time(status.checkedAt()), PERIOD, now))
+                .isPresent();
+    }
+
     private static Instant time(String text) {
         return text != null && TimeText.isTime(text) ? Instant.parse(text) : Instant.EPOCH;
     }
@@ -103,7 +110,7 @@ final class CheckSchedule {
     synchronized void ended(ClusterCheck.Result result, Instant now) {
         running = false;
         inDoubt = result == ClusterCheck.Result.IN_DOUBT;
-        forcedAt = Optional.of(now.plus(RETRY)).filter(at -> inDoubt);
+        forcedAt = Optional.of(now.plus(RETRY)).filter(at -> result != ClusterCheck.Result.DONE);
         lastCheck = now;
         pause = RETRY;
     }

@@ -15,6 +15,7 @@ import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.machine.DrainForecast;
 import java.time.Clock;
 import java.util.Comparator;
@@ -37,6 +38,8 @@ public record ClusterCheck(
     /** How a check has ended. */
     enum Result {
         DONE,
+        /** Pods are leaving or returning. A check would be outdated at once, and would slow the drain down. */
+        POSTPONED,
         /** Nothing holds the pods, which is new and not reported yet. The answering operator pod may not have seen the annotation. */
         IN_DOUBT
     }
@@ -46,6 +49,11 @@ public record ClusterCheck(
         if (scheduled.workloads().isEmpty()) {
             api.delete(namespace, scheduled.report().orElseThrow());
             return Result.DONE;
+        }
+        if (!confirming
+                && CheckSchedule.isRecent(scheduled, clock.instant())
+                && isChanging(namespace, scheduled.pods())) {
+            return Result.POSTPONED;
         }
         ServerAnswers answers = new ServerAnswers();
         ClusterView view =
@@ -115,6 +123,21 @@ public record ClusterCheck(
             unchecked = Optional.of(Judgement.ofFailure("an error of the operator, which its log shows"));
         }
         return new ProtectionStatus.Findings(group.workloads(), view, hold, forecasts, unchecked);
+    }
+
+    /** Returns whether a maintenance takes steps on one of these pods, or a released one is about to go. It reads only caches. */
+    private boolean isChanging(String namespace, List<PodFacts> pods) throws KubernetesException {
+        Set<String> names = pods.stream().map(PodFacts::name).collect(Collectors.toSet());
+        Set<String> workers =
+                pods.stream().flatMap(pod -> pod.kubernetesNode().stream()).collect(Collectors.toSet());
+        boolean restarting = pods.stream()
+                .anyMatch(pod -> !pod.ready() || pod.leave().request().isPresent());
+        return kubernetes.maintenances(namespace).stream()
+                .filter(m -> Intent.hasNodeName(m)
+                        ? workers.contains(m.getSpec().getNodeName())
+                        : names.contains(m.getSpec().getPodName()))
+                .map(StageReader::of)
+                .anyMatch(stage -> !stage.settled() || (restarting && stage.servesNothing()));
     }
 
     /** Roles are temporary during a maintenance. A pod that is being recreated has no mark, but its maintenance has a snapshot. */

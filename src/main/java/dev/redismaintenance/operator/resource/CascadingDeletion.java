@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.resource;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +42,8 @@ public final class CascadingDeletion {
     }
 
     private static NodeMaintenance asBefore(NodeMaintenance child, NodeMaintenance owner) {
-        NodeMaintenance copy = Serialization.clone(child);
+        NodeMaintenance copy = Reported.with(child, child.getStatus());
+        copy.setMetadata(new ObjectMetaBuilder(child.getMetadata()).build());
         if (!Children.ownedBy(child, owner)) {
             copy.getMetadata().setOwnerReferences(List.of(Children.referenceTo(owner)));
         }

@@ -73,7 +73,8 @@ public final class PresenceReader {
                 .isPresent();
     }
 
-    private static boolean wasAway(NodeMaintenance m) {
+    /** Returns whether the status says that the pod has left its worker. */
+    public static boolean wasAway(NodeMaintenance m) {
         return ConditionList.find(m, ConditionType.Closed)
                 .filter(c -> c.getReason().equals(Finding.ServesElsewhere.name())
                         || c.getReason().equals(Finding.GoingHome.name()))

@@ -24,6 +24,15 @@ public final class Reported {
 
     private Reported() {}
 
+    /** Returns the resource as it is with another status. Both share their metadata and spec. */
+    public static NodeMaintenance with(NodeMaintenance m, NodeMaintenanceStatus status) {
+        NodeMaintenance other = new NodeMaintenance();
+        other.setMetadata(m.getMetadata());
+        other.setSpec(m.getSpec());
+        other.setStatus(status);
+        return other;
+    }
+
     /** Returns whether the status describes the present generation of the spec. */
     public static boolean answered(NodeMaintenance m) {
         return m.getStatus() != null
