@@ -36,11 +36,11 @@ public interface Kubernetes extends Machines {
         return version(namespace);
     }
 
-    /** From now on pods, snapshots and workers are read anew. */
+    /** From now on pods and workers are read anew. */
     default void refresh(String namespace) {
     }
 
-    /** The next list of NodeMaintenances comes from the API server. Returns whether a cache would have answered otherwise. */
+    /** Has what another operator pod writes read anew: NodeMaintenances and snapshots. Returns whether they were cached. */
     default boolean refreshMaintenances(String namespace) {
         return false;
     }

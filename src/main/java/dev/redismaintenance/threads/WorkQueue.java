@@ -21,6 +21,8 @@ public final class WorkQueue<K> {
     private static final Duration FIRST_RETRY = Duration.ofMillis(500);
     private static final Duration LONGEST_RETRY = Duration.ofSeconds(30);
 
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(300);
+
     private final Work<K> work;
     private final ScheduledThreadPoolExecutor executor;
     private final Map<K, Future<?>> scheduled = new HashMap<>();
@@ -28,6 +30,8 @@ public final class WorkQueue<K> {
     private final Map<K, Boolean> running = new HashMap<>();
 
     private final Map<K, Duration> retries = new HashMap<>();
+    /** The values are of {@link System#nanoTime}. */
+    private final Map<K, Long> pausedUntil = new HashMap<>();
 
     /** The work for one key. */
     @FunctionalInterface
@@ -48,10 +52,14 @@ public final class WorkQueue<K> {
         return Collections.min(List.of(failing.plus(FIRST_RETRY), LONGEST_RETRY));
     }
 
-    /** Has the work run at once, or right after the run that is under way. It never blocks. */
+    /**
+     * Has the work run at once, and never blocks. A run is followed by a pause as long as it took, unless it asks for less. Ten pods that
+     * restart would otherwise keep a core busy, and make the webhook late (measured).
+     */
     public synchronized void add(K key) {
         if (running.replace(key, true) == null) {
-            schedule(key, Duration.ZERO);
+            long now = System.nanoTime();
+            schedule(key, Duration.ofNanos(pausedUntil.getOrDefault(key, now) - now));
         }
     }
 
@@ -75,6 +83,7 @@ public final class WorkQueue<K> {
         }
         Optional<Duration> again = Optional.empty();
         boolean failed = true;
+        long began = System.nanoTime();
         try {
             again = work.run(key);
             failed = false;
@@ -83,7 +92,7 @@ public final class WorkQueue<K> {
         } catch (Exception e) {
             LOG.warn("{}: {}", key, e.getMessage());
         } finally {
-            end(key, again, failed);
+            end(key, again, failed, Duration.ofNanos(System.nanoTime() - began));
         }
     }
 
@@ -97,12 +106,14 @@ public final class WorkQueue<K> {
         return true;
     }
 
-    private synchronized void end(K key, Optional<Duration> again, boolean failed) {
+    private synchronized void end(K key, Optional<Duration> again, boolean failed, Duration took) {
         Duration failing = retries.getOrDefault(key, Duration.ZERO);
         Optional<Duration> delay = failed ? Optional.of(retryAfter(failing)) : again;
         retries.compute(key, (same, before) -> failed ? failing.plus(delay.orElseThrow()) : null);
+        Duration pause = Collections.min(List.of(took, LONGEST_PAUSE, delay.orElse(Duration.ZERO)));
+        pausedUntil.compute(key, (same, before) -> pause.isZero() ? null : System.nanoTime() + pause.toNanos());
         if (running.remove(key)) {
-            schedule(key, Duration.ZERO);
+            schedule(key, pause);
         } else {
             delay.ifPresent(time -> schedule(key, time));
         }

@@ -158,11 +158,12 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
 
     @Override
     public void refresh(String namespace) {
-        reads.forget(namespace, EnumSet.allOf(Informers.Kind.class));
+        reads.forget(namespace, EnumSet.complementOf(EnumSet.of(Informers.Kind.SNAPSHOTS)));
     }
 
     @Override
     public boolean refreshMaintenances(String namespace) {
+        reads.forget(namespace, Set.of(Informers.Kind.SNAPSHOTS));
         informers.ifPresent(all -> all.maintenances().outdate(namespace));
         return informers.isPresent();
     }

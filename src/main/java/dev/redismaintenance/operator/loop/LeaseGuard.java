@@ -44,12 +44,12 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     }
 
     /** Returns a result if another process reports instead of this one: it holds the Lease, or it has observed later. */
-    Optional<ReconcileResult> deferReport(Reconciliation r) throws KubernetesException {
+    Optional<ReconcileResult> deferReport(Reconciliation r, boolean skipped) throws KubernetesException {
         Optional<NamespaceLease.Holder> other = r.lease().otherOperator();
         if (other.isPresent()) {
             return Optional.of(standBy(r, other.get()));
         }
-        boolean overtaken = !r.lease().holds() && new StatusWriter(kubernetes).overtaken(r.resource());
+        boolean overtaken = !skipped && !r.lease().holds() && new StatusWriter(kubernetes).overtaken(r.resource());
         return overtaken ? Optional.of(ReconcileResult.after(pace.afterStep())) : Optional.empty();
     }
 

@@ -4,6 +4,7 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.operator.memory.ResourceMemory;
+import dev.redismaintenance.operator.report.Outcomes;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
@@ -45,14 +46,14 @@ record PassingStatus(Reconciliation r, Pace pace) {
                 .orElse(r.resource());
     }
 
-    /** Returns whether this status is left out. The caller then has to look again within {@link Pace#gossip}. */
+    /** Returns whether this status is left out. The caller then has to look again within {@link Pace#settled}. */
     boolean skips(NodeMaintenanceStatus status) {
         Instant since = r.memory()
                 .unwritten()
                 .get()
                 .map(ResourceMemory.Unwritten::since)
                 .orElse(r.now());
-        boolean skips = r.now().isBefore(since.plus(pace.gossip()))
+        boolean skips = r.now().isBefore(since.plus(pace.settled()))
                 && !status.equals(r.resource().getStatus())
                 && isOfDrain(r.resource())
                 && tellsOnlyProgress(r.resource(), Reported.with(r.resource(), status));
@@ -74,6 +75,13 @@ record PassingStatus(Reconciliation r, Pace pace) {
     private static boolean tellsOnlyProgress(NodeMaintenance stored, NodeMaintenance next) {
         Stage before = StageReader.of(stored);
         Stage after = StageReader.of(next);
+        if (after == Stage.ENDED) {
+            // the resource is gone in a moment, and that of its worker reports the end
+            return !Intent.hasNodeName(stored)
+                    && stored.isMarkedForDeletion()
+                    && Reported.restored(stored)
+                    && !Outcomes.differ(stored, next.getStatus());
+        }
         if (StageReader.reason(next).filter(PASSING::contains).isEmpty() || before.stalled() || after.stalled()) {
             return false;
         }

@@ -86,7 +86,7 @@ record PodLoop(
         PodReporter.Report report = reporter.prepare(r, plan, phase);
         Decision decision = report.plan().decision();
         Optional<ReconcileResult> deferred =
-                report.changed() && !decision.changes() ? leases.deferReport(r) : Optional.empty();
+                report.changed() && !decision.changes() ? leases.deferReport(r, report.skipped()) : Optional.empty();
         if (deferred.isPresent()) {
             return deferred.get();
         }
@@ -96,8 +96,8 @@ record PodLoop(
             return act(r, plan, phase);
         }
         ReconcileResult result = rest(r, report, written);
-        if (r.memory().unwritten().get().isPresent()) {
-            return result.within(pace.gossip());
+        if (report.skipped()) {
+            return result.within(pace.settled());
         }
         // other maintenances may have waited for this one to get so far
         boolean news =
@@ -118,6 +118,7 @@ record PodLoop(
         PodPlan plan = report.plan();
         Decision decision = plan.decision();
         boolean underWay = decision instanceof Decision.Wait
+                || report.skipped()
                 || (decision.reason() == Reason.InMaintenance && isLeaving(plan.situation()));
         if (!plan.working() && (!underWay || StallDetector.standsStill(r, report.phase(), pace))) {
             r.lease().leave(r.name());

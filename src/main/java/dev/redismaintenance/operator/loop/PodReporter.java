@@ -23,7 +23,7 @@ import java.util.Optional;
 /** Computes and publishes the status of a pod's maintenance. */
 record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
     /** @param plan the given one, or the refusal that gives the maintenance up */
-    record Report(PodPlan plan, Phase phase, NodeMaintenanceStatus status, boolean changed) {}
+    record Report(PodPlan plan, Phase phase, NodeMaintenanceStatus status, boolean changed, boolean skipped) {}
 
     Report prepare(Reconciliation r, PodPlan plan, Phase phase) throws KubernetesException {
         boolean stalled = isStalled(r, plan, phase);
@@ -33,8 +33,9 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
             PodPlan refused = plan.with(givenUp.get());
             return prepare(r, refused, refused.track(r.memory().phases(), r.now()));
         }
+        PassingStatus passing = new PassingStatus(r, pace);
         NodeMaintenanceStatus status = StatusReport.of(
-                new PassingStatus(r, pace).latest(),
+                passing.latest(),
                 plan.situation(),
                 plan.details().with(decision),
                 plan.seen().flatMap(Observation::wanted),
@@ -44,7 +45,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         plan.seen()
                 .flatMap(Observation::passwordSource)
                 .ifPresent(source -> status.getNodes().forEach(node -> node.setPasswordSource(source)));
-        return new Report(plan, phase, status, !status.equals(r.resource().getStatus()));
+        return new Report(plan, phase, status, !status.equals(r.resource().getStatus()), passing.skips(status));
     }
 
     /** Returns whether the API server has the status now. */
@@ -56,7 +57,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         writer.store(r.resource(), LostKeysReport.ofPod(r.resource(), plan.situation(), plan.decision()));
         Phase phase = report.phase();
         r.memory().log().state(r.resource(), report.status(), phase.told(plan.decision()), phase.waited(r.now()));
-        boolean written = !new PassingStatus(r, pace).skips(report.status())
+        boolean written = !report.skipped()
                 && writer.write(r.resource(), report.status(), r.memory().errors());
         listener.seen(r.resource(), report.status());
         listener.decided(r.resource(), plan.decision());

@@ -81,6 +81,9 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
     private Optional<PodFacts> confirmAndGrant(Reconciliation r, String pod, ClusterMemory cluster)
             throws KubernetesException {
         kubernetes.refresh(r.namespace().name());
+        if (r.pass().missedMaintenance(kubernetes)) {
+            return Optional.empty();
+        }
         kubernetes.pods(r.namespace().name(), PodQuery.fresh(List.of(pod)));
         PendingPods.Look look = survey.look(r.resource(), pod, r.all(), r.now(), new ServerAnswers());
         Optional<PodFacts> held = look.observation()

@@ -170,7 +170,7 @@ record WorkerLoop(
                 WorkerReport.of(passing.latest(), seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));
         List<PodFindings.Entry> findings = WorkerReport.findings(resource, seen.children());
         boolean changed = !status.equals(resource.getStatus());
-        Optional<ReconcileResult> deferred = changed ? leases.deferReport(r) : Optional.empty();
+        boolean skipped = passing.skips(status); Optional<ReconcileResult> deferred = changed ? leases.deferReport(r, skipped) : Optional.empty();
         if (deferred.isPresent()) {
             return deferred.get();
         }
@@ -178,7 +178,6 @@ record WorkerLoop(
         if (!quotesPod(decision)) {
             r.memory().log().state(resource, status, decision, r.memory().phases().waited(r.now()));
         }
-        boolean skipped = passing.skips(status);
         if (!skipped) {
             new StatusWriter(kubernetes).write(resource, status, r.memory().errors());
         }
@@ -197,7 +196,7 @@ record WorkerLoop(
                 .orElseThrow();
         ReconcileResult result = new ReconcileResult(pace.next(decision, waited, false), released,
                 Optional.of(ReadyMonitor.Scope.WORKER).filter(scope -> decision.reason() == Reason.InMaintenance));
- return skipped ? result.within(pace.gossip()) : result;
+ return skipped ? result.within(pace.settled()) : result;
     }
 
     /** The maintenance of that pod has logged what the status quotes. */

@@ -37,8 +37,9 @@ public final class PodLocations {
         this.kubernetes = kubernetes;
     }
 
-    /** Returns the locations by pod name. The cause of unreadiness is read only for pods that are not ready. */
-    public Map<String, PodLocation> of(List<NodeMaintenance> children) throws KubernetesException {
+    /** Returns the locations by pod name. The cause of unreadiness costs a request, and is read only for a pod that is awaited. */
+    public Map<String, PodLocation> of(List<NodeMaintenance> children, List<EvictionRecord> asked)
+            throws KubernetesException {
         if (children.isEmpty()) {
             return Map.of();
         }
@@ -49,6 +50,10 @@ public final class PodLocations {
             Optional<PodFacts> found = podOf(child, pods);
             if (found.isPresent()) {
                 PodFacts pod = found.get();
+                boolean awaited = Children.scope(child) == Scope.MOVE
+                        || asked.stream()
+                                .anyMatch(e -> e.pod().equals(child.getSpec().getPodName())
+                                        && e.age().compareTo(EvictionPolicy.DRAIN_TIME) >= 0);
                 locations.put(
                         child.getSpec().getPodName(),
                         new PodLocation(
@@ -56,7 +61,7 @@ public final class PodLocations {
                                 pod.kubernetesNode(),
                                 pod.ready(),
                                 pod.terminating(),
-                                pod.ready() || pod.terminating()
+                                pod.ready() || pod.terminating() || !awaited
                                         ? Optional.empty()
                                         : kubernetes.standstill(namespace, pod.name())));
             }

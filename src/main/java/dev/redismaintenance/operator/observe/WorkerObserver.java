@@ -16,6 +16,7 @@ import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
@@ -88,7 +89,7 @@ public final class WorkerObserver {
             throws KubernetesException {
         String worker = resource.getSpec().getNodeName();
         List<NodeMaintenance> children = Children.of(resource, all);
-        Map<String, PodLocation> located = locations.of(children);
+        Map<String, PodLocation> located = locations.of(children, EvictionNotes.read(resource, now));
         List<WorkerPod> parts = children.stream()
                 .map(child -> part(child, resource, all, located))
                 .toList();

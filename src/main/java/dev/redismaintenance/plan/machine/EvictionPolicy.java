@@ -38,7 +38,7 @@ public record EvictionPolicy(
      * How long an automatic maintenance leaves an eviction to the drain. Drains retry by name, so after an eviction by the operator they
      * would hit the pod's successor. The slowest known one, Cluster API, retries every 20 seconds.
      */
-    static final Duration DRAIN_TIME = Duration.ofSeconds(25);
+    public static final Duration DRAIN_TIME = Duration.ofSeconds(25);
 
     public EvictionPolicy {
         unowned = Set.copyOf(unowned);
