@@ -118,7 +118,7 @@ record PodLoop(
         PodPlan plan = report.plan();
         Decision decision = plan.decision();
         boolean underWay = decision instanceof Decision.Wait
-                || report.skipped()
+                || (report.skipped() && Intent.wants(r.resource()))
                 || (decision.reason() == Reason.InMaintenance && isLeaving(plan.situation()));
         if (!plan.working() && (!underWay || StallDetector.standsStill(r, report.phase(), pace))) {
             r.lease().leave(r.name());

@@ -44,15 +44,17 @@ public record ClusterCheck(
         IN_DOUBT
     }
 
-    /** @param confirming whether an earlier check was in doubt */
-    Result run(String namespace, WorkloadGroup scheduled, boolean confirming) throws KubernetesException {
+    /**
+     * @param confirming whether an earlier check was in doubt
+     * @param mayWait whether the last verdict may stand a little longer
+     */
+    Result run(String namespace, WorkloadGroup scheduled, boolean confirming, boolean mayWait)
+            throws KubernetesException {
         if (scheduled.workloads().isEmpty()) {
             api.delete(namespace, scheduled.report().orElseThrow());
             return Result.DONE;
         }
-        if (!confirming
-                && CheckSchedule.isRecent(scheduled, clock.instant())
-                && isChanging(namespace, scheduled.pods())) {
+        if (!confirming && mayWait && isChanging(namespace, scheduled.pods())) {
             return Result.POSTPONED;
         }
         ServerAnswers answers = new ServerAnswers();

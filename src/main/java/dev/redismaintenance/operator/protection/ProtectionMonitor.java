@@ -77,8 +77,13 @@ public final class ProtectionMonitor {
                     .findFirst();
             boolean confirming =
                     schedule.isInDoubt() && !check.clock().instant().isBefore(reachableFrom);
-            ClusterCheck.Result result =
-                    group.isEmpty() ? ClusterCheck.Result.DONE : check.run(key.namespace(), group.get(), confirming);
+            ClusterCheck.Result result = group.isEmpty()
+                    ? ClusterCheck.Result.DONE
+                    : check.run(
+                            key.namespace(),
+                            group.get(),
+                            confirming,
+                            CheckSchedule.isRecent(group.get(), check.clock().instant()));
             schedule.ended(result, check.clock().instant());
         } catch (KubernetesException e) {
             boolean first = schedule.failed(check.clock().instant());

@@ -24,8 +24,8 @@ public enum Finding {
     // Closed
     MarkedClosed("The pod is labelled as in maintenance; nothing is moved onto the node."),
     MovedAway(
-            "The pod is in maintenance and runs on another worker than when its maintenance started.",
-            "Nothing: the pod returns to service where it runs. To have it serve there at once, delete its NodeMaintenance."),
+            "A pod runs on another worker than when its maintenance started.",
+            "Nothing: the pod returns to service where it runs. To give it its role there at once, delete its NodeMaintenance."),
     ServesElsewhere("The pod has left the worker of the maintenance, and is an ordinary node. It may return when that maintenance ends."),
     GoingHome("The pod runs on another worker, and is closed so that it can be evicted and return."),
     NotClosed(

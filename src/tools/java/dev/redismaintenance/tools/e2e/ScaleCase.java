@@ -51,7 +51,7 @@ enum ScaleCase {
             case SAMPLE -> List.of();
             case LARGE_DRAIN, FIVE_DRAIN ->
                 List.of(
-                        new Ratio("the drain, against the hook's", trial, trial.hook(), Time.DISRUPTION, 2),
+                        new Ratio("the drain, against the hook's", trial, trial.hook(), Time.DISRUPTION, 1.5),
                         new Ratio(
                                 "the return, against that of 6 pods", trial, ScaleTrial.SAMPLE_DRAIN, Time.RETURN, 3));
             case FIVE_RESTART ->
