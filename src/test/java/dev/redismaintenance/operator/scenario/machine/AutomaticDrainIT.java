@@ -139,6 +139,7 @@ class AutomaticDrainIT {
                         .addToAnnotations(AutomaticOptIn.ANNOTATION, "true")
                         .endMetadata()
                         .withNewSpec()
+                        .withReplicas(6)
                         .withNewSelector()
                         .withMatchLabels(labels)
                         .endSelector()
