@@ -76,6 +76,10 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         return new Peer(name, pod, node, machine, is);
     }
 
+    public String request() {
+        return (is(Is.LEAVING) && !wants() ? "the drain of worker " : "NodeMaintenance ") + name;
+    }
+
     public boolean wants() {
         return is.contains(Is.WANTING);
     }

@@ -17,6 +17,7 @@ import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Duration;
@@ -135,9 +136,12 @@ record RunningDrains(
                         .isPresent();
     }
 
-    /** Returns whether all that is left of a worker's maintenance is the way home of its pods. */
+    /** Returns whether all that is left of a worker's maintenance is the way home of its pods, and roles that wait for other pods. */
     boolean onlyRemembersHomes(NodeMaintenance m) {
-        return !ofPods(m).isEmpty() && ofPods(m).stream().allMatch(own -> where(own) != DrainPlanner.Pods.HERE);
+        return !ofPods(m).isEmpty()
+                && ofPods(m).stream()
+                        .allMatch(
+                                own -> where(own) != DrainPlanner.Pods.HERE || StageReader.of(own) == Stage.POSTPONED);
     }
 
     /** Returns whether a pod will not return, so that its maintenance has to be ended. */

@@ -82,7 +82,14 @@ record PassingStatus(Reconciliation r, Pace pace) {
                     && Reported.restored(stored)
                     && !Outcomes.differ(stored, next.getStatus());
         }
-        if (StageReader.reason(next).filter(PASSING::contains).isEmpty() || before.stalled() || after.stalled()) {
+        // others wait for a maintenance for as long as its status says that it waits for one of them
+        boolean waited = StageReader.reason(stored)
+                .filter(reason -> reason == Reason.WaitingForTurn || reason.postpones())
+                .isPresent();
+        if (StageReader.reason(next).filter(PASSING::contains).isEmpty()
+                || waited
+                || before.stalled()
+                || after.stalled()) {
             return false;
         }
         if (Intent.hasNodeName(stored)) {
@@ -90,7 +97,7 @@ record PassingStatus(Reconciliation r, Pace pace) {
         }
         // a pod that has left stays an ordinary node through these steps
         if (PresenceReader.wasAway(stored)) {
-            return !Intent.wants(stored) || PresenceReader.wasAway(next);
+            return !Intent.wants(stored) || (PresenceReader.wasAway(next) && (before.settled() || before == after));
         }
         return before == after
                 && !Reported.is(stored, ConditionType.Ready)

@@ -206,7 +206,7 @@ public final class Observer {
                     Children.owner(self, all).map(owner -> owner.getSpec().getNodeName()),
                     called().equals(podName) ? ofPod.presence(self) : Presence.HERE);
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
-            List<Peer> peers = new PeerReader(ofPod, view, memory.drains().withoutTurn()).read().stream()
+            List<Peer> peers = new PeerReader(ofPod, view, memory.drains().withoutTurn()).read(now).stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();
             OtherOperations beside = new OtherOperations(peers, lentByOthers(), guests,
                     rollouts(view), cluster.foreignFailovers().look(view, now));

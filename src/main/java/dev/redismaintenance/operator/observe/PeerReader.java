@@ -15,7 +15,9 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Presence;
 import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.snapshot.Snapshot;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +55,7 @@ final class PeerReader {
         view.all().forEach(m -> m.pod().ifPresent(pod -> nodes.putIfAbsent(pod.name(), m.id())));
     }
 
-    List<Peer> read() {
+    List<Peer> read(Instant now) {
         List<NodeMaintenance> others = all.stream()
                 .filter(m -> !Intent.hasNodeName(m) && !uid(m).equals(uid(self)))
                 .filter(m -> isOfOwnPod(m) || node(m).flatMap(view::member).isPresent())
@@ -63,8 +65,39 @@ final class PeerReader {
         Stream<Peer> pending = all.stream()
                 .filter(m -> Intent.hasNodeName(m) && StageReader.holds(m) && !Children.ownedBy(self, m))
                 .flatMap(worker -> pending(worker, started.contains(uid(worker))));
-        return Stream.concat(others.stream().map(m -> peer(m, started.contains(uid(request(m))))), pending)
+        return Stream.of(others.stream().map(m -> peer(m, started.contains(uid(request(m))))), pending, nextDrain(now))
+                .flatMap(peers -> peers)
                 .toList();
+    }
+
+    /**
+     * Returns the pods that the next drain of a loop asks for. Its maintenance may not exist yet, or be refused for a moment because pods
+     * are still starting. A return waits for them for one turn only, because it may be what ends a lasting refusal.
+     */
+    private Stream<Peer> nextDrain(Instant now) {
+        Optional<String> home = ownWorker
+                .filter(worker -> Automatic.requestedBy(worker).isPresent() && worker.isMarkedForDeletion())
+                .filter(worker ->
+                        now.isBefore(Instant.parse(worker.getMetadata().getDeletionTimestamp())
+                                .plus(DrainPlanner.TURN)))
+                .map(worker -> worker.getSpec().getNodeName());
+        return pods.values().stream()
+                .filter(p -> home.isPresent()
+                        && nodes.containsKey(p.name())
+                        && !p.name().equals(pod(self)))
+                .filter(p -> p.nodeClosed()
+                        && !p.terminating()
+                        && !p.kubernetesNode().equals(home))
+                .filter(p -> p.leave()
+                        .request()
+                        .filter(request -> request.kind() == LeaveRequest.Kind.Drain)
+                        .isPresent())
+                .map(p -> new Peer(
+                        p.kubernetesNode().orElseThrow(),
+                        p.name(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Set.of(Peer.Is.LEAVING, Peer.Is.SETTLED)));
     }
 
     /** Returns the pods of a worker's maintenance that have no NodeMaintenance of their own yet. */

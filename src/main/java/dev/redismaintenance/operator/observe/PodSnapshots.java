@@ -2,8 +2,10 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.SnapshotStatus;
+import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
@@ -54,18 +56,22 @@ record PodSnapshots(
         return (own.isPresent() && isOrdinary(self)) || (theirs.isPresent() && isOrdinary(other));
     }
 
-    /** Returns the snapshot that the maintenance has taken, or else the one that it has joined. */
+    /** Returns the snapshot that the maintenance has taken, or else the one that it has joined. One that begins joins that of the mark. */
     Optional<Snapshot> of(NodeMaintenance m) {
-        Optional<String> noted = Reported.restoresFrom(m)
+        Optional<String> joined = Reported.restoresFrom(m)
                 .map(SnapshotStatus::getName)
-                .filter(name -> m.getSpec().getSnapshotName().isEmpty());
+                .filter(name -> m.getSpec().getSnapshotName().isEmpty())
+                .or(() -> Optional.ofNullable(pods.get(m.getSpec().getPodName()))
+                        .filter(pod -> Intent.wants(m))
+                        .flatMap(PodFacts::mark)
+                        .map(Mark::snapshot));
         return snapshots.stream()
                 .filter(snapshot -> snapshot.placement()
                         .filter(p -> p.activation().equals(uid(m)))
                         .isPresent())
                 .findFirst()
                 .or(() -> snapshots.stream()
-                        .filter(snapshot -> noted.equals(Optional.of(snapshot.name())))
+                        .filter(snapshot -> joined.equals(Optional.of(snapshot.name())))
                         .findFirst());
     }
 

@@ -12,6 +12,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -100,7 +101,9 @@ public final class Membership {
 
     /** Pods are found again by name; a server that is nobody of the recorded cluster and knows nobody of it must not take a node of it in. */
     private static boolean ofTheCluster(Situation s, Member via) {
-        Set<NodeId> recorded = s.recorded().map(r -> r.placement().positions().keySet()).orElse(Set.of());
+        Set<NodeId> recorded = new HashSet<>(s.recorded().map(r -> r.placement().positions().keySet()).orElse(Set.of()));
+        // without volumes, a loop of drains gives every other node a new ID too
+        s.recorded().ifPresent(r -> recorded.addAll(r.predecessors()));
         return recorded.isEmpty() || recorded.contains(via.id()) || via.report().stream().flatMap(r -> r.rows().stream()).anyMatch(row -> recorded.contains(row.id()));
     }
 

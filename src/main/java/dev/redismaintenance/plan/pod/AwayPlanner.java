@@ -58,7 +58,7 @@ public final class AwayPlanner {
         String first = s.laterOnPod()
                 .or(s::leavingPeer)
                 .filter(peer -> s.subject().presence() == Presence.GOING_HOME)
-                .map(peer -> ". It returns after NodeMaintenance " + peer.name())
+                .map(peer -> ". It returns after " + peer.request())
                 .orElse("");
         return new Decision.Done(Reason.InMaintenance, message + first, List.of());
     }

@@ -359,7 +359,7 @@ public final class LeavePlanner {
         // a person waits for the end of their own maintenance, and its pod is out of its Services until then
         if (first.isPresent() && s.automatic().flatMap(AutomaticRequest::kind).isPresent()) {
             return Decisions.wait(Reason.WaitingToReturn, node.name() + " is a replica of " + owner.name() + ". It becomes primary again when "
-                    + "pod " + first.get().podName() + " has left for NodeMaintenance " + first.get().name());
+                    + "pod " + first.get().podName() + " has left for " + first.get().request());
         }
         return Candidates.handOver(s, owner, node, s.awayWithoutTarget(), node.id(), Reason.RestoringShards,
                 "failing over the shard (slots " + owner.slots() + ") from " + owner.name() + " back to " + node.name());

@@ -9,6 +9,7 @@ import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
 import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A drain has moved the pods of worker-0 away, and the worker stays cordoned. */
@@ -85,6 +86,21 @@ class LeftPodsTest {
         namespace.within(
                 100, "all maintenances end", () -> namespace.kubernetes.names().isEmpty());
         assertEquals(List.of(), namespace.kubernetes.snapshotNames());
+    }
+
+    @Test
+    void no_pod_is_evicted_for_its_return_before_the_next_drain_has_its_pods() {
+        drain();
+        namespace.seconds(3);
+        List<String> next = namespace.on("worker-1");
+        int before = namespace.pods.scheduler().evictions().size();
+
+        namespace.pods.uncordon("worker-0");
+        namespace.start(activities.drain("worker-1"));
+        namespace.finishActivities(60);
+
+        List<String> evictions = namespace.pods.scheduler().evictions();
+        assertEquals(Set.copyOf(next), Set.copyOf(evictions.subList(before, evictions.size())));
     }
 
     @Test

@@ -85,7 +85,7 @@ public final class SharedNamespace {
 
     SharedNamespace(World world) {
         this.world = world.watchedBy((resource, decision) -> {
-            circles.planned(resource.getMetadata().getName());
+            circles.planned(resource.getMetadata().getName(), decision.message());
             listeners.forEach(listener -> listener.decided(resource, decision));
         });
         pods = world.pods;

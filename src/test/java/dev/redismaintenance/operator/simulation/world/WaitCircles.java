@@ -2,11 +2,8 @@ package dev.redismaintenance.operator.simulation.world;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.api.Condition;
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Mark;
-import dev.redismaintenance.operator.resource.ConditionList;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -19,18 +16,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Fails the test if maintenances wait for each other in a circle. It reads what each status says that it waits for, as a person would. */
+/** Fails the test if maintenances wait for each other in a circle. It reads what each one says that it waits for, as a person would. */
 final class WaitCircles {
     private static final Pattern MAINTENANCE =
             Pattern.compile("(?:waiting for|after|has left for|\\),) NodeMaintenance ([a-z0-9-]+)");
     private static final Pattern CLOSED_POD =
             Pattern.compile("waiting for ([a-z0-9-]+), which cannot take over [^:]*: it is in maintenance");
-    /** The statuses are written by different passes, so a circle counts once each of them has been planned again. */
+    /** They are planned by different passes, so a circle counts once each of them has been planned again. */
     private static final int PASSES = 3;
 
     private final Map<String, Integer> passesInCircle = new HashMap<>();
 
-    void planned(String name) {
+    private final Map<String, String> messages = new HashMap<>();
+
+    void planned(String name, String message) {
+        messages.put(name, message);
         passesInCircle.computeIfPresent(name, (same, passes) -> passes + 1);
     }
 
@@ -58,10 +58,8 @@ final class WaitCircles {
                                 .toList());
     }
 
-    private static String message(NodeMaintenance m) {
-        return ConditionList.find(m, ConditionType.Ready)
-                .map(Condition::getMessage)
-                .orElse("");
+    private String message(NodeMaintenance m) {
+        return messages.getOrDefault(m.getMetadata().getName(), "");
     }
 
     private static Stream<String> names(Pattern pattern, String message) {

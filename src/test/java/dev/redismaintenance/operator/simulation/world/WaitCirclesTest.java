@@ -39,7 +39,9 @@ class WaitCirclesTest {
 
         for (int pass = 0; pass < 10; pass++) {
             circles.check(all, pass < 7 ? Map.of() : marks);
-            all.forEach(m -> circles.planned(m.getMetadata().getName()));
+            all.forEach(m -> circles.planned(
+                    m.getMetadata().getName(),
+                    m.getStatus().getConditions().get(0).getMessage()));
         }
 
         assertThrows(AssertionError.class, () -> circles.check(all, marks));
