@@ -1,5 +1,6 @@
 package dev.redismaintenance.cluster.pod;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -88,5 +89,11 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
     /** One of its IPs is this. */
     public boolean at(String host) {
         return ip.filter(host::equals).isPresent() || reach.ips().contains(host);
+    }
+
+    public PodFacts withoutTimeOfRequest() {
+        Optional<LeaveRequest> request = leave.request().map(last -> new LeaveRequest(last.kind(), Instant.EPOCH));
+        return new PodFacts(name, uid, ip, kubernetesNode, zone, nodeClosed, running, ready, terminating, volumes, mark, memoryLimit,
+                connection, inService, reach, revision, sideCars, new DisruptionApproval(request, leave.label(), leave.admitted()));
     }
 }

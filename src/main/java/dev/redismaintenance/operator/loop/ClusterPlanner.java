@@ -34,9 +34,10 @@ final class ClusterPlanner {
             .thenComparing(
                     w -> w.situation().peers().stream().filter(Peer::earlier).count());
 
-    /** Reports come before any step can outdate them. Of the steps, the one that reaches furthest gets the newest observation. */
+    /** Reports come before any step can outdate them. The step that reaches furthest gets the newest observation, and ends are last. */
     private static final Comparator<PodPlan> CARRIED_OUT = Comparator.comparing(
                     (PodPlan plan) -> plan.effect().isPresent())
+            .thenComparing(ClusterPlanner::ends)
             .thenComparing(
                     plan -> plan.effect().map(Effect::kind).orElse(Effect.Kind.OWN_POD), Comparator.reverseOrder())
             .thenComparing(PodPlan::name);
@@ -73,16 +74,19 @@ final class ClusterPlanner {
 
     /** The maintenance that ends last answers for the placement, so it has to know of those that end in the same pass. */
     private static Wish knowingWhatEnds(List<PodPlan> ahead, Wish wish) {
-        Set<String> ended = ahead.stream()
-                .filter(plan -> !plan.deferred() && plan.decision().reason() == Reason.CleaningUp)
-                .filter(plan ->
-                        plan.decision() instanceof Decision.Act act && act.step() instanceof Step.DeleteSnapshot)
-                .map(PodPlan::name)
-                .collect(Collectors.toSet());
+        Set<String> ended =
+                ahead.stream().filter(ClusterPlanner::ends).map(PodPlan::name).collect(Collectors.toSet());
         Situation s = wish.situation();
         List<Peer> peers =
                 s.peers().stream().filter(peer -> !ended.contains(peer.name())).toList();
         return wish.in(s.with(new OtherOperations(peers, s.lent(), s.guests(), s.rollouts(), s.takeovers())));
+    }
+
+    private static boolean ends(PodPlan plan) {
+        return !plan.deferred()
+                && plan.decision().reason() == Reason.CleaningUp
+                && plan.decision() instanceof Decision.Act act
+                && act.step() instanceof Step.DeleteSnapshot;
     }
 
     /** The pods of a worker are released together. Their statuses would otherwise change with each failover. */

@@ -7,7 +7,7 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -36,6 +36,11 @@ record PlanCheck(Kubernetes kubernetes) {
     private static boolean differs(PodPlan plan, Map<String, PodFacts> fresh) {
         Map<String, PodFacts> seen = plan.seen().orElseThrow().pods();
         return plan.effect().orElseThrow().pods().stream()
-                .anyMatch(pod -> !Objects.equals(seen.get(pod), fresh.get(pod)));
+                .anyMatch(pod -> !facts(seen, pod).equals(facts(fresh, pod)));
+    }
+
+    /** A controller repeats its request every few seconds, so a cache that lags would never have the last one. */
+    private static Optional<PodFacts> facts(Map<String, PodFacts> pods, String name) {
+        return Optional.ofNullable(pods.get(name)).map(PodFacts::withoutTimeOfRequest);
     }
 }

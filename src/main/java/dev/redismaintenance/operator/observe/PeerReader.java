@@ -11,6 +11,7 @@ import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Presence;
@@ -143,6 +144,10 @@ final class PeerReader {
         boolean settled = isSettled(m, stage, sibling);
         boolean left = Intent.wants(m) && ofPod.presence(m) != Presence.HERE;
         boolean apart = ofPod.isApart(m);
+        // the status of a pod that has left says nothing about the pods that remain
+        boolean released = StageReader.releases(PresenceReader.wasAway(m) ? request(m) : m)
+                && Intent.wants(m)
+                && Intent.wants(request(m));
         boolean skips = m.getSpec().isSkipShardsRestore();
         Set<Peer.Is> is = Peer.Is.of(Map.ofEntries(
                 Map.entry(Peer.Is.WANTING, StageReader.holds(m)),
@@ -151,7 +156,7 @@ final class PeerReader {
                 Map.entry(Peer.Is.SETTLED, settled),
                 Map.entry(Peer.Is.RESTORING, StageReader.restores(m) && Reported.notedBegun(m) && !skips && !apart),
                 Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && StageReader.restores(m) && skips && !apart),
-                Map.entry(Peer.Is.RELEASED, StageReader.releases(m) && Intent.wants(worker.orElse(m))),
+                Map.entry(Peer.Is.RELEASED, released),
                 Map.entry(Peer.Is.SIBLING, sibling),
                 Map.entry(Peer.Is.STARTED, started),
                 Map.entry(Peer.Is.ALONE, Automatic.ofSinglePod(m)),
@@ -251,7 +256,7 @@ final class PeerReader {
     private boolean hasBegun(NodeMaintenance m) {
         boolean marked =
                 Optional.ofNullable(pods.get(pod(m))).flatMap(PodFacts::mark).isPresent();
-        return !isOfOwnPod(m) && (marked || snapshots.containsKey(uid(m)));
+        return !isOfOwnPod(m) && (marked || ofPod.of(m).isPresent());
     }
 
     /** The maintenance of a worker's pod is as old as that of the worker. */

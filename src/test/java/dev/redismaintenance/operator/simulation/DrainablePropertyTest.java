@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** The verdict about a worker of a random cluster with random faults is what its drain then meets. */
 class DrainablePropertyTest {
-    /** Two seeds fail if a replica that cannot replicate counts as a spare, or if a released spare stays on its worker. */
-    private static final Seeds SEEDS = Seeds.from(20261231L, 100, 20261474L, 20261441L);
+    /** The seeds fail if a broken replica counts as a spare, a released spare stays, or a pod that has left releases its worker. */
+    private static final Seeds SEEDS = Seeds.from(20261231L, 100, 20261474L, 20261441L, 20261255L);
 
     /** An absent replica is awaited for two minutes, and the copies take their time after that. */
     private static final int DRAIN_SECONDS = 420;

@@ -17,6 +17,7 @@ import dev.redismaintenance.memory.Ready;
 import dev.redismaintenance.operator.loop.LoopListener;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.EvictionNotes;
+import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
@@ -206,8 +207,9 @@ public final class Witness implements LoopListener {
         facts.filter(f -> f.inService().declared()).ifPresent(f -> is(status, ConditionType.EndpointsRebound,
                 (f.inService() == InServiceGate.IN_SERVICE) != Intent.wants(resource), who));
         if (ready(status).getStatus() == ConditionStatus.True && ready(status).getReason().equals(Reason.InMaintenance.name())) {
-            require(marked || facts.isEmpty(), who + "without a mark");
-            if (resource.getSpec().getOverrideGates().isEmpty()) {
+            boolean left = find(status, ConditionType.Closed).getReason().equals(Finding.ServesElsewhere.name());
+            require(marked || facts.isEmpty() || left, who + "without a mark");
+            if (resource.getSpec().getOverrideGates().isEmpty() && !left) {
                 Ready.check(world.cluster, world.pods, pod,
                         machine(resource, facts.isPresent() ? Optional.empty() : recorded(status).own().kubernetesNode())
                         .orElseGet(() -> world.pods.machineOf(pod)), ReleasedPods.pods(world));
