@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
@@ -103,9 +104,13 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
     /** The worker's reason may be about another pod, so the pod's own one counts. */
     private static boolean isGranted(Reconciliation r, PendingPods.Look look, boolean stalled) {
         Situation s = look.observation().situation();
+        // the steps of another maintenance make the servers disagree for seconds, and nobody would join an empty
+        // successor to its shard
+        boolean passing =
+                s.peers().stream().anyMatch(peer -> peer.begun() && !peer.settled() && !peer.is(Peer.Is.SIBLING));
         ReleaseRequest request = new ReleaseRequest(
                 s.pod().flatMap(pod -> pod.leave().request()).map(LeaveRequest::kind),
-                stalled ? ReleaseRequest.Progress.STALLED : ReleaseRequest.Progress.UNDER_WAY,
+                stalled && !passing ? ReleaseRequest.Progress.STALLED : ReleaseRequest.Progress.UNDER_WAY,
                 ownDecision(look.maintenance(), look.observation(), r.now())
                         .reason()
                         .hold(),

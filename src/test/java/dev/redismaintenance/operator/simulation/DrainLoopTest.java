@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The loop of a patch day: drain a worker, wait, uncordon it, and drain the next one at once. */
 class DrainLoopTest {
     private static final Seeds SEEDS =
-            Seeds.from(20261231L, 100, 20261234L, 20261249L, 20261251L, 20261287L, 20261292L);
+            Seeds.from(20261231L, 100, 20261234L, 20261249L, 20261251L, 20261287L, 20261292L, 20261322L);
     private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
     /** Each step takes a second here. The shortest time after which the operator gives a wait up is two minutes. */
     private static final int LONGEST_DRAIN = 90;

@@ -93,7 +93,10 @@ final class Restoration {
     }
 
     private boolean awayForOthers(Placement placement, NodeId node) {
-        return !node.equals(placement.node()) && (others(placement).anyMatch(s -> s.placement().orElseThrow().node().equals(node)) || world.pods.marks().keySet().stream()
+        // by its pod, because a node that has lost its disk has another ID in its own snapshot
+        Optional<String> itsPod = Optional.ofNullable(placement.positions().get(node)).map(Position::podName);
+        return !node.equals(placement.node()) && (others(placement).map(s -> s.placement().orElseThrow())
+                .anyMatch(p -> p.node().equals(node) || itsPod.equals(Optional.of(p.podName()))) || world.pods.marks().keySet().stream()
                 .anyMatch(pod -> cluster.id(pod).equals(node)));
     }
 
