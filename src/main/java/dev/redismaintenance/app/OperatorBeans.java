@@ -212,8 +212,9 @@ final class OperatorBeans {
 
     @Produces
     @Singleton
-    PassRunner passes(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop, ExtraMetadata extra) {
-        return new PassRunner(loop, client, metrics, new MissingPermissions(new Fabric8Kubernetes(client, extra), loop.memory()));
+    PassRunner passes(KubernetesClient client, OperatorMetrics metrics, MaintenanceLoop loop, ExtraMetadata extra,
+                      @ConfigProperty(name = "quarkus.operator-sdk.concurrent-reconciliation-threads") int threads) {
+        return new PassRunner(loop, client, metrics, new MissingPermissions(new Fabric8Kubernetes(client, extra), loop.memory()), threads);
     }
 
     /** In place of the extension's own, for {@link WithoutMaxInterval}. */

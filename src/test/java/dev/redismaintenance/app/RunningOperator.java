@@ -73,7 +73,7 @@ public final class RunningOperator implements AutoCloseable {
                 .withReconciliationTerminationTimeout(Duration.ofSeconds(2)));
         InServiceKeeper keeper = new InServiceKeeper(kubernetes.apply(Fabric8Kubernetes.alwaysFresh(client, informers)));
         InformerSource source = new InformerSource(informers, keeper);
-        PassRunner passes = new PassRunner(loop, client, metrics, missing);
+        PassRunner passes = new PassRunner(loop, client, metrics, missing, 8);
         operator.register(new NodeMaintenanceReconciler(loop, passes, source, timer), c -> c.settingNamespace(namespace));
         operator.start();
     }

@@ -30,17 +30,20 @@ public final class PassRunner {
     static final String FINALIZER = Children.FINALIZER;
 
     private static final Logger LOG = LoggerFactory.getLogger(PassRunner.class);
-    /** A pass takes a fraction of a second, so few threads get through many clusters. Each needs the memory of an observation. */
-    private static final int THREADS = 24;
 
     private final MaintenanceLoop loop;
     private final KubernetesClient client;
     private final OperatorMetrics metrics;
     private final MissingPermissions missing;
-    private final WorkQueue<WorkItem> queue = new WorkQueue<>("pass", THREADS, this::run);
+    private final WorkQueue<WorkItem> queue;
 
     public PassRunner(
-            MaintenanceLoop loop, KubernetesClient client, OperatorMetrics metrics, MissingPermissions missing) {
+            MaintenanceLoop loop,
+            KubernetesClient client,
+            OperatorMetrics metrics,
+            MissingPermissions missing,
+            int threads) {
+        this.queue = new WorkQueue<>("pass", threads, this::run);
         this.loop = loop;
         this.client = client;
         this.metrics = metrics;

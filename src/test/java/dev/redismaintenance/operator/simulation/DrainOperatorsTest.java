@@ -231,7 +231,8 @@ class DrainOperatorsTest {
                         loop,
                         client,
                         new OperatorMetrics(new SimpleMeterRegistry()),
-                        new MissingPermissions(kubernetes, loop.memory())),
+                        new MissingPermissions(kubernetes, loop.memory()),
+                        2),
                 new InformerSource(informers, new InServiceKeeper(kubernetes)),
                 timer));
         return operator;

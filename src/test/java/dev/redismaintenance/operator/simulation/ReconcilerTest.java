@@ -120,7 +120,7 @@ class ReconcilerTest {
 
     private static PassRunner passes(MaintenanceLoop loop, KubernetesClient client, SimpleMeterRegistry registry) {
         MissingPermissions missing = new MissingPermissions(new Fabric8Kubernetes(client), loop.memory());
-        return new PassRunner(loop, client, new OperatorMetrics(registry), missing);
+        return new PassRunner(loop, client, new OperatorMetrics(registry), missing, 2);
     }
 
     private static Map<String, String> labels(KubernetesClient client) {
