@@ -1,6 +1,5 @@
 package dev.redismaintenance.tools.e2e;
 
-import dev.redismaintenance.chart.Chart;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -24,13 +23,7 @@ record OperatorCost(Duration cpu, long lists, long writes, long failedCalls) {
     static OperatorCost now(KubernetesClient client) {
         Instant asked = Instant.now();
         String metrics = Kube.ctl("get", "--raw", "/metrics");
-        Duration cpu = client
-                .pods()
-                .inNamespace(Installation.NAMESPACE)
-                .withLabel("app.kubernetes.io/name", Chart.NAME)
-                .list()
-                .getItems()
-                .stream()
+        Duration cpu = OperatorUsage.pods(client).stream()
                 .map(pod -> cpuAfter(asked, pod))
                 .reduce(Duration.ZERO, Duration::plus);
         return new OperatorCost(

@@ -23,19 +23,21 @@ record OperatorUsage(Optional<Memory> memory, int restarts) {
     record Memory(double peak, double limit) {}
 
     static List<OperatorUsage> read(KubernetesClient client) {
-        return client
-                .pods()
-                .inNamespace(Installation.NAMESPACE)
-                .withLabel("app.kubernetes.io/name", Chart.NAME)
-                .list()
-                .getItems()
-                .stream()
+        return pods(client).stream()
                 .map(pod -> new OperatorUsage(
                         memoryOf(pod),
                         pod.getStatus().getContainerStatuses().stream()
                                 .mapToInt(ContainerStatus::getRestartCount)
                                 .sum()))
                 .toList();
+    }
+
+    static List<Pod> pods(KubernetesClient client) {
+        return client.pods()
+                .inNamespace(Installation.NAMESPACE)
+                .withLabel("app.kubernetes.io/name", Chart.NAME)
+                .list()
+                .getItems();
     }
 
     private static Optional<Memory> memoryOf(Pod pod) {
