@@ -50,6 +50,8 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         LEAVING,
         /** Its pod has left its worker, which is in service again. The roles are chosen when the pod has its place. */
         HOMEWARD,
+        /** Its pod has left its worker and lost its data. It is about to make the new server a replica of the old shard. */
+        REJOINING,
         /** It names the same pod as the one that is being decided, but does not share its snapshot. */
         APART,
         /** It is apart, has begun, and is the later of the two. */

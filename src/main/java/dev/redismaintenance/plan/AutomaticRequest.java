@@ -15,6 +15,7 @@ import java.util.Set;
  * @param awaited the servers that are restarting or cannot replicate, and may soon be a replica in sync
  * @param overdue those that were awaited for long enough
  * @param failedShards the primaries that stay down without a successor, while a majority can still vote
+ * @param moving the replicas of the pod that share its worker, and that the drain is about to move to another one
  */
 public record AutomaticRequest(
         String namespace,
@@ -22,7 +23,8 @@ public record AutomaticRequest(
         List<PodFacts> stopped,
         Set<NodeId> awaited,
         Set<NodeId> overdue,
-        Set<NodeId> failedShards) {
+        Set<NodeId> failedShards,
+        Set<NodeId> moving) {
 
     public boolean isUpdate() {
         return kind.equals(Optional.of(LeaveRequest.Kind.Update));

@@ -68,9 +68,19 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
         return peers().stream().filter(p -> p.is(Peer.Is.ON_TOP)).findFirst();
     }
 
+    /** Returns the maintenance whose label the pod has, if that one has a snapshot of its own. */
+    public Optional<Peer> labelledBy() {
+        return peers().stream().filter(p -> p.is(Peer.Is.APART) && mark().map(Mark::owner).equals(Optional.of(p.name()))).findFirst();
+    }
+
+    /** Returns an earlier maintenance of the pod that has to finish a step before this one can record the pod as it is. */
+    public Optional<Peer> unfinishedOnPod() {
+        return labelledBy().or(() -> peers().stream().filter(p -> p.is(Peer.Is.APART) && p.is(Peer.Is.REJOINING)).findFirst());
+    }
+
     /** Returns whether the pod only visits its worker: an earlier maintenance knows its home and its role. */
     public boolean visits() {
-        return peers().stream().anyMatch(p -> p.is(Peer.Is.APART) && p.is(Peer.Is.AWAY) && !p.is(Peer.Is.ON_TOP));
+        return peers().stream().anyMatch(p -> p.is(Peer.Is.APART) && (p.is(Peer.Is.AWAY) || !p.wants()) && !p.is(Peer.Is.ON_TOP));
     }
 
     public List<Peer> peers() {

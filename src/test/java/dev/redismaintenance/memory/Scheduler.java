@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,6 +22,7 @@ public final class Scheduler {
 
     private final Pods pods;
     private final Map<String, Integer> evicted = new TreeMap<>();
+    private final Map<String, Integer> stopping = new TreeMap<>();
     private final Map<String, String> bound = new HashMap<>();
     private final Map<String, String> fits = new HashMap<>();
     private final Map<String, List<String>> apart = new HashMap<>();
@@ -29,6 +31,8 @@ public final class Scheduler {
     private final Set<String> emptyMachines = new TreeSet<>();
     private int maxPodsPerMachine = Integer.MAX_VALUE;
     private int budget = Integer.MAX_VALUE;
+    private int graceSeconds;
+    private Optional<Random> chance = Optional.empty();
 
     Scheduler(Pods pods) {
         this.pods = pods;
@@ -42,6 +46,16 @@ public final class Scheduler {
     /** The successors of this pod need so long to start. */
     public void startsIn(String pod, int seconds) {
         startSeconds.put(pod, seconds);
+    }
+
+    /** An evicted pod terminates for so long, while its server runs on. */
+    public void gracePeriod(int seconds) {
+        graceSeconds = seconds;
+    }
+
+    /** Pods go to any worker that can take them, as when other workloads outweigh the preferred anti-affinity. */
+    public void placeAtRandom(Random random) {
+        chance = Optional.of(random);
     }
 
     /** Gives the pods a preferred anti-affinity to each other. */
@@ -95,6 +109,16 @@ public final class Scheduler {
 
     public void evict(String pod) {
         evictions.add(pod);
+        if (graceSeconds > 0) {
+            pods.terminating(pod);
+            stopping.putIfAbsent(pod, graceSeconds);
+        } else {
+            remove(pod);
+        }
+    }
+
+    private void remove(String pod) {
+        stopping.remove(pod);
         pods.delete(pod);
         evicted.put(pod, startSeconds.getOrDefault(pod, START_SECONDS));
     }
@@ -124,9 +148,18 @@ public final class Scheduler {
             Optional<String> machine = place(pod);
             if (machine.isPresent() && evicted.merge(pod, -1, Integer::sum) <= 0) {
                 evicted.remove(pod);
-                pods.place(pod, machine.get());
+                pods.place(pod, chance.map(random -> anyMachine(pod, random)).orElse(machine.get()));
             }
         }
+        stopping.replaceAll((pod, seconds) -> seconds - 1);
+        List.copyOf(stopping.keySet()).stream()
+                .filter(pod -> stopping.get(pod) == 0)
+                .forEach(this::remove);
+    }
+
+    private String anyMachine(String pod, Random random) {
+        List<String> machines = eligibleMachines(pod).toList();
+        return machines.get(random.nextInt(machines.size()));
     }
 
     private Optional<String> place(String pod) {

@@ -123,8 +123,7 @@ final class PodEvictor {
                             ? new Decision.Refuse(Reason.EvictingPods, message, left.gates())
                             : new Decision.Wait(Reason.EvictingPods, message, left.gates()));
         }
-        boolean othersStart = step.purpose() != Purpose.MOVE
-                && (evicted || worker.parts().stream().anyMatch(p -> isStarting(p, step.purpose(), worker)));
+        boolean othersStart = evicted || worker.parts().stream().anyMatch(p -> isStarting(p, step.purpose(), worker));
         return request(r, step, seen, othersStart);
     }
 

@@ -7,18 +7,23 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.memory.Absences;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Permissions;
+import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.replica.BrokenLink;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +33,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Adds to the observation of an automatic maintenance which servers are stopped, and for which it still waits. */
-record AutomaticSurvey(NodeMaintenance self, List<NodeMaintenance> all, MemberSearch members, ConnectionChoice chosen) {
+record AutomaticSurvey(
+        Kubernetes kubernetes,
+        NodeMaintenance self,
+        List<NodeMaintenance> all,
+        MemberSearch members,
+        ConnectionChoice chosen) {
     /** A restarting pod has to be scheduled, get its volume and pull its image. The time is an estimate, not a measurement. */
     private static final Duration REPLICA_TIME = Duration.ofMinutes(2);
     /** cluster-autoscaler and the notice of a spot instance leave two minutes, most of which the slots then need. */
@@ -36,7 +46,7 @@ record AutomaticSurvey(NodeMaintenance self, List<NodeMaintenance> all, MemberSe
     /** An election begins within seconds of the failure ({@code clusterHandleSlaveFailover}), and another failover would spoil it. */
     private static final Duration ELECTION_TIME = Duration.ofSeconds(15);
 
-    Situation addTo(Situation s, Collection<PodFacts> pods, Absences absences, Instant now) {
+    Situation addTo(Situation s, Collection<PodFacts> pods, Absences absences, Instant now) throws KubernetesException {
         if (!Automatic.is(self)) {
             return s;
         }
@@ -61,7 +71,8 @@ record AutomaticSurvey(NodeMaintenance self, List<NodeMaintenance> all, MemberSe
                 stopped,
                 replicas.stream().filter(id -> !overdue.contains(id)).collect(Collectors.toSet()),
                 overdue,
-                failed);
+                failed,
+                moving(s, overdue));
         Permissions rights = s.rights();
         // with cluster-require-full-coverage every server reports the failed shard as its own failure, but it still
         // votes
@@ -78,6 +89,39 @@ record AutomaticSurvey(NodeMaintenance self, List<NodeMaintenance> all, MemberSe
                 s.slots(),
                 s.recorded(),
                 s.remembered());
+    }
+
+    /** The worker's maintenance chooses a replica that moves first. It cannot once either pod has a maintenance. */
+    private Set<NodeId> moving(Situation s, Set<NodeId> overdue) throws KubernetesException {
+        Set<NodeId> moving = new HashSet<>();
+        boolean exists = all.stream()
+                .anyMatch(
+                        m -> m.getMetadata().getUid().equals(self.getMetadata().getUid()));
+        Optional<Member> primary = s.target()
+                .filter(node ->
+                        node.voter() && !s.hasLeft() && Intent.wants(self) && Children.scope(self) == Scope.PART);
+        for (Member replica : primary.map(p -> s.view().replicasOf(p.id())).orElse(List.of())) {
+            Optional<PodFacts> asked = replica.pod()
+                    .filter(pod -> pod.terminating() || pod.leave().request().isPresent())
+                    .filter(pod -> replica.onMachineOf(primary.orElseThrow()) && !overdue.contains(replica.id()))
+                    .filter(pod -> exists || !replica.available());
+            if (asked.isPresent() && canRunElsewhere(asked.get())) {
+                moving.add(replica.id());
+            }
+        }
+        return moving;
+    }
+
+    /** An operator that may not check this moves the slots, as {@link PendingPods} does. */
+    private boolean canRunElsewhere(PodFacts pod) throws KubernetesException {
+        try {
+            return kubernetes
+                    .elsewhere(self.getMetadata().getNamespace(), pod.name())
+                    .possible();
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            return false;
+        }
     }
 
     private static Set<NodeId> ids(ClusterView view, Predicate<Member> which) {

@@ -206,7 +206,7 @@ public final class Observer {
                     Children.owner(self, all).map(owner -> owner.getSpec().getNodeName()),
                     called().equals(podName) ? ofPod.presence(self) : Presence.HERE);
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
-            List<Peer> peers = new PeerReader(ofPod, view, memory.drains().withoutTurn()).read(now).stream()
+            List<Peer> peers = new PeerReader(ofPod, view, memory.drains().withoutTurn()).read().stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();
             OtherOperations beside = new OtherOperations(peers, lentByOthers(), guests,
                     rollouts(view), cluster.foreignFailovers().look(view, now));
@@ -215,7 +215,7 @@ public final class Observer {
                     Intent.keyLoss(self));
             SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> memory.workers().seen(podName, left, now));
             Situation plain = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
-            Situation situation = new AutomaticSurvey(self, all, members, chosen)
+            Situation situation = new AutomaticSurvey(kubernetes, self, all, members, chosen)
                     .addTo(PasswordSurvey.addTo(plain, endpoints), pods.values(),
                             purpose == Purpose.PREVIEW ? new Absences(FOR_LONG) : cluster.absences(), now);
             return new Observation(purpose == Purpose.RELEASE ? situation : withClients(situation, memory, endpoints), pods, endpoints, ofOtherPods(),

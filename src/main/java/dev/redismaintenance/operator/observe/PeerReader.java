@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
@@ -16,9 +17,7 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Presence;
 import dev.redismaintenance.plan.Stage;
-import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.snapshot.Snapshot;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -56,49 +55,63 @@ final class PeerReader {
         view.all().forEach(m -> m.pod().ifPresent(pod -> nodes.putIfAbsent(pod.name(), m.id())));
     }
 
-    List<Peer> read(Instant now) {
+    List<Peer> read() {
         List<NodeMaintenance> others = all.stream()
                 .filter(m -> !Intent.hasNodeName(m) && !uid(m).equals(uid(self)))
-                .filter(m -> isOfOwnPod(m) || node(m).flatMap(view::member).isPresent())
+                .filter(m -> isOfOwnPod(m) || isOfCluster(m))
                 .toList();
         Set<String> started =
                 others.stream().filter(this::hasBegun).map(m -> uid(request(m))).collect(Collectors.toSet());
         Stream<Peer> pending = all.stream()
                 .filter(m -> Intent.hasNodeName(m) && StageReader.holds(m) && !Children.ownedBy(self, m))
                 .flatMap(worker -> pending(worker, started.contains(uid(worker))));
-        return Stream.of(others.stream().map(m -> peer(m, started.contains(uid(request(m))))), pending, nextDrain(now))
+        return Stream.of(
+                        others.stream().map(m -> peer(m, started.contains(uid(request(m))))),
+                        pending,
+                        leavingWithoutMaintenance())
                 .flatMap(peers -> peers)
                 .toList();
     }
 
-    /**
-     * Returns the pods that the next drain of a loop asks for. Its maintenance may not exist yet, or be refused for a moment because pods
-     * are still starting. A return waits for them for one turn only, because it may be what ends a lasting refusal.
-     */
-    private Stream<Peer> nextDrain(Instant now) {
-        Optional<String> home = ownWorker
-                .filter(worker -> Automatic.requestedBy(worker).isPresent() && worker.isMarkedForDeletion())
-                .filter(worker ->
-                        now.isBefore(Instant.parse(worker.getMetadata().getDeletionTimestamp())
-                                .plus(DrainPlanner.TURN)))
-                .map(worker -> worker.getSpec().getNodeName());
+    /** No server knows a pod that has lost its data until its maintenance has introduced it. */
+    private boolean isOfCluster(NodeMaintenance m) {
+        Stream<NodeId> recorded = placement(m).stream().flatMap(p -> p.positions().keySet().stream());
+        return Stream.concat(node(m).stream(), recorded)
+                .anyMatch(id -> view.member(id).isPresent());
+    }
+
+    /** Returns the requests that no peer stands for yet: a drain that has just begun, and a worker that is to take this very pod in. */
+    private Stream<Peer> leavingWithoutMaintenance() {
+        Optional<String> home = ownWorker.map(worker -> worker.getSpec().getNodeName());
         return pods.values().stream()
-                .filter(p -> home.isPresent()
-                        && nodes.containsKey(p.name())
-                        && !p.name().equals(pod(self)))
-                .filter(p -> p.nodeClosed()
-                        && !p.terminating()
-                        && !p.kubernetesNode().equals(home))
-                .filter(p -> p.leave()
-                        .request()
-                        .filter(request -> request.kind() == LeaveRequest.Kind.Drain)
-                        .isPresent())
+                .filter(p -> home.isPresent() && nodes.containsKey(p.name()) && !p.terminating())
+                .filter(p ->
+                        p.kubernetesNode().isPresent() && !p.kubernetesNode().equals(home) && isToLeave(p))
                 .map(p -> new Peer(
                         p.kubernetesNode().orElseThrow(),
                         p.name(),
                         Optional.empty(),
                         Optional.empty(),
                         Set.of(Peer.Is.LEAVING, Peer.Is.SETTLED)));
+    }
+
+    private boolean isToLeave(PodFacts pod) {
+        Optional<NodeMaintenance> worker = all.stream()
+                .filter(m -> StageReader.holds(m)
+                        && pod.kubernetesNode().orElseThrow().equals(m.getSpec().getNodeName()))
+                .findFirst();
+        if (worker.isPresent()) {
+            boolean hasBegun = Children.of(worker.get(), all).stream().anyMatch(m -> pod(m).equals(pod.name()));
+            return pod.name().equals(pod(self))
+                    && !hasBegun
+                    && covers(worker.get(), pod.name())
+                    && !StageReader.of(worker.get()).settled();
+        }
+        return pod.nodeClosed()
+                && pod.leave()
+                        .request()
+                        .filter(request -> request.kind() == LeaveRequest.Kind.Drain)
+                        .isPresent();
     }
 
     /** Returns the pods of a worker's maintenance that have no NodeMaintenance of their own yet. */
@@ -171,6 +184,7 @@ final class PeerReader {
                 Map.entry(
                         Peer.Is.HOMEWARD,
                         left && !apart && ofPod.presence(m) == Presence.GOING_HOME && !stage.stalled()),
+                Map.entry(Peer.Is.REJOINING, !stage.stalled() && isRejoining(m)),
                 Map.entry(Peer.Is.APART, apart),
                 Map.entry(
                         Peer.Is.ON_TOP,
@@ -210,6 +224,19 @@ final class PeerReader {
 
     private boolean isAway(NodeMaintenance m) {
         return Intent.wants(m) && ofPod.servesElsewhere(m);
+    }
+
+    /** The status is no help here, because it leaves out steps that pass within seconds. */
+    private boolean isRejoining(NodeMaintenance m) {
+        boolean empty = node(m).flatMap(view::member)
+                .map(node -> node.reachable() && node.role() == Role.PRIMARY && !node.voter())
+                .orElseGet(() -> Optional.ofNullable(pods.get(pod(m)))
+                        .filter(PodFacts::running)
+                        .isPresent());
+        return empty
+                && ofPod.presence(m) != Presence.HERE
+                && !m.getSpec().isSkipShardsRestore()
+                && view.voters().anyMatch(primary -> primary.slots().equals(recordedSlots(m)));
     }
 
     /**

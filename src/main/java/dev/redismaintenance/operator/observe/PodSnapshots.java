@@ -11,6 +11,7 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Presence;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,7 @@ record PodSnapshots(
                 .or(() -> Optional.ofNullable(pods.get(m.getSpec().getPodName()))
                         .filter(pod -> Intent.wants(m))
                         .flatMap(PodFacts::mark)
+                        .filter(mark -> !isOfPodThatHasLeft(mark, m))
                         .map(Mark::snapshot));
         return snapshots.stream()
                 .filter(snapshot -> snapshot.placement()
@@ -86,7 +88,19 @@ record PodSnapshots(
     }
 
     private boolean isOrdinary(NodeMaintenance m) {
-        return servesElsewhere(m) || StageReader.reason(m).equals(Optional.of(Reason.WaitingToReturn));
+        return servesElsewhere(m) || yieldsPod(m) || StageReader.reason(m).equals(Optional.of(Reason.WaitingToReturn));
+    }
+
+    private boolean isOfPodThatHasLeft(Mark mark, NodeMaintenance besides) {
+        return all.stream()
+                .filter(m -> m.getMetadata().getName().equals(mark.owner()) && !uid(m).equals(uid(besides)))
+                .anyMatch(this::yieldsPod);
+    }
+
+    /** Returns whether the pod has left the worker of this maintenance, which removes its label without waiting for another one. */
+    private boolean yieldsPod(NodeMaintenance m) {
+        Stage stage = StageReader.of(m);
+        return presence(m) != Presence.HERE && !stage.stalled() && stage != Stage.POSTPONED;
     }
 
     private static String uid(NodeMaintenance m) {

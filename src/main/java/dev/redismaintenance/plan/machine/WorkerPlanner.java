@@ -258,9 +258,13 @@ public final class WorkerPlanner {
         Optional<Decision> stop = stop(cluster.rehearsal());
         // the rehearsal does not foresee the end of a copy, which may be all that the next pod lacks
         boolean copying = begun.stream().anyMatch(p -> p.stage() == Stage.COPYING && !p.hasLeft(s.kubernetesNode()));
-        return stop.isPresent()
-                ? stop.filter(d -> !copying).stream()
-                : cluster.rehearsal().next().stream().map(this::begin);
+        if (stop.isPresent() && !copying) {
+            return stop.stream();
+        }
+        // a primary of a drain may be waiting for its replica to leave this worker
+        return cluster.rehearsal().next(s.automatic()).stream()
+                .filter(one -> stop.isEmpty() || (s.automatic() && one.quick()))
+                .map(this::begin);
     }
 
     private Optional<Decision> awaitedByDryRun() {
@@ -275,7 +279,9 @@ public final class WorkerPlanner {
     }
 
     private Optional<Decision> underWay(WorkerPod p, boolean dryRun) {
-        if (!p.begun() || p.stage().servesNothing() || (p.hasLeft(s.kubernetesNode()) && !p.ending())) {
+        // a postponed return waits for the pods that are still to leave
+        boolean rests = !p.ending() || p.stage() == Stage.POSTPONED;
+        if (!p.begun() || p.stage().servesNothing() || (p.hasLeft(s.kubernetesNode()) && rests)) {
             return Optional.empty();
         }
         if (p.switchedOff()) {

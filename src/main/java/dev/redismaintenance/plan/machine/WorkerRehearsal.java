@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Peer;
+import dev.redismaintenance.plan.ArrivingPods;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
@@ -77,8 +78,7 @@ public record WorkerRehearsal(List<One> parts) {
 
         /** It needs at most a failover, so it takes seconds and uses nothing that another shard needs. */
         boolean quick() {
-            return !moves
-                    && arrives()
+            return arrives()
                     && rehearsal.steps().stream()
                             .allMatch(step -> QUICK.contains(step.step().kind()));
         }
@@ -95,7 +95,9 @@ public record WorkerRehearsal(List<One> parts) {
             Decision end = rehearsal.end();
             boolean awaitsSibling =
                     rehearsal.last().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && !p.settled());
-            return end.reason() != Reason.WaitingForRelease || awaitsSibling
+            return end.reason() != Reason.WaitingForRelease
+                            || awaitsSibling
+                            || new ArrivingPods(rehearsal.last()).exist()
                     ? this
                     : new One(
                             pod,
@@ -145,9 +147,16 @@ public record WorkerRehearsal(List<One> parts) {
                 placeByPlace(byPrimaries)));
     }
 
-    /** Returns the pods that may begin now: the quick ones at the head of the order together, or else the first alone. */
-    List<One> next() {
-        List<One> quick = parts.stream().takeWhile(One::quick).toList();
+    /**
+     * Returns the pods that may begin now: the quick ones at the head of the order together, or else the first alone.
+     *
+     * @param drained a drain takes all these pods anyway, so the quick ones that move first do so together
+     */
+    List<One> next(boolean drained) {
+        boolean moves = drained && parts.stream().anyMatch(One::moves);
+        List<One> quick = parts.stream()
+                .takeWhile(one -> one.moves() == moves && one.quick())
+                .toList();
         return quick.isEmpty() ? parts.stream().limit(1).toList() : quick;
     }
 

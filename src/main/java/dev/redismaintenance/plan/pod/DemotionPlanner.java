@@ -8,8 +8,10 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Backlog;
 import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Moment;
+import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.Verdict;
+import dev.redismaintenance.plan.ArrivingPods;
 import dev.redismaintenance.plan.AssumedOutages;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -160,7 +162,7 @@ final class DemotionPlanner {
                     || standIn.lent().filter(spare -> !spare.inSync()).isPresent();
             return copying && tooFewCopies(s.view(), replacement.get()).isPresent() ? Way.SPARE : Way.HANDOVER;
         }
-        if (candidates.returning().isPresent()) {
+        if (candidates.returning().isPresent() || arriving().isPresent()) {
             return Way.AWAIT_REPLICA;
         }
         if (standIn.loading().isPresent()
@@ -241,8 +243,23 @@ final class DemotionPlanner {
                                 && !s.view().replicasOf(target.id()).isEmpty());
     }
 
+    /** Returns a pod that is on its way to another worker, from where it can take over. */
+    private Optional<String> arriving() {
+        return s.automatic().stream()
+                .flatMap(automatic -> automatic.moving().stream())
+                .map(s.view()::nameOf)
+                .sorted()
+                .findFirst()
+                .or(() -> new ArrivingPods(s).toShardOf(target).map(Peer::podName));
+    }
+
     private Decision await() {
-        return candidates.awaitReturning();
+        return candidates.returning().isPresent()
+                ? candidates.awaitReturning()
+                : Decisions.wait(
+                        Reason.WaitingForReplica,
+                        "pod " + arriving().orElseThrow() + " is moving to another worker, and may then take over from "
+                                + target.name());
     }
 
     private Decision handOver(Member to) {

@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Verdict;
+import dev.redismaintenance.plan.ArrivingPods;
 import dev.redismaintenance.plan.AssumedOutages;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -79,7 +80,7 @@ public final class EnterPlanner {
                         planner::reunite, planner::mend, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots,
                         planner::gatherReplicas, planner::moveReplicaDuty)
                 .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
-        return HoldAdvice.addTo(next, situation);
+        return new ArrivingPods(situation).awaitInstead(HoldAdvice.addTo(next, situation));
     }
 
     private Optional<Decision> find() {
@@ -94,6 +95,10 @@ public final class EnterPlanner {
         }
         if (s.begun()) {
             return Optional.empty();
+        }
+        if (s.unfinishedOnPod().isPresent()) {
+            return s.unfinishedOnPod().map(p -> Decisions.wait(Reason.WaitingForTurn,
+                    "waiting for NodeMaintenance " + p.name() + ", which is still at work on pod " + request.podName()));
         }
         Optional<Mark> unrecorded = s.mark().filter(m -> s.recorded().isEmpty() && !m.snapshot().isEmpty() && !request.overwriteSnapshot());
         if (unrecorded.isPresent()) {

@@ -21,6 +21,7 @@ import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
+import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.member.Membership;
@@ -128,7 +129,7 @@ public final class LeavePlanner {
                     + String.join(", ", s.alsoHeldBy().stream().map(p -> p.name()).toList()), List.of()));
         }
         // a leftover of an earlier maintenance is no reason to change anything for one that has not begun
-        if (!s.begun() && s.mark().isEmpty()) {
+        if (!s.begun() && (s.mark().isEmpty() || s.labelledBy().isPresent())) {
             return Optional.of(new Decision.Done(Reason.NotInMaintenance, "pod " + request.podName() + " is not in maintenance", List.of()));
         }
         return Optional.empty();
@@ -355,7 +356,9 @@ public final class LeavePlanner {
             return Decisions.wait(Reason.WaitingForUpdate, node.name() + " is an in-sync replica of " + owner.name()
                     + ". It becomes primary again after the update of " + String.join(", ", outdated));
         }
-        Optional<Peer> first = s.peers().stream().filter(p -> p.is(Peer.Is.LEAVING) || p.is(Peer.Is.HOMEWARD)).findFirst();
+        // the rest of a worker waits for the pod that has moved first, so that one must wait for nobody who waits for the worker
+        Optional<Peer> first = s.peers().stream().filter(p -> p.is(Peer.Is.LEAVING) || p.is(Peer.Is.HOMEWARD))
+                .filter(p -> request.scope() != Scope.MOVE || s.subject().machine().isEmpty()).findFirst();
         // a person waits for the end of their own maintenance, and its pod is out of its Services until then
         if (first.isPresent() && s.automatic().flatMap(AutomaticRequest::kind).isPresent()) {
             return Decisions.wait(Reason.WaitingToReturn, node.name() + " is a replica of " + owner.name() + ". It becomes primary again when "

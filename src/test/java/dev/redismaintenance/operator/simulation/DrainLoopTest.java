@@ -8,6 +8,7 @@ import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
@@ -34,9 +35,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DrainLoopTest {
     private static final Seeds SEEDS =
             Seeds.from(20261231L, 100, 20261234L, 20261249L, 20261251L, 20261287L, 20261292L, 20261322L);
+    private static final Seeds SLOW_PODS =
+            Seeds.from(20270101L, 60, 20270121L, 20270128L, 20270155L, 20270191L, 20270219L, 20270270L, 20270381L);
+    /** A primary waits for five seconds before it sends a copy (repl-diskless-sync-delay). */
+    private static final Timing DISKLESS_SYNC = new Timing(0, 1, 6, 15, 20);
+
     private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
     /** Each step takes a second here. The shortest time after which the operator gives a wait up is two minutes. */
     private static final int LONGEST_DRAIN = 90;
+    /** Three replicas may have to move one after the other, each with a copy of its shard. */
+    private static final int LONGEST_DRAIN_OF_ALL_PODS = 180;
 
     enum Volumes {
         MOVABLE,
@@ -52,7 +60,7 @@ class DrainLoopTest {
     @ParameterizedTest
     @MethodSource("loops")
     void no_drain_takes_over_four_times_as_long_as_the_first(Volumes volumes, int pause) {
-        Loop loop = new Loop(new SharedNamespace(SAMPLE), volumes);
+        Loop loop = new Loop(new SharedNamespace(SAMPLE), volumes, LONGEST_DRAIN);
         loop.namespace.operators.replicas(2);
 
         List<Long> seconds = Stream.of(0, 1, 2, 0, 1)
@@ -76,7 +84,7 @@ class DrainLoopTest {
                     Flavour.values()[random.nextInt(Flavour.values().length)],
                     random.nextBoolean() ? Timing.PROMPT : Timing.SLOW);
             namespace.operators.replicas(1 + random.nextInt(2));
-            Loop loop = new Loop(namespace, Volumes.values()[random.nextInt(Volumes.values().length)]);
+            Loop loop = new Loop(namespace, Volumes.values()[random.nextInt(Volumes.values().length)], LONGEST_DRAIN);
             for (int drain = 0; drain < 5; drain++) {
                 loop.patch("worker-" + random.nextInt(workers), random.nextInt(20));
                 namespace.seconds(random.nextBoolean() ? 0 : random.nextInt(20));
@@ -85,12 +93,38 @@ class DrainLoopTest {
         });
     }
 
+    @Test
+    void pods_that_stop_slowly_and_start_anywhere_stall_no_drain_and_move_no_slots() {
+        SLOW_PODS.forAll(seed -> {
+            Random random = new Random(new Random(seed).nextLong());
+            SharedNamespace namespace = new SharedNamespace(
+                    List.of(SAMPLE), Flavour.VALKEY_9, random.nextBoolean() ? Timing.SLOW : DISKLESS_SYNC);
+            namespace.pods.scheduler().gracePeriod(3);
+            namespace.pods.scheduler().placeAtRandom(random);
+            namespace.pods.known().forEach(pod -> namespace.pods.scheduler().startsIn(pod, 1 + random.nextInt(3)));
+            namespace.watchedBy((resource, decision) -> assertFalse(
+                    decision instanceof Decision.Refuse && Intent.wants(resource) && !PresenceReader.wasAway(resource),
+                    () -> resource.getMetadata().getName() + ": " + decision.message() + "\n" + namespace));
+            Loop loop = new Loop(
+                    namespace, Volumes.values()[random.nextInt(Volumes.values().length)], LONGEST_DRAIN_OF_ALL_PODS);
+
+            for (int drain = 0; drain < 5; drain++) {
+                loop.patch("worker-" + drain % 3, random.nextBoolean() ? 0 : random.nextInt(20));
+                namespace.seconds(random.nextInt(8));
+            }
+
+            loop.finish();
+        });
+    }
+
     private static final class Loop {
         private final SharedNamespace namespace;
+        private final int longestDrain;
         /** Where each pod ran when no maintenance last wanted it. */
         private final Map<String, String> homes = new HashMap<>();
 
-        Loop(SharedNamespace namespace, Volumes volumes) {
+        Loop(SharedNamespace namespace, Volumes volumes, int longestDrain) {
+            this.longestDrain = longestDrain;
             this.namespace = namespace;
             for (String pod : namespace.pods.known()) {
                 if (volumes == Volumes.LOCAL) {
@@ -114,10 +148,11 @@ class DrainLoopTest {
         /** Returns the seconds of the drain. */
         long patch(String worker, int pause) {
             Instant began = namespace.world.clock().instant();
-            namespace.start(new Activities(namespace).drain(worker));
-            namespace.within(LONGEST_DRAIN, "the drain of " + worker, () -> {
+            namespace.pods.cordon(worker);
+            namespace.start(new Activities(namespace).evictByName(namespace.on(worker)));
+            namespace.within(longestDrain, "the drain of " + worker, () -> {
                 noteHomes();
-                return namespace.pods.cordoned(worker) && namespace.on(worker).isEmpty();
+                return namespace.on(worker).isEmpty() && namespace.isIdle();
             });
             long seconds =
                     Duration.between(began, namespace.world.clock().instant()).toSeconds();

@@ -106,6 +106,17 @@ public final class Activities {
         });
     }
 
+    /** Like kubectl, which lists the pods once. A repeated request hits the successor of a pod that someone else has evicted. */
+    public Activity evictByName(List<String> pods) {
+        List<String> left = new ArrayList<>(pods);
+        return every(RETRY, () -> {
+            left.removeIf(pod -> !namespace.pods.exists(pod)
+                    || namespace.pods.isTerminating(pod)
+                    || namespace.stop(pod, Disruption.Kind.EVICTION));
+            return left.isEmpty();
+        });
+    }
+
     /** Like the StatefulSet controller after a change of the template. */
     public Activity update(WatchedCluster cluster) {
         return Activity.once(() -> namespace.pods.template(cluster.name, "v2")).then(() -> replaceNext(cluster));

@@ -272,6 +272,10 @@ public final class SharedNamespace {
         activities.remove(activity);
     }
 
+    public boolean isIdle() {
+        return activities.isEmpty();
+    }
+
     public void watchedBy(LoopListener listener) {
         listeners.add(listener);
     }
