@@ -64,19 +64,25 @@ final class CheckSchedule {
         return true;
     }
 
+    /** The operator pod that has checked last goes first, and its check counts for the other one too. */
     private boolean isDue(WorkloadGroup group, Instant now) {
+        // a clock that is far ahead would suspend the checks
+        Optional<Instant> byOtherPod = group.status()
+                .map(status -> time(status.checkedAt()))
+                .filter(at -> at.isAfter(lastCheck) && at.isBefore(now.plus(LONGEST_DELAY)));
+        if (!inDoubt && byOtherPod.filter(lastChange::isBefore).isPresent()) {
+            uncheckedSince = Optional.empty();
+            forcedAt = Optional.empty();
+        }
+        Instant turn = byOtherPod.isPresent() ? now.minus(QUIET) : now;
         if (forcedAt.isPresent()) {
-            return !now.isBefore(forcedAt.get());
+            return !turn.isBefore(forcedAt.get());
         }
         boolean changed = uncheckedSince
-                .filter(since -> passed(lastChange, QUIET, now) || passed(since, LONGEST_DELAY, now))
+                .filter(since -> passed(lastChange, QUIET, turn) || passed(since, LONGEST_DELAY, turn))
                 .isPresent();
-        // a check by the other operator pod counts too, unless its clock is far ahead
-        Instant checked = group.status()
-                .map(status -> time(status.checkedAt()))
-                .filter(at -> at.isAfter(lastCheck) && at.isBefore(now.plus(LONGEST_DELAY)))
-                .orElse(lastCheck);
-        return changed || passed(checked, hasNewProblem(group, now) ? NEW_PROBLEM_PERIOD : PERIOD.plus(spread), now);
+        Duration period = hasNewProblem(group, now) ? NEW_PROBLEM_PERIOD : PERIOD.plus(spread);
+        return changed || passed(byOtherPod.orElse(lastCheck), period, turn);
     }
 
     /** Servers without a report may be about to form their cluster. */
@@ -111,7 +117,7 @@ final class CheckSchedule {
         running = false;
         inDoubt = result == ClusterCheck.Result.IN_DOUBT;
         forcedAt = Optional.of(now.plus(RETRY)).filter(at -> result != ClusterCheck.Result.DONE);
-        lastCheck = now;
+        lastCheck = result == ClusterCheck.Result.POSTPONED ? lastCheck : now;
         pause = RETRY;
     }
 

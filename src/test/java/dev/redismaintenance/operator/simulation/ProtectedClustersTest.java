@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ProtectedClusterStatus;
@@ -104,6 +105,39 @@ class ProtectedClustersTest {
         assertEquals(4, reports.probed.size());
         assertEquals(otherWrites, namespace.kubernetes.writes());
         assertEquals(List.of(), cache.servers.changes());
+    }
+
+    @Test
+    void after_a_change_only_the_operator_pod_that_has_checked_last_checks_again() {
+        start(true, SAMPLE);
+        namespace.seconds(5);
+        reports.monitor(true);
+        namespace.seconds(5);
+        reports.probed.clear();
+
+        namespace.pods.notReady("cache-3");
+        namespace.seconds(20);
+
+        assertEquals(1, reports.probed.size());
+    }
+
+    @Test
+    void no_drain_is_rehearsed_while_pods_leave_and_the_verdict_follows_their_return() {
+        start(true, SAMPLE);
+        await(2, DRAINABLE, "True AllWorkersDrainable");
+        String before = reports.status("cache").checkedAt();
+        reports.probed.clear();
+
+        namespace.start(new Activities(namespace).drain("worker-0"));
+        namespace.within(
+                30, "the worker is empty", () -> namespace.on("worker-0").isEmpty());
+        assertEquals(List.of(), reports.probed);
+
+        namespace.pods.uncordon("worker-0");
+        namespace.within(100, "the return", () -> namespace.kubernetes.names().isEmpty());
+        namespace.seconds(10);
+        assertEquals("True AllWorkersDrainable", reports.verdict("cache", DRAINABLE));
+        assertNotEquals(before, reports.status("cache").checkedAt());
     }
 
     @ParameterizedTest
