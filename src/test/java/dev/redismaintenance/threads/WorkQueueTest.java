@@ -1,12 +1,14 @@
 package dev.redismaintenance.threads;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -66,6 +68,29 @@ class WorkQueueTest {
         queue.add("healthy");
         await(() -> calls.get() == 1);
         finish.release();
+        queue.stop();
+    }
+
+    @Test
+    void a_request_after_a_long_run_waits_for_a_pause() {
+        List<Long> times = new CopyOnWriteArrayList<>();
+        WorkQueue<String> queue = new WorkQueue<>("test", 2, key -> {
+            times.add(System.nanoTime());
+            if (calls.incrementAndGet() == 1) {
+                finish.acquire();
+                times.add(System.nanoTime());
+            }
+            return Optional.of(Duration.ofDays(1));
+        });
+        queue.add("cache");
+        await(finish::hasQueuedThreads);
+        queue.add("cache");
+
+        await(() -> System.nanoTime() - times.get(0) > Duration.ofMillis(200).toNanos());
+        finish.release();
+
+        await(() -> calls.get() == 2);
+        assertTrue(times.get(2) - times.get(1) >= Duration.ofMillis(200).toNanos());
         queue.stop();
     }
 

@@ -73,10 +73,16 @@ record LeaseGuard(Kubernetes kubernetes, LoopListener listener, Pace pace) {
             due |= !pass.now().isBefore(since.plus(pace.refused()));
             leaveToOther(r);
         }
-        if (due) {
+        // a holder renews the Lease after a quarter of its duration
+        boolean silent = other.get()
+                        .left()
+                        .compareTo(other.get().duration().multipliedBy(2).dividedBy(3))
+                <= 0;
+        if (due && silent) {
             resources.forEach(r -> r.memory().standingBy().set(Optional.of(pass.now())));
         }
         boolean observes = due
+                && silent
                 && kubernetes.pods(namespace.name()).stream()
                         .anyMatch(pod -> pod.leave().released());
         return observes

@@ -223,7 +223,7 @@ public final class NamespaceLease {
     }
 
     private boolean fresh() {
-        return age().filter(age -> age.compareTo(self.duration().dividedBy(3)) < 0).isPresent();
+        return age().filter(age -> age.compareTo(self.duration().dividedBy(4)) < 0).isPresent();
     }
 
     private Optional<Duration> age() {
