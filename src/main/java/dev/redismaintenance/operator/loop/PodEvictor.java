@@ -25,10 +25,12 @@ import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
+import dev.redismaintenance.plan.machine.PodLocation;
 import dev.redismaintenance.plan.machine.WorkerPod;
 import dev.redismaintenance.plan.machine.WorkerSituation;
 import dev.redismaintenance.plan.pod.AwayPlanner;
@@ -124,7 +126,21 @@ final class PodEvictor {
                             : new Decision.Wait(Reason.EvictingPods, message, left.gates()));
         }
         boolean othersStart = evicted || worker.parts().stream().anyMatch(p -> isStarting(p, step.purpose(), worker));
+        annotate(owner, withThoseGoingHome(r, step, worker));
         return request(r, step, seen, othersStart);
+    }
+
+    /** Returns the annotation with all pods that are ready for their return, which saves a write for each. */
+    private String withThoseGoingHome(Reconciliation r, Step.EvictPod step, WorkerSituation worker) {
+        String notes = written.orElseGet(() -> EvictionNotes.text(r.resource()));
+        Set<String> uids = step.purpose() == Purpose.RETURN ? PresenceReader.goingHome(r.resource()) : Set.of();
+        for (WorkerPod part : worker.parts()) {
+            Optional<String> uid = part.seat().map(PodLocation::uid).filter(uids::contains);
+            if (uid.isPresent() && part.stage() == Stage.VACATED) {
+                notes = EvictionNotes.with(notes, part.pod(), uid.get(), Purpose.RETURN, r.now());
+            }
+        }
+        return notes;
     }
 
     private static boolean isStarting(WorkerPod part, Purpose purpose, WorkerSituation worker) {

@@ -14,10 +14,12 @@ import dev.redismaintenance.operator.memory.Absences;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.replica.BrokenLink;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
@@ -97,6 +99,8 @@ record AutomaticSurvey(
         boolean exists = all.stream()
                 .anyMatch(
                         m -> m.getMetadata().getUid().equals(self.getMetadata().getUid()));
+        // the wait has ended for good if no replica has begun to move until the maintenance stalls
+        boolean waits = exists && !StageReader.of(self).stalled() && StageReader.of(self) != Stage.MOVING_SLOTS;
         Optional<Member> primary = s.target()
                 .filter(node ->
                         node.voter() && !s.hasLeft() && Intent.wants(self) && Children.scope(self) == Scope.PART);
@@ -104,12 +108,17 @@ record AutomaticSurvey(
             Optional<PodFacts> asked = replica.pod()
                     .filter(pod -> pod.terminating() || pod.leave().request().isPresent())
                     .filter(pod -> replica.onMachineOf(primary.orElseThrow()) && !overdue.contains(replica.id()))
-                    .filter(pod -> exists || !replica.available());
+                    .filter(pod ->
+                            !replica.available() || (waits && !hasReplicaElsewhere(s.view(), primary.orElseThrow())));
             if (asked.isPresent() && canRunElsewhere(asked.get())) {
                 moving.add(replica.id());
             }
         }
         return moving;
+    }
+
+    private static boolean hasReplicaElsewhere(ClusterView view, Member primary) {
+        return view.replicasOf(primary.id()).stream().anyMatch(m -> m.available() && !m.onMachineOf(primary));
     }
 
     /** An operator that may not check this moves the slots, as {@link PendingPods} does. */

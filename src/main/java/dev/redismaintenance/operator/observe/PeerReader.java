@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.operator.resource.Automatic;
@@ -202,7 +203,16 @@ final class PeerReader {
         boolean aboutToReturn = sibling && stage.servesNothing() && returns(m) && ofPod.presence(m) == Presence.HERE;
         // an update may wait for a pod that cannot be restored, which must not hold up evictions as well
         boolean queuedUpdate = isUpdate(m) && !isUpdate(self) && stage == Stage.QUEUED && !hasBegun(m);
-        return isOfOwnPod(m) || queuedUpdate || (stage.settled() && !aboutToReturn);
+        // a primary may be waiting for this very replica to leave their worker
+        boolean awaitsOwnPod = sibling && stage == Stage.COPYING && Automatic.is(self) && isPrimaryOfOwnPod(m);
+        return isOfOwnPod(m) || queuedUpdate || awaitsOwnPod || (stage.settled() && !aboutToReturn);
+    }
+
+    private boolean isPrimaryOfOwnPod(NodeMaintenance m) {
+        return view.ofPod(pod(self))
+                .flatMap(Member::primary)
+                .filter(id -> node(m).equals(Optional.of(id)))
+                .isPresent();
     }
 
     /** A pod that cannot be restored holds up only updates, and only if its own update may be the cause. */

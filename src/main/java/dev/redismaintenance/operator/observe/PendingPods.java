@@ -2,7 +2,9 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
@@ -283,13 +285,16 @@ public final class PendingPods {
                         l.observation().situation(), Reported.request(l.maintenance(), e.now())))
                 .toList();
         WorkerRehearsal plain = WorkerRehearsal.of(candidates);
-        if (!e.evicting().whenNeeded() || !plain.movesSlotsOrFails()) {
+        boolean awaited =
+                Automatic.is(e.resource()) && candidates.stream().anyMatch(c -> isAwaitedByPrimary(c.situation()));
+        if (!e.evicting().whenNeeded() || !(awaited || plain.movesSlotsOrFails())) {
             return plain;
         }
         boolean refused = plain.refused();
         EvictionCandidates.Choices choices = movers(e, candidates, refused);
         // a new worker may never come, so it counts only where nothing else helps
         Optional<WorkerRehearsal> moving = moving(candidates, choices.present(), refused)
+                .map(r -> Automatic.requestedBy(e.resource()).isPresent() ? r.movingTogether() : r)
                 .or(() -> refused
                         ? moving(candidates, choices.withNewNodes(), true).filter(r -> !r.refused())
                         : Optional.empty());
@@ -299,7 +304,16 @@ public final class PendingPods {
                 refused && moving.isEmpty() && !awaitsSibling
                         ? choices.present().troubles()
                         : Map.of());
-        return moving.filter(r -> !awaitsSibling).orElse(plain);
+        return moving.filter(r -> awaited || !awaitsSibling).orElse(plain);
+    }
+
+    /** A pod that was promoted after it had begun waits for its replica to move. */
+    private static boolean isAwaitedByPrimary(Situation s) {
+        Optional<NodeId> primary = s.target().flatMap(Member::primary);
+        return primary.isPresent()
+                && s.peers().stream()
+                        .anyMatch(p ->
+                                p.is(Peer.Is.SIBLING) && p.settled() && p.node().equals(primary));
     }
 
     /** A shard that cannot move may give its slots to one that can. */

@@ -262,7 +262,7 @@ public final class WorkerPlanner {
             return stop.stream();
         }
         // a primary of a drain may be waiting for its replica to leave this worker
-        return cluster.rehearsal().next(s.automatic()).stream()
+        return cluster.rehearsal().next().stream()
                 .filter(one -> stop.isEmpty() || (s.automatic() && one.quick()))
                 .map(this::begin);
     }

@@ -36,8 +36,10 @@ import java.util.stream.Stream;
  * <li>The best order takes most nodes into maintenance. Among equals, it survives most failures at its worst step, and then copies
  * least.</li>
  * </ol>
+ *
+ * @param moveTogether the pods that move to another worker first need not wait for each other
  */
-public record WorkerRehearsal(List<One> parts) {
+public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
     private static final Set<Step.Kind> QUICK = Set.of(
             Step.Kind.TakeSnapshot,
             Step.Kind.WriteMark,
@@ -117,6 +119,15 @@ public record WorkerRehearsal(List<One> parts) {
         parts = List.copyOf(parts);
     }
 
+    public WorkerRehearsal(List<One> parts) {
+        this(parts, false);
+    }
+
+    /** Returns the same for a drain that asks for all these pods anyway. */
+    public WorkerRehearsal movingTogether() {
+        return new WorkerRehearsal(parts, true);
+    }
+
     public static WorkerRehearsal of(List<Candidate> candidates) {
         Comparator<Candidate> byName = Comparator.comparing(c -> c.request().podName());
         Comparator<Candidate> replicasFirst = Comparator.comparing(Candidate::urgency)
@@ -147,15 +158,10 @@ public record WorkerRehearsal(List<One> parts) {
                 placeByPlace(byPrimaries)));
     }
 
-    /**
-     * Returns the pods that may begin now: the quick ones at the head of the order together, or else the first alone.
-     *
-     * @param drained a drain takes all these pods anyway, so the quick ones that move first do so together
-     */
-    List<One> next(boolean drained) {
-        boolean moves = drained && parts.stream().anyMatch(One::moves);
+    /** Returns the pods that may begin now: the quick ones at the head of the order together, or else the first alone. */
+    List<One> next() {
         List<One> quick = parts.stream()
-                .takeWhile(one -> one.moves() == moves && one.quick())
+                .takeWhile(one -> one.moves() == moveTogether && one.quick())
                 .toList();
         return quick.isEmpty() ? parts.stream().limit(1).toList() : quick;
     }
