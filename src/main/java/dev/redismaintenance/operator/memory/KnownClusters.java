@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.memory;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.ClusterId;
 import java.time.Instant;
 import java.util.Collections;
@@ -55,7 +56,7 @@ public final class KnownClusters {
      */
     public synchronized ClusterMemory identify(
             ClusterView view, Set<NodeId> recorded, ClusterMemory assumed, Instant now) {
-        Set<NodeId> nodes = new HashSet<>(view.members().keySet());
+        Set<NodeId> nodes = identifying(view);
         nodes.addAll(view.blind() ? recorded : Set.of());
         if (nodes.isEmpty()) {
             return assumed;
@@ -71,7 +72,7 @@ public final class KnownClusters {
                 .flatMap(m -> m.pod().stream())
                 .map(PodFacts::name)
                 .collect(Collectors.toSet());
-        boolean complete = !view.blind() && pods.size() == nodes.size();
+        boolean complete = !view.blind() && pods.size() == view.members().size();
         for (ClusterMemory known : matching) {
             Members before = clusters.remove(known);
             nodes.addAll(view.blind() ? before.nodes() : Set.of());
@@ -80,6 +81,18 @@ public final class KnownClusters {
         clusters.values().forEach(other -> other.pods().removeAll(pods));
         clusters.put(found, new Members(nodes, pods, now));
         return found;
+    }
+
+    /**
+     * A server that knows no other one joins no clusters. It is alone in one observation, and beside its old cluster in another. Their
+     * maintenances would be handed from pass to pass for ever.
+     */
+    private static Set<NodeId> identifying(ClusterView view) {
+        boolean alone = view.all().stream().allMatch(Member::isolated);
+        return view.all().stream()
+                .filter(m -> alone || !m.isolated())
+                .map(Member::id)
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     public synchronized List<ClusterMemory> all() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Simulation;
@@ -47,6 +48,22 @@ class KnownClustersTest {
         ClusterMemory first = identify(cache);
         assertSame(first, known.identify(BLIND, cache.members().keySet(), known.unknown(), NOW));
         assertEquals(Optional.of(first), known.ofPod("cache-4"));
+    }
+
+    @Test
+    void an_empty_server_that_is_seen_alone_and_beside_its_old_cluster_changes_no_memory() {
+        Simulation simulation = new Simulation(Topology.of(3, 1, 0));
+        simulation.cluster().loseDisk("cache-3");
+        simulation.cluster().restart("cache-3");
+        ClusterView both = simulation.view();
+        Member empty = both.all().stream().filter(Member::isolated).findFirst().orElseThrow();
+        ClusterView alone = new ClusterView(Map.of(empty.id(), empty), List.of(), List.of());
+        ClusterMemory cluster = identify(both.without(empty.id()));
+        ClusterMemory own = identify(alone);
+
+        assertSame(cluster, known.identify(both, Set.of(), cluster, NOW));
+        assertSame(own, known.identify(alone, Set.of(), own, NOW));
+        assertSame(cluster, known.identify(both.without(empty.id()), Set.of(), cluster, NOW));
     }
 
     @Test

@@ -42,6 +42,23 @@ class LeftPodsTest {
     }
 
     @Test
+    void an_eviction_of_a_pod_that_has_just_lost_its_data_holds_up_no_other_maintenance() {
+        namespace.pods.known().forEach(namespace.pods::withoutVolume);
+        namespace.start(activities.drain("worker-0"));
+        namespace.within(30, "the eviction", () -> namespace.wasEvicted("cache-0"));
+        namespace.within(10, "its successor", () -> namespace.pods.exists("cache-0"));
+
+        namespace.start(activities.evict(List.of("cache-0"), Activities.RETRY));
+
+        namespace.within(
+                20,
+                "the other pod replicates",
+                () -> namespace.pods.exists("cache-5") && cache.servers.inSync("cache-5"));
+        namespace.pods.uncordon("worker-0");
+        namespace.finish(100);
+    }
+
+    @Test
     void an_update_does_not_wait_for_the_worker() {
         drain();
 
