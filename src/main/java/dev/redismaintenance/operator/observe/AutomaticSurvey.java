@@ -93,13 +93,13 @@ record AutomaticSurvey(
                 s.remembered());
     }
 
-    /** The worker's maintenance chooses a replica that moves first. It cannot once either pod has a maintenance. */
+    /** Returns the replicas on the primary's own worker that it waits for. Without that wait, its slots would move. */
     private Set<NodeId> moving(Situation s, Set<NodeId> overdue) throws KubernetesException {
         Set<NodeId> moving = new HashSet<>();
         boolean exists = all.stream()
                 .anyMatch(
                         m -> m.getMetadata().getUid().equals(self.getMetadata().getUid()));
-        // the wait has ended for good if no replica has begun to move until the maintenance stalls
+        // a primary waits for a replica that has not begun to move only until its own maintenance stalls
         boolean waits = exists && !StageReader.of(self).stalled() && StageReader.of(self) != Stage.MOVING_SLOTS;
         Optional<Member> primary = s.target()
                 .filter(node ->
