@@ -64,8 +64,11 @@ public final class Differences {
         RecordedNodes nodes = new RecordedNodes(recorded, s.view());
         Predicate<NodeId> away = id -> reserved.contains(id) || reserved.contains(nodes.id(id));
         Predicate<NodeId> taken = away.or(id -> s.lent().contains(id) || s.lent().contains(nodes.id(id)));
+        // the maintenance of its primary gives no shard back to a node that has stopped replicating for its own maintenance
+        Predicate<NodeId> detached = id -> id.equals(recorded.node())
+                && nodes.member(id).filter(m -> m.role() == Role.PRIMARY && m.slots().isEmpty()).isPresent();
         return recorded.positions().values().stream()
-                .filter(was -> !taken.test(was.id()) && was.primary().filter(away).isEmpty())
+                .filter(was -> !taken.test(was.id()) && (was.primary().filter(away).isEmpty() || detached.test(was.id())))
                 // the recorded position of a node that was down is only what the others remembered
                 .filter(was -> !was.id().equals(recorded.node()) || !DownMember.needsNoRestore(s))
                 .sorted(Comparator.comparing(Position::podName).thenComparing(Position::id))

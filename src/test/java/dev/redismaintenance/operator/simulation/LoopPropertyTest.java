@@ -36,12 +36,12 @@ class LoopPropertyTest {
 
     @Test
     void the_same_of_many_short_stories_of_small_clusters() {
-        forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever(), 20253874L);
+        forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever(), 20253874L, 20254804L);
     }
 
     @Test
     void the_same_of_big_clusters() {
-        forAll(100, seed -> new Case(seed, true, Size.BIG).whatever());
+        forAll(100, seed -> new Case(seed, true, Size.BIG).whatever(), 20251219L);
     }
 
     @Test

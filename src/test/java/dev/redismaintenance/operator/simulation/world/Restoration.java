@@ -81,10 +81,22 @@ final class Restoration {
             }
             pod(was.id()).filter(pod -> cluster.role(pod) == Role.PRIMARY || cluster.primaryOf(pod).isPresent()).ifPresent(pod -> {
                 boolean differs = differs(pod, was, placement) && differs(pod, placement.afterwards().getOrDefault(was.id(), was), placement);
-                boolean taken = lentByOthers(placement, was.id()) || awayForOthers(placement, was.id()) || was.primary().filter(p -> awayForOthers(placement, p)).isPresent();
-                require((differs && !taken) == told.contains(pod), who + pod + " was " + was + " and is " + is(pod) + ", and it says: " + said.getMessage());
+                boolean detached = was.id().equals(placement.node()) && cluster.role(pod) == Role.PRIMARY && cluster.slots(pod).isEmpty();
+                boolean taken = lentByOthers(placement, was.id()) || awayForOthers(placement, was.id())
+                        || (!detached && was.primary().filter(p -> awayForOthers(placement, p)).isPresent());
+                require((differs && !taken) == told.contains(pod) || (differs && taken && endsToo(placement, was)),
+                        who + pod + " was " + was + " and is " + is(pod) + ", and it says: " + said.getMessage());
             });
         }
+    }
+
+    /** A maintenance that says it is restored gives nothing more back, although its snapshot goes only later in the same pass. */
+    private boolean endsToo(Placement placement, Position was) {
+        Set<String> restored = world.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream()
+                .filter(m -> m.getStatus() != null && said(m.getStatus().getConditions()).isPresent())
+                .map(m -> m.getMetadata().getUid()).collect(Collectors.toSet());
+        return others(placement).map(s -> s.placement().orElseThrow()).filter(p -> restored.contains(p.activation()))
+                .anyMatch(p -> p.podName().equals(was.podName()) || was.primary().equals(Optional.of(p.node())));
     }
 
     private boolean differs(String pod, Position was, Placement placement) {
