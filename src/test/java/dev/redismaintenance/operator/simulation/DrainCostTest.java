@@ -53,6 +53,23 @@ class DrainCostTest {
     }
 
     @Test
+    void the_notes_on_the_return_of_sixteen_pods_take_fewer_writes_than_there_are_pods() {
+        start(24);
+        int pods = namespace.on("worker-0").size();
+        namespace.start(new Activities(namespace).drain("worker-0"));
+        namespace.finishActivities(60);
+        namespace.seconds(10);
+        long before = calls(0, "annotateMaintenance") + calls(1, "annotateMaintenance");
+
+        namespace.pods.uncordon("worker-0");
+        namespace.finish(300);
+
+        long notes = calls(0, "annotateMaintenance") + calls(1, "annotateMaintenance") - before;
+        assertEquals(pods, namespace.on("worker-0").size());
+        assertTrue(notes < pods, notes + " writes for " + pods + " pods");
+    }
+
+    @Test
     void a_step_that_does_not_pass_is_in_the_status_after_ten_seconds() {
         start(3);
         namespace.start(new Activities(namespace).drain("worker-0"));

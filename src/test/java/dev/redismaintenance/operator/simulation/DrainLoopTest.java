@@ -117,6 +117,20 @@ class DrainLoopTest {
         });
     }
 
+    @Test
+    void replicas_that_share_the_worker_with_their_primaries_move_away_together() {
+        SharedNamespace namespace = new SharedNamespace(SharedNamespace.pairs(0, 0, 0, 0, 1, 2, 2, 1, 1, 2));
+        List<String> replicas = List.of("cache-5", "cache-6");
+        replicas.forEach(pod -> namespace.pods.scheduler().startsIn(pod, 20));
+
+        namespace.pods.cordon("worker-0");
+        namespace.start(new Activities(namespace).evictByName(namespace.on("worker-0")));
+
+        namespace.within(15, "both have gone", () -> replicas.stream().allMatch(namespace::wasEvicted));
+        namespace.finishActivities(LONGEST_DRAIN);
+        assertFalse(namespace.cluster("cache").slotsMoved());
+    }
+
     private static final class Loop {
         private final SharedNamespace namespace;
         private final int longestDrain;
