@@ -168,13 +168,19 @@ final class RequestedDrains {
         return new DrainPlanner.Leaving(
                 target,
                 removal.or(() -> waiting.map(RequestedDrains::why)).orElse(""),
-                askedOf(target).findFirst().map(RequestedDrains::signal).orElse(DrainPlanner.Signal.ANNOUNCEMENT),
+                askedOf(target).findFirst().map(RequestedDrains::signal).orElseGet(() -> withoutRequest(target)),
                 removal.isPresent() || worker.isEmpty(),
                 Duration.ZERO,
                 (waiting.isPresent() || occupied) && !manual,
                 lastTurn.map(then -> Duration.between(then, requests.now())).orElse(DrainPlanner.NEVER),
                 running.clustersOf(target),
                 worker.filter(deadlines::contains).isPresent());
+    }
+
+    private DrainPlanner.Signal withoutRequest(DrainTarget target) {
+        boolean pauses = !requests.leaving().contains(target.name())
+                && paused.stream().anyMatch(m -> RunningDrains.target(m).equals(target) && !running.copiesData(m));
+        return pauses ? DrainPlanner.Signal.PAUSE : DrainPlanner.Signal.ANNOUNCEMENT;
     }
 
     private static DrainPlanner.Signal signal(Asked one) {

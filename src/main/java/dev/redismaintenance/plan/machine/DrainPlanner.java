@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * <li>A pod that runs elsewhere gets its slots back, and frees its spare, if another pod of its cluster is waiting.</li>
  * <li>A maintenance whose pods were scaled away or deleted ends without a restore: nothing is left to give roles or slots back to.</li>
  * <li>Drain tools choose their own order of workers and do not publish it. So if no pod is evicted for {@link #TURN} while a real request
- * waits in the same cluster, the maintenance ends. Each fruitless turn of a worker doubles the length of its next one.</li>
+ * waits in the same cluster, the maintenance ends. Each fruitless turn of a worker doubles the length of its next one.
+ * A drain that has paused ({@link Signal#PAUSE}) gives way at once.</li>
  * </ol>
  */
 public final class DrainPlanner {
@@ -59,10 +60,17 @@ public final class DrainPlanner {
     public enum Signal {
         /** The webhook has seen no eviction, so at most a taint announces the drain. */
         ANNOUNCEMENT,
+        /** The tool has given up and opened the worker again. Its preparation has copied no data, so it is quickly repeated. */
+        PAUSE,
+
         /** Single pods are evicted while their worker stays in service. */
         EVICTION,
         /** A drain or an update asks for the pods. Without the webhook, a cordon or a taint has to be taken for that. */
-        REQUEST
+        REQUEST;
+
+        boolean asks() {
+            return this == EVICTION || this == REQUEST;
+        }
     }
 
     /**
@@ -227,10 +235,10 @@ public final class DrainPlanner {
     }
 
     private Optional<DrainAction> endUnusedTurn(Running r, Signal signal) {
-        boolean unused = r.quiet().compareTo(TURN.multipliedBy(1L << Math.min(r.fruitless(), MOST_DOUBLINGS))) >= 0;
+        boolean unused = signal == Signal.PAUSE
+                || r.quiet().compareTo(TURN.multipliedBy(1L << Math.min(r.fruitless(), MOST_DOUBLINGS))) >= 0;
         // an announced drain that has changed nothing loses nothing, and would otherwise go first because it is older
-        boolean onlyAnnounced =
-                signal == Signal.ANNOUNCEMENT && r.turns().stream().noneMatch(PodTurn::begun);
+        boolean onlyAnnounced = !signal.asks() && r.turns().stream().noneMatch(PodTurn::begun);
         boolean comesBack = signal == Signal.EVICTION
                 && r.silence().compareTo(EVICTION_PAUSE) < 0
                 && r.turns().stream().noneMatch(PodTurn::waits);
@@ -267,7 +275,7 @@ public final class DrainPlanner {
     private boolean isRequestWaiting(Leaving announced) {
         return announced.clusters().stream()
                 .flatMap(cluster -> waitingIn(cluster, announced.target()))
-                .anyMatch(other -> signalOf(other) != Signal.ANNOUNCEMENT);
+                .anyMatch(other -> signalOf(other).asks());
     }
 
     private Stream<Running> waitingIn(ClusterId cluster, DrainTarget besides) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.simulation.world.Activities;
@@ -15,6 +16,7 @@ import dev.redismaintenance.operator.simulation.world.SharedNamespace;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.tier.Seeds;
 import java.time.Duration;
 import java.time.Instant;
@@ -129,6 +131,21 @@ class DrainLoopTest {
         namespace.within(15, "both have gone", () -> replicas.stream().allMatch(namespace::wasEvicted));
         namespace.finishActivities(LONGEST_DRAIN);
         assertFalse(namespace.cluster("cache").slotsMoved());
+    }
+
+    @Test
+    void a_drain_that_was_cancelled_and_uncordoned_keeps_its_preparation_only_until_another_drain_asks() {
+        SharedNamespace namespace = new SharedNamespace(SAMPLE);
+        namespace.pods.cordon("worker-0");
+        namespace.on("worker-0").forEach(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));
+        namespace.within(30, "the release", () -> namespace.isReleased("worker-0"));
+        namespace.pods.uncordon("worker-0");
+        namespace.seconds(2);
+        assertTrue(namespace.isDrainable("cache-0"), namespace::toString);
+
+        long seconds = new Loop(namespace, Volumes.MOVABLE, LONGEST_DRAIN).patch("worker-1", 0);
+
+        assertTrue(seconds < DrainPlanner.TURN.toSeconds(), seconds + " seconds");
     }
 
     private static final class Loop {
