@@ -36,7 +36,7 @@ class LoopPropertyTest {
 
     @Test
     void the_same_of_many_short_stories_of_small_clusters() {
-        forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever(), 20253874L, 20254804L);
+        forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever(), 20252153L, 20253874L, 20254804L);
     }
 
     @Test

@@ -94,9 +94,10 @@ final class Restoration {
     private boolean endsToo(Placement placement, Position was) {
         Set<String> restored = world.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream()
                 .filter(m -> m.getStatus() != null && said(m.getStatus().getConditions()).isPresent())
-                .map(m -> m.getMetadata().getUid()).collect(Collectors.toSet());
-        return others(placement).map(s -> s.placement().orElseThrow()).filter(p -> restored.contains(p.activation()))
-                .anyMatch(p -> p.podName().equals(was.podName()) || was.primary().equals(Optional.of(p.node())));
+                .map(m -> m.getSpec().getPodName()).collect(Collectors.toSet());
+        return others(placement).anyMatch(s -> s.placement().filter(p -> restored.contains(p.podName()))
+                .filter(p -> p.podName().equals(was.podName()) || was.primary().equals(Optional.of(p.node()))
+                        || s.loans().stream().anyMatch(loan -> loan.spare().equals(was.id()))).isPresent());
     }
 
     private boolean differs(String pod, Position was, Placement placement) {

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * When all is over, which settings have a value that an operator gave them, and were not put back?
@@ -50,6 +51,17 @@ final class SettingsOwed {
     /** What is recorded from now on is what a person has left to be recorded: nobody knows any more what was before. */
     void recordIsLost() {
         recordLost = true;
+    }
+
+    /** With the snapshot and the label both gone, the operator can only warn that it cannot confirm the restore. */
+    void endedWithoutRecord(String pod) {
+        if (recordLost) {
+            setFor.forEach((setting, owner) -> {
+                if (owner.equals(pod)) {
+                    recorded.computeIfAbsent(setting, s -> new TreeSet<>()).addAll(Stream.ofNullable(world.settings().get(setting)).toList());
+                }
+            });
+        }
     }
 
     void snapshotTaken() {

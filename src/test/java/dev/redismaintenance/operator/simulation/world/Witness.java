@@ -231,6 +231,9 @@ public final class Witness implements LoopListener {
         }
         Optional<Condition> said = Restoration.said(status.getConditions());
         said.map(Condition::getMessage).ifPresent(message -> ends.merge(resource.getSpec().getPodName(), message, (all, one) -> all.contains(one) ? all : all + "; " + one));
+        if (ready(status).getReason().equals(Reason.EndedElsewhere.name())) {
+            settings.endedWithoutRecord(resource.getSpec().getPodName());
+        }
         // what is asked for next takes the place of the end in Ready
         if (!Intent.wants(resource) && !resource.getSpec().getTakeSnapshot().isEmpty()) {
             said.ifPresent(c -> begun.remove(uid));
