@@ -67,8 +67,8 @@ final class OperatorBeans {
     /** How many servers are asked at the same time while all answer. */
     private static final int QUESTIONS = 16;
 
-    /** How many releases are confirmed at the same time. */
-    private static final int RELEASE_CHECKS = 4;
+    /** How many releases are confirmed at the same time. A check mostly waits for the API server, unless the CPU is limited. */
+    private static final int RELEASE_CHECKS = Runtime.getRuntime().availableProcessors() > 1 ? 16 : 4;
     /** Below what Kubernetes gives a pod to end by itself, 30 s where nothing else is said. */
     public static final Duration LAST_WORDS = Duration.ofSeconds(20);
 
