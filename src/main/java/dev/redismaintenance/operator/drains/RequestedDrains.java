@@ -254,9 +254,13 @@ final class RequestedDrains {
                         .clusterOf(other)
                         .filter(cluster -> own.contains(cluster.id()))
                         .isPresent())
-                .filter(other -> StageReader.of(other).stalled()
-                        || StageReader.reason(other).equals(Optional.of(Reason.WaitingForReplica)))
-                .findFirst();
+                .filter(other -> StageReader.of(other).stalled() || awaitsReplica(other))
+                .min(Comparator.comparing(other -> !awaitsReplica(other)));
+    }
+
+    /** Such a maintenance keeps its turn, while a stalled one may be of a pod that only counts as down. */
+    private static boolean awaitsReplica(NodeMaintenance m) {
+        return StageReader.reason(m).equals(Optional.of(Reason.WaitingForReplica));
     }
 
     /** The status of a worker quotes one of its pods, which may be of another cluster. */
