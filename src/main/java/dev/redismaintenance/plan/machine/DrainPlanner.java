@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * <li>A maintenance whose pods were scaled away or deleted ends without a restore: nothing is left to give roles or slots back to.</li>
  * <li>Drain tools choose their own order of workers and do not publish it. So if no pod is evicted for {@link #TURN} while a real request
  * waits in the same cluster, the maintenance ends. Each fruitless turn of a worker doubles the length of its next one.
- * A drain that has paused ({@link Signal#PAUSE}) gives way at once.</li>
+ * A drain that has paused ({@link Signal#PAUSE}) gives its first turn up at once.</li>
  * </ol>
  */
 public final class DrainPlanner {
@@ -235,7 +235,8 @@ public final class DrainPlanner {
     }
 
     private Optional<DrainAction> endUnusedTurn(Running r, Signal signal) {
-        boolean unused = signal == Signal.PAUSE
+        // two tools that pause in turn would otherwise undo each other's preparation for ever
+        boolean unused = (signal == Signal.PAUSE && r.fruitless() == 0)
                 || r.quiet().compareTo(TURN.multipliedBy(1L << Math.min(r.fruitless(), MOST_DOUBLINGS))) >= 0;
         // an announced drain that has changed nothing loses nothing, and would otherwise go first because it is older
         boolean onlyAnnounced = !signal.asks() && r.turns().stream().noneMatch(PodTurn::begun);
