@@ -238,18 +238,18 @@ class FailClosedIT {
                 .build());
         maintenance.setSpec(new NodeMaintenanceSpec());
         maintenance.getSpec().setPodName("cache-1");
-        ground.client.resource(maintenance).create();
+        NodeMaintenance created = ground.client.resource(maintenance).create();
 
         // The cache has not heard of the maintenance, so only the fresh read keeps the entry.
         pod("cache-1").delete();
         pod("queue-0").delete();
         awaitSelected(cache);
-        caches.get(0).maintenanceChanged(ground.namespace, Optional.empty());
+        caches.get(0).maintenances().put(created);
         awaitRest();
         assertEquals(Set.of(cache), selected());
 
         ground.client.resource(maintenance).delete();
-        caches.get(0).maintenanceChanged(ground.namespace, Optional.empty());
+        caches.get(0).maintenances().remove(created);
         awaitSelected();
         awaitRest();
     }
