@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * When all is over, which settings have a value that an operator gave them, and were not put back?
@@ -56,11 +55,8 @@ final class SettingsOwed {
     /** With the snapshot and the label both gone, the operator can only warn that it cannot confirm the restore. */
     void endedWithoutRecord(String pod) {
         if (recordLost) {
-            setFor.forEach((setting, owner) -> {
-                if (owner.equals(pod)) {
-                    recorded.computeIfAbsent(setting, s -> new TreeSet<>()).addAll(Stream.ofNullable(world.settings().get(setting)).toList());
-                }
-            });
+            world.settings().entrySet().stream().filter(setting -> pod.equals(setFor.get(setting.getKey())))
+                    .forEach(setting -> recorded.computeIfAbsent(setting.getKey(), s -> new TreeSet<>()).add(setting.getValue()));
         }
     }
 
