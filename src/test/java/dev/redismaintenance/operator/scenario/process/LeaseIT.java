@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class LeaseIT {
     private static final Set<String> LOOKS = Set.of("selectsPods",
             "report", "denied", "keysInSlot", "pods", "pod", "maintenances", "snapshots", "snapshot", "secret", "lease",
-            "writeLease", "refresh", "version", "glance", "keeper", "hints", "tryWrite", "quotas");
+            "writeLease", "refresh", "refreshMaintenances", "version", "glance", "keeper", "hints", "tryWrite", "quotas");
     private static final String POD = "cache-1";
 
     @Test

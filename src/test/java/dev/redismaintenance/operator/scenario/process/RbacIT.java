@@ -151,7 +151,9 @@ class RbacIT {
             }
             assertEquals(before, cluster.placement());
             granted.removeAll(TO_START);
-            assertEquals(new TreeSet<>(Set.of("get configmaps", "list configmaps", "create configmaps", "patch configmaps", "delete configmaps", "get secrets", "get pods", "patch pods", "create events",
+            // a maintenance lists the pods if it may not get them, and gets only a snapshot that its list lacks
+            granted.removeAll(Set.of("get pods", "get configmaps"));
+            assertEquals(new TreeSet<>(Set.of("list configmaps", "create configmaps", "patch configmaps", "delete configmaps", "get secrets", "patch pods", "create events",
                     "get leases", "create leases", "update leases", "create nodemaintenances", "delete nodemaintenances")), granted);
         }
     }
