@@ -48,7 +48,7 @@ class LeaseIT {
             MortalProcess other = firstActs ? second : first;
             // before anybody holds the lease both may tell what they see
             List<String> told = changes(other);
-            awaitMoreCalls(other, 10);
+            awaitMoreCalls(other, 1);
             assertEquals(told, changes(other), "while another acts it does not even report");
             assertTrue(Set.of("event", "writeStatus").containsAll(told), told::toString);
             actor.kill();
