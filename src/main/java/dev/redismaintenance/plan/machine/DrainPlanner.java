@@ -235,7 +235,7 @@ public final class DrainPlanner {
     }
 
     private Optional<DrainAction> endUnusedTurn(Running r, Signal signal) {
-        // two tools that pause in turn would otherwise undo each other's preparation for ever
+        // a paused drain gives way at once only the first time, or two tools could undo each other's work for ever
         boolean unused = (signal == Signal.PAUSE && r.fruitless() == 0)
                 || r.quiet().compareTo(TURN.multipliedBy(1L << Math.min(r.fruitless(), MOST_DOUBLINGS))) >= 0;
         // an announced drain that has changed nothing loses nothing, and would otherwise go first because it is older
