@@ -71,14 +71,6 @@ public sealed interface Step {
         return Kind.valueOf(getClass().getSimpleName());
     }
 
-    /** Returns whether a step of a pod sends no command to a server. */
-    default boolean writesOnlyToKubernetes() {
-        return switch (kind()) {
-            case TakeSnapshot, RecordSnapshot, WriteMark, RecordLoan, RecordTransfers, RecordSuccessor, RemoveMark, DeleteSnapshot -> true;
-            default -> false;
-        };
-    }
-
     /** Record how the node and the cluster stand, in a ConfigMap; {@code replace} names a leftover to delete first. */
     record TakeSnapshot(java.util.Optional<String> replace) implements OfPod {
     }
