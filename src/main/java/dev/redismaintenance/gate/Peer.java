@@ -54,6 +54,8 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         REJOINING,
         /** It names the same pod as the one that is being decided, but does not share its snapshot. */
         APART,
+        /** Its status names the snapshot of the one that is being decided, so it finds that snapshot without the pod's label. */
+        JOINED,
         /** It is apart, has begun, and is the later of the two. */
         ON_TOP;
 

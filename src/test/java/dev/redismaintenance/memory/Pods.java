@@ -371,6 +371,10 @@ public final class Pods {
         recreate(pod);
     }
 
+        void becomeReady(String pod) {
+        unready.remove(pod);
+    }
+
     void place(String pod, String machine) {
         machines.put(pod, machine);
         if (emptyDirs.contains(pod)) {

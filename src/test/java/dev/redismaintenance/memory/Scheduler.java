@@ -23,6 +23,7 @@ public final class Scheduler {
     private final Pods pods;
     private final Map<String, Integer> evicted = new TreeMap<>();
     private final Map<String, Integer> stopping = new TreeMap<>();
+    private final Map<String, Integer> probed = new TreeMap<>();
     private final Map<String, String> bound = new HashMap<>();
     private final Map<String, String> fits = new HashMap<>();
     private final Map<String, List<String>> apart = new HashMap<>();
@@ -32,6 +33,7 @@ public final class Scheduler {
     private int maxPodsPerMachine = Integer.MAX_VALUE;
     private int budget = Integer.MAX_VALUE;
     private int graceSeconds;
+    private int probeSeconds;
     private Optional<Random> chance = Optional.empty();
 
     Scheduler(Pods pods) {
@@ -46,6 +48,11 @@ public final class Scheduler {
     /** The successors of this pod need so long to start. */
     public void startsIn(String pod, int seconds) {
         startSeconds.put(pod, seconds);
+    }
+
+    /** A new pod becomes ready so long after its server has started. */
+    public void readyAfter(int seconds) {
+        probeSeconds = seconds;
     }
 
     /** An evicted pod terminates for so long, while its server runs on. */
@@ -144,17 +151,28 @@ public final class Scheduler {
 
     /** Advances the time by one second. */
     public void tick() {
+        probed.replaceAll((pod, seconds) -> seconds - 1);
+        probed.keySet().stream().filter(pod -> probed.get(pod) == 0).forEach(pods::becomeReady);
+        probed.values().removeIf(seconds -> seconds == 0);
         for (String pod : List.copyOf(evicted.keySet())) {
             Optional<String> machine = place(pod);
             if (machine.isPresent() && evicted.merge(pod, -1, Integer::sum) <= 0) {
                 evicted.remove(pod);
                 pods.place(pod, chance.map(random -> anyMachine(pod, random)).orElse(machine.get()));
+                awaitProbe(pod);
             }
         }
         stopping.replaceAll((pod, seconds) -> seconds - 1);
         List.copyOf(stopping.keySet()).stream()
                 .filter(pod -> stopping.get(pod) == 0)
                 .forEach(this::remove);
+    }
+
+    private void awaitProbe(String pod) {
+        if (probeSeconds > 0) {
+            pods.notReady(pod);
+            probed.put(pod, probeSeconds);
+        }
     }
 
     private String anyMachine(String pod, Random random) {

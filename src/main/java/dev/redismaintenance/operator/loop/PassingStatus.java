@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.loop;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.api.SnapshotOrigin;
 import dev.redismaintenance.operator.memory.ResourceMemory;
 import dev.redismaintenance.operator.report.Outcomes;
 import dev.redismaintenance.operator.resource.Automatic;
@@ -81,6 +82,13 @@ record PassingStatus(Reconciliation r, Pace pace) {
                     && stored.isMarkedForDeletion()
                     && Reported.restored(stored)
                     && !Outcomes.differ(stored, next.getStatus());
+        }
+        // only the status ties a maintenance to another one's snapshot once the pod has lost its label
+        if (!Reported.notedBegun(stored)
+                && Reported.restoresFrom(next)
+                        .filter(snapshot -> snapshot.getOrigin() != SnapshotOrigin.Taken)
+                        .isPresent()) {
+            return false;
         }
         // others wait for a maintenance for as long as its status says that it waits for one of them
         boolean waited = StageReader.reason(stored)

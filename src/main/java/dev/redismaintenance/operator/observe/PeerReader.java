@@ -180,13 +180,14 @@ final class PeerReader {
                         Peer.Is.EXCLUSIVE,
                         (hasTurn && isUpdate(self)) || (!settled && (movedSlots(m) || beganInOwnShard(m)))),
                 Map.entry(Peer.Is.ENTERING, stage == Stage.ENTERING && !left),
-                Map.entry(Peer.Is.AWAY, isAway(m)),
+                Map.entry(Peer.Is.AWAY, isAway(m) || (left && apart && isUnderOwn(m))),
                 Map.entry(Peer.Is.LEAVING, !left && !sibling && isLeaving(m, stage)),
                 Map.entry(
                         Peer.Is.HOMEWARD,
                         left && !apart && ofPod.presence(m) == Presence.GOING_HOME && !stage.stalled()),
                 Map.entry(Peer.Is.REJOINING, !stage.stalled() && isRejoining(m)),
                 Map.entry(Peer.Is.APART, apart),
+                Map.entry(Peer.Is.JOINED, ofPod.isJoinedBy(m)),
                 Map.entry(
                         Peer.Is.ON_TOP,
                         apart
@@ -203,8 +204,11 @@ final class PeerReader {
         boolean aboutToReturn = sibling && stage.servesNothing() && returns(m) && ofPod.presence(m) == Presence.HERE;
         // an update may wait for a pod that cannot be restored, which must not hold up evictions as well
         boolean queuedUpdate = isUpdate(m) && !isUpdate(self) && stage == Stage.QUEUED && !hasBegun(m);
-        // a primary may be waiting for this very replica to leave their worker
-        boolean awaitsOwnPod = sibling && stage == Stage.COPYING && Automatic.is(self) && isPrimaryOfOwnPod(m);
+        // a primary may be waiting for this very replica to leave their worker, or to return to service
+        boolean awaitsOwnPod = (sibling || !Intent.wants(self))
+                && stage == Stage.COPYING
+                && Automatic.is(self)
+                && isPrimaryOfOwnPod(m);
         return isOfOwnPod(m) || queuedUpdate || awaitsOwnPod || (stage.settled() && !aboutToReturn);
     }
 
@@ -234,6 +238,11 @@ final class PeerReader {
 
     private boolean isAway(NodeMaintenance m) {
         return Intent.wants(m) && ofPod.servesElsewhere(m);
+    }
+
+    /** A pod does not go home before its later maintenance has ended, even if the earlier one has labelled it. */
+    private boolean isUnderOwn(NodeMaintenance m) {
+        return ofPod.of(self).isPresent() && Children.OLDEST_FIRST.compare(m, self) < 0;
     }
 
     /** The status is no help here, because it leaves out steps that pass within seconds. */

@@ -57,6 +57,14 @@ record PodSnapshots(
         return (own.isPresent() && isOrdinary(self)) || (theirs.isPresent() && isOrdinary(other));
     }
 
+    /** Returns whether the status of the other maintenance names the snapshot of this one. */
+    boolean isJoinedBy(NodeMaintenance other) {
+        return self.getSpec().getPodName().equals(other.getSpec().getPodName())
+                && Reported.restoresFrom(other)
+                        .flatMap(named -> of(self).filter(own -> own.name().equals(named.getName())))
+                        .isPresent();
+    }
+
     /** Returns the snapshot that the maintenance has taken, or else the one that it has joined. One that begins joins that of the mark. */
     Optional<Snapshot> of(NodeMaintenance m) {
         Optional<String> joined = Reported.restoresFrom(m)

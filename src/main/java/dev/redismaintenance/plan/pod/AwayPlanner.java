@@ -55,10 +55,12 @@ public final class AwayPlanner {
     public static Decision rest(Situation s, Request request) {
         String message = "pod " + request.podName() + " has left worker "
                 + s.subject().machine().orElseThrow() + ", and is an ordinary node";
+        // the others wait until the pod is ready
+        boolean ready = s.pod().filter(pod -> pod.ready() && !pod.terminating()).isPresent();
         String first = s.laterOnPod()
                 .or(s::leavingPeer)
                 .filter(peer -> s.subject().presence() == Presence.GOING_HOME)
-                .map(peer -> ". It returns after " + peer.request())
+                .map(peer -> ready ? ". It returns after " + peer.request() : ". It is not ready yet")
                 .orElse("");
         return new Decision.Done(Reason.InMaintenance, message + first, List.of());
     }

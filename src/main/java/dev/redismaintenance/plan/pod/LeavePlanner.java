@@ -117,11 +117,14 @@ public final class LeavePlanner {
         }
         if (!s.alsoHeldBy().isEmpty()) {
             // all is put back and the mark is gone: to whoever asks now its own snapshot would be a stranger's that nobody removes
-            boolean own = s.begun() && s.recorded().filter(r -> r.placement().activation().equals(request.uid())).isPresent();
+            boolean inherited = s.recorded().filter(r -> r.by() == Recorded.By.FORMER && !r.kept() && r.superseded().isEmpty()).isPresent();
+            boolean own = s.begun() && (inherited
+                    || s.recorded().filter(r -> r.placement().activation().equals(request.uid())).isPresent());
             if (own && s.mark().isEmpty() && putBack() instanceof Decision.Act act && act.step() instanceof Step.DeleteSnapshot) {
                 return Optional.of(act);
             }
-            if (own && s.mark().isEmpty() && s.pod().isPresent()) {
+            // one that knows the snapshot needs no mark, and removes it again if the pod has left its worker
+            if (own && s.mark().isEmpty() && s.pod().isPresent() && !s.alsoHeldBy().stream().allMatch(p -> p.is(Peer.Is.JOINED))) {
                 return Optional.of(handOn());
             }
             return Optional.of(new Decision.Done(Reason.HeldByOthers, "pod " + request.podName()

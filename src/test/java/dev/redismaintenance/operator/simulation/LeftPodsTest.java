@@ -11,6 +11,8 @@ import dev.redismaintenance.operator.simulation.world.WatchedCluster;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A drain has moved the pods of worker-0 away, and the worker stays cordoned. */
 class LeftPodsTest {
@@ -54,6 +56,22 @@ class LeftPodsTest {
                 20,
                 "the other pod replicates",
                 () -> namespace.pods.exists("cache-5") && cache.servers.inSync("cache-5"));
+        namespace.pods.uncordon("worker-0");
+        namespace.finish(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 5, 12, 15})
+    void the_maintenance_of_an_eviction_ends_if_a_drain_began_while_its_pod_stopped(int gracePeriod) {
+        namespace.pods.scheduler().gracePeriod(gracePeriod);
+        namespace.pods.scheduler().readyAfter(5);
+        namespace.start(activities.evict(List.of("cache-5"), Activities.RETRY));
+        namespace.finishActivities(30);
+
+        drain();
+
+        namespace.within(
+                30, "the end", () -> namespace.kubernetes.get("cache-5").isEmpty());
         namespace.pods.uncordon("worker-0");
         namespace.finish(100);
     }
