@@ -20,6 +20,7 @@ import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.plan.replica.BrokenLink;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
@@ -54,7 +55,8 @@ record AutomaticSurvey(
         }
         ClusterView view = s.view();
         List<PodFacts> stopped = stopped(s, pods);
-        Set<NodeId> excused = ids(view, m -> isWorking(m) || hasKnownRepair(view, m));
+        Set<NodeId> excused =
+                ids(view, m -> isWorking(m) || hasKnownRepair(view, m) || awaitsSilentDrain(view, m, now));
         Map<NodeId, Duration> absent =
                 view.blind() ? Map.of() : absences.observe(ids(view, m -> isAbsent(s, m, stopped)), excused, now);
         Duration patience = Automatic.hasDeadline(Children.owner(self, all).orElse(self))
@@ -106,7 +108,7 @@ record AutomaticSurvey(
                         node.voter() && !s.hasLeft() && Intent.wants(self) && Children.scope(self) == Scope.PART);
         for (Member replica : primary.map(p -> s.view().replicasOf(p.id())).orElse(List.of())) {
             Optional<PodFacts> asked = replica.pod()
-                    .filter(pod -> pod.terminating() || pod.leave().request().isPresent())
+                    .filter(this::isToLeave)
                     .filter(pod -> replica.onMachineOf(primary.orElseThrow()) && !overdue.contains(replica.id()))
                     .filter(pod ->
                             !replica.available() || (waits && !hasReplicaElsewhere(s.view(), primary.orElseThrow())));
@@ -115,6 +117,13 @@ record AutomaticSurvey(
             }
         }
         return moving;
+    }
+
+    /** A pod that was evicted can start on the same worker again while the drain pauses. The next attempt asks for it. */
+    private boolean isToLeave(PodFacts pod) {
+        return pod.terminating()
+                || pod.leave().request().isPresent()
+                || (pod.closed() && Automatic.requestedBy(self).isPresent());
     }
 
     private static boolean hasReplicaElsewhere(ClusterView view, Member primary) {
@@ -152,6 +161,20 @@ record AutomaticSurvey(
         return m.report().filter(r -> r.loading() || r.replication().syncing()).isPresent()
                 || members.error(m.name())
                         .filter(e -> e.kind() == ServerException.Kind.Loading)
+                        .isPresent();
+    }
+
+    /** A released replica on its primary's worker needs only its eviction. No slots are moved for a drain that has stopped asking. */
+    private static boolean awaitsSilentDrain(ClusterView view, Member replica, Instant now) {
+        return replica.pod()
+                        .filter(pod -> pod.leave().released() && !pod.terminating())
+                        .isPresent()
+                && replica.primary()
+                        .flatMap(view::member)
+                        .filter(replica::onMachineOf)
+                        .flatMap(Member::pod)
+                        .flatMap(pod -> pod.leave().request())
+                        .filter(request -> request.at().plus(DrainPlanner.TURN).isBefore(now))
                         .isPresent();
     }
 
