@@ -119,7 +119,12 @@ public final class Activities {
 
     /** Like the StatefulSet controller after a change of the template. */
     public Activity update(WatchedCluster cluster) {
-        return Activity.once(() -> namespace.pods.template(cluster.name, "v2")).then(() -> replaceNext(cluster));
+        return update(cluster, "v2");
+    }
+
+    public Activity update(WatchedCluster cluster, String revision) {
+        return Activity.once(() -> namespace.pods.template(cluster.name, revision))
+                .then(() -> replaceNext(cluster));
     }
 
     private boolean replaceNext(WatchedCluster cluster) {
