@@ -371,7 +371,7 @@ public final class Pods {
         recreate(pod);
     }
 
-        void becomeReady(String pod) {
+    void becomeReady(String pod) {
         unready.remove(pod);
     }
 

@@ -123,7 +123,7 @@ public final class LeavePlanner {
             if (own && s.mark().isEmpty() && putBack() instanceof Decision.Act act && act.step() instanceof Step.DeleteSnapshot) {
                 return Optional.of(act);
             }
-            // one that knows the snapshot needs no mark, and removes it again if the pod has left its worker
+            // a maintenance whose status names the snapshot needs no mark, and would remove it if the pod has left its worker
             if (own && s.mark().isEmpty() && s.pod().isPresent() && !s.alsoHeldBy().stream().allMatch(p -> p.is(Peer.Is.JOINED))) {
                 return Optional.of(handOn());
             }
