@@ -50,9 +50,7 @@ record PodSnapshots(
         Optional<String> own = of(self).map(Snapshot::name);
         Optional<String> theirs = of(other).map(Snapshot::name);
         if (own.isPresent() && theirs.isPresent()) {
-            return !own.equals(theirs)
-                    && (Children.owner(self, all).isPresent()
-                            || Children.owner(other, all).isPresent());
+            return !own.equals(theirs);
         }
         return (own.isPresent() && isOrdinary(self)) || (theirs.isPresent() && isOrdinary(other));
     }
