@@ -94,7 +94,20 @@ record PodSnapshots(
     }
 
     private boolean isOrdinary(NodeMaintenance m) {
-        return servesElsewhere(m) || yieldsPod(m) || StageReader.reason(m).equals(Optional.of(Reason.WaitingToReturn));
+        return servesElsewhere(m)
+                || yieldsPod(m)
+                || hasLaterSnapshot(m)
+                || StageReader.reason(m).equals(Optional.of(Reason.WaitingToReturn));
+    }
+
+    /** The snapshots of a pod are restored in reverse order, so a maintenance that joined an earlier one would wait for itself. */
+    private boolean hasLaterSnapshot(NodeMaintenance m) {
+        Optional<String> own = of(m).map(Snapshot::name);
+        return all.stream()
+                .filter(later -> m.getSpec().getPodName().equals(later.getSpec().getPodName()))
+                .filter(later -> Children.OLDEST_FIRST.compare(m, later) < 0)
+                .flatMap(later -> of(later).stream())
+                .anyMatch(snapshot -> !own.equals(Optional.of(snapshot.name())));
     }
 
     private boolean isOfPodThatHasLeft(Mark mark, NodeMaintenance besides) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SoakPropertyTest {
     private static final Seeds SEEDS = Seeds.from(
             20270201L, 30, 20270211L, 20270247L, 20270276L, 20270277L, 20270633L, 20270863L, 20270938L, 20271162L,
-            20273099L, 20273106L, 20273181L, 20273373L);
+            20273099L, 20273106L, 20273181L, 20273373L, 20274071L);
     private static final Topology SAMPLE = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
     private static final int EVENTS = 8;
     /** Each step takes a second here, and an event may have to wait for the two before it. */

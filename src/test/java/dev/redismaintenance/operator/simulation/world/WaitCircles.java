@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Fails the test if maintenances wait for each other in a circle. It reads what each one says that it waits for, as a person would. */
 final class WaitCircles {
     private static final Pattern MAINTENANCE =
-            Pattern.compile("(?:waiting for|after|has left for|\\),) NodeMaintenance ([a-z0-9-]+)");
+            Pattern.compile("(?:waiting for|after|stays until|has left for|\\),) NodeMaintenance ([a-z0-9-]+)");
     private static final Pattern CLOSED_POD =
             Pattern.compile("waiting for ([a-z0-9-]+), which cannot take over [^:]*: it is in maintenance");
     /** They are planned by different passes, so a circle counts once each of them has been planned again. */
@@ -63,7 +63,7 @@ final class WaitCircles {
     }
 
     private static Stream<String> names(Pattern pattern, String message) {
-        return message.contains(" for ") || message.contains(" after ")
+        return message.contains(" for ") || message.contains(" after ") || message.contains(" until ")
                 ? pattern.matcher(message).results().map(match -> match.group(1))
                 : Stream.empty();
     }
