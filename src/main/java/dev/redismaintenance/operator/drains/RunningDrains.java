@@ -73,7 +73,10 @@ record RunningDrains(
 
     DrainPlanner.Running of(NodeMaintenance m, String lapsed) {
         DrainPlanner.Pods where = where(m);
-        if (where != DrainPlanner.Pods.HERE) {
+        List<DrainPlanner.PodTurn> turns = turns(m);
+        // one pod that has left is progress, even if others remain
+        if (where != DrainPlanner.Pods.HERE
+                || turns.stream().anyMatch(turn -> turn.where() != DrainPlanner.Pods.HERE)) {
             known().fruitlessTurns().remove(target(m));
         }
         return new DrainPlanner.Running(
@@ -86,7 +89,7 @@ record RunningDrains(
                 m.getMetadata().getDeletionTimestamp() != null,
                 known().fruitlessTurns().getOrDefault(target(m), 0),
                 lapsed,
-                turns(m));
+                turns);
     }
 
     /** Returns the known clusters of the pods of a worker, or of one pod. */

@@ -148,6 +148,26 @@ class DrainLoopTest {
         assertTrue(seconds < DrainPlanner.TURN.toSeconds(), seconds + " seconds");
     }
 
+    @Test
+    void a_worker_that_once_lost_its_turn_gives_way_at_once_again_after_one_of_its_pods_has_left() {
+        SharedNamespace namespace = new SharedNamespace(SAMPLE);
+        Activities activities = new Activities(namespace);
+        namespace.pods.cordon("worker-0");
+        namespace.on("worker-0").forEach(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));
+        namespace.within(30, "the release", () -> namespace.isReleased("worker-0"));
+        namespace.start(activities.evict(List.of("cache-3"), Activities.RETRY));
+        namespace.finishActivities(LONGEST_DRAIN);
+        namespace.stop("cache-0", Disruption.Kind.EVICTION);
+        namespace.start(activities.evict(List.of("cache-5"), Activities.RETRY));
+        namespace.finishActivities(LONGEST_DRAIN);
+        namespace.within(LONGEST_DRAIN, "the second release", () -> namespace.isDrainable("cache-0"));
+        namespace.pods.uncordon("worker-0");
+
+        namespace.start(activities.evict(List.of("cache-3"), Activities.RETRY));
+
+        namespace.finishActivities((int) DrainPlanner.TURN.toSeconds());
+    }
+
     private static final class Loop {
         private final SharedNamespace namespace;
         private final int longestDrain;
