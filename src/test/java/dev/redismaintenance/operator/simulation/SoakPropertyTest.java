@@ -1,10 +1,12 @@
 package dev.redismaintenance.operator.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
@@ -42,6 +44,7 @@ class SoakPropertyTest {
         private final Activities activities;
         private final List<String> story = new ArrayList<>();
         private Optional<String> cordoned = Optional.empty();
+        private boolean anyCancelled;
 
         Case(long seed) {
             // the first numbers of java.util.Random are alike for neighbouring seeds
@@ -96,6 +99,7 @@ class SoakPropertyTest {
 
         private void drain(String worker, boolean cancelled) {
             cordoned = Optional.of(worker);
+            anyCancelled |= cancelled;
             namespace.pods.cordon(worker);
             Activity evictions = activities
                     .evictByName(namespace.on(worker))
@@ -109,8 +113,19 @@ class SoakPropertyTest {
 
         private void await(String what, Activity activity, int seconds) {
             story.add(what);
-            namespace.start(activity);
+            namespace.start(() -> {
+                assertTrue(anyCancelled || !hasLostTurn(), namespace::toString);
+                return activity.act();
+            });
             namespace.finishActivities(seconds);
+        }
+
+        /** Only silence shows that a drain was cancelled. Any other maintenance has to end before its turn runs out. */
+        private boolean hasLostTurn() {
+            return namespace.kubernetes.names().stream()
+                    .flatMap(name -> namespace.kubernetes.get(name).stream())
+                    .map(m -> m.getMetadata().getAnnotations().getOrDefault(Automatic.ENDED, ""))
+                    .anyMatch(why -> why.startsWith("no pod was evicted"));
         }
 
         private <T> T any(List<T> all) {
