@@ -152,8 +152,15 @@ public sealed interface Step {
         }
     }
 
-    /** {@code CLUSTER MEET} from {@code via}: brings back a node that was reset, and makes a node learn its own new address. */
-    record Meet(NodeId via, NodeId node, String host, int port, int busPort) implements OfPod {
+    /**
+     * {@code CLUSTER MEET} from {@code via}: brings back a node that was reset, and makes a node learn its own new address.
+     *
+     * @param alsoVia further nodes that do not know it, and would have to wait for gossip
+     */
+    record Meet(NodeId via, NodeId node, String host, int port, int busPort, List<NodeId> alsoVia) implements OfPod {
+        public Meet(NodeId via, NodeId node, String host, int port, int busPort) {
+            this(via, node, host, port, busPort, List.of());
+        }
     }
 
     /** Several meetings of one node. */

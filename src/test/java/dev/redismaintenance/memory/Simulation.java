@@ -401,6 +401,9 @@ public final class Simulation {
             }
         } else if (step instanceof Step.Meet meet) {
             cluster.meet(endpoint(meet.via()), meet.host(), meet.port(), meet.busPort());
+            for (NodeId other : meet.alsoVia()) {
+                cluster.meet(endpoint(other), meet.host(), meet.port(), meet.busPort());
+            }
         }
     }
 

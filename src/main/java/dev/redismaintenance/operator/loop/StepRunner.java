@@ -140,6 +140,7 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             throw new ServerException(ServerException.Kind.Refused, "the server at " + met + " is no longer node " + step.node().brief());
         }
         servers.meet(endpoint(seen, step.via()), step.host(), step.port(), step.busPort());
+        forEach(step.alsoVia(), id -> servers.meet(endpoint(seen, id), step.host(), step.port(), step.busPort()));
     }
 
     /**

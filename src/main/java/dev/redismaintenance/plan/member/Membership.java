@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -55,13 +56,24 @@ public final class Membership {
         }
         String host = announced(member).orElseGet(() -> likeThatOf(via.get(), member).orElse(ip.get()));
         NodeRow own = member.report().get().own();
-        Step meet = new Step.Meet(via.get().id(), id, host, own.address().port(), own.busPort());
+        List<NodeId> alsoVia = member.isolated() ? strangersTo(member, via.get(), s) : List.of();
+        Step meet = new Step.Meet(via.get().id(), id, host, own.address().port(), own.busPort(), alsoVia);
         if (member.isolated() || forgotten) {
             return Optional.of(Decisions.act(meet, Reason.WaitingForMember,
-                    forgotten ? known : member.name() + " knows no other node; running CLUSTER MEET on " + via.get().name()));
+                    forgotten ? known : member.name() + " knows no other node; running CLUSTER MEET on " + via.get().name()
+                            + (alsoVia.isEmpty() ? "" : " and " + Plural.of(alsoVia.size(), "other node"))));
         }
         return Optional.of(Decisions.act(meet, Reason.ReportingAddress, member.name() + " announces " + own(member)
                         + " to clients, but its address is " + host + "; running CLUSTER MEET on " + via.get().name()));
+    }
+
+    /**
+     * Gossip takes one to five seconds to tell six nodes of a new ID (measured on Valkey 9.1), and the node cannot replicate before. Only
+     * nodes that know {@code via} and are known to it count, so that the new node never joins two clusters.
+     */
+    private static List<NodeId> strangersTo(Member member, Member via, Situation s) {
+        return s.view().all().stream().filter(m -> !m.id().equals(via.id()) && !m.failing() && m.row(member.id()).isEmpty())
+                .filter(m -> m.row(via.id()).isPresent() && via.row(m.id()).isPresent()).map(Member::id).toList();
     }
 
     /** Returns the MEET for a replica that has restarted at a new IP. As a primary, it would send clients to the old one (measured). */

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
  * <ol>
  * <li>It may when all of this is seen in one look: the pod is the recorded one; its server knows no other node and has neither keys nor
  *     slots, or somebody has joined it already, with nothing or with the recorded shard; no server answers under the recorded id;
- *     every node that answers holds that id for failed or knows no address of it, or does not know it at all; and nobody takes it for the
- *     owner of a slot. Anything else is a matter for a person.</li>
+ *     every node that answers holds that id for failed, knows no address of it, does not know it at all, or knows it as a replica that has
+ *     disconnected from its primary; and nobody takes it for the owner of a slot. Anything else is a matter for a person.</li>
  * <li>Which id takes its place is noted in the snapshot, which from then on names the node by it.</li>
  * <li>The others meet it; replicas that followed the old id follow the new one.</li>
  * <li>The old id is forgotten by everybody who knows it, proved dead once more.</li>
@@ -138,12 +138,28 @@ public final class Succession {
         return others().stream().flatMap(m -> m.row(id).flatMap(row -> alive(m, row)).stream()).findFirst();
     }
 
-    private static Optional<String> alive(Member witness, NodeRow row) {
+    private Optional<String> alive(Member witness, NodeRow row) {
         if (!row.slots().isEmpty()) {
             return Optional.of(witness.name() + " reports " + row.id().brief() + " as the owner of " + row.slots());
         }
-        return row.failed() || row.addressUnknown() ? Optional.empty() : Optional.of(witness.name() + " does not report " + row.id().brief()
-                + " as failed yet");
+        return row.failed() || row.addressUnknown() || hasDisconnected(row) ? Optional.empty()
+                : Optional.of(witness.name() + " does not report " + row.id().brief() + " as failed yet");
+    }
+
+    /**
+     * A primary drops the link of a replica that ends at once, while the flag {@code fail} takes the node timeout. A node that has heard
+     * of the replica only by gossip knows no primary of it (clusterProcessGossipSection).
+     */
+    private boolean hasDisconnected(NodeRow row) {
+        return row.role() == Role.REPLICA && s.view().member(row.id()).flatMap(Member::pod).isEmpty()
+                && row.primary().map(this::feedsOnlyReplicasThatAnswer).orElse(true);
+    }
+
+    /** The links are counted, because a replica may announce another address to its primary than to the cluster. */
+    private boolean feedsOnlyReplicasThatAnswer(NodeId primary) {
+        long connected = s.view().replicasOf(primary).stream().flatMap(m -> m.report().stream()).map(NodeReport::replication)
+                .filter(replication -> replication.linkUp() || replication.syncing()).count();
+        return s.view().member(primary).flatMap(Member::report).filter(r -> r.replication().replicas().size() <= connected).isPresent();
     }
 
     /** Empty when nothing is left to do. */

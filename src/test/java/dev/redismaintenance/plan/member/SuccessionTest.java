@@ -5,15 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Story;
 import dev.redismaintenance.server.ServerException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +122,56 @@ class SuccessionTest {
                 "Make it a replica of cache-3 (CLUSTER REPLICATE " + story.cluster().id("cache-3").value());
         story.simulation().cluster().replicate(story.simulation().endpoint("cache-0"), story.cluster().id("cache-3"));
         story.tick(3).enters().leaves().isAsBefore();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavour.class)
+    void the_successor_of_a_replica_is_recorded_before_the_old_id_has_failed(Flavour flavour) {
+        Story story = Story.of(SMALL, flavour, Timing.PROMPT, "cache-0").enters();
+        Succession succession = replacedAtOnce(story, view -> view);
+
+        assertEquals(Reason.TakingItsPlace, succession.claim("cache-0").reason());
+    }
+
+    @Test
+    void an_old_id_counts_as_alive_while_its_primary_feeds_a_replica_that_does_not_answer() {
+        Story story = Story.of(SMALL, "cache-0").enters();
+        NodeId primary = story.cluster().id("cache-3");
+        NodeReport feeding = story.simulation().view().member(primary).flatMap(Member::report).orElseThrow();
+        Decision decision = replacedAtOnce(story, view -> view.withReport(primary, now -> feeding)).claim("cache-0");
+
+        assertEquals(Reason.IdentityLost, decision.reason());
+        assertTrue(decision.message().contains("as failed yet"), decision::message);
+    }
+
+    @Test
+    void an_old_id_that_was_no_replica_counts_as_alive_until_it_has_failed() {
+        Story story = Story.of(Topology.of(3, 0, 0), "cache-0").enters();
+
+        Decision decision = replacedAtOnce(story, view -> view).claim("cache-0");
+
+        assertTrue(decision instanceof Decision.Wait && decision.message().contains("as failed yet"), decision::message);
+    }
+
+    @Test
+    void all_other_nodes_meet_the_empty_server_in_one_step() {
+        Story story = Story.of(SMALL, "cache-0").enters();
+        lost(story, "cache-0");
+        story.off().stopsBefore(Step.Meet.class);
+        Situation s = story.situation();
+
+        Step.Meet meet = (Step.Meet) ((Decision.Act) Membership.mend(s, s.node().orElseThrow()).orElseThrow()).step();
+
+        assertEquals(Stream.of("cache-1", "cache-2", "cache-3", "cache-4", "cache-5").map(story.cluster()::id).sorted().toList(),
+                Stream.concat(Stream.of(meet.via()), meet.alsoVia().stream()).sorted().toList());
+    }
+
+    private static Succession replacedAtOnce(Story story, UnaryOperator<ClusterView> change) {
+        story.pods().delete("cache-0");
+        story.pods().recreateEmpty("cache-0");
+        story.tick(1);
+        Situation s = story.situation();
+        return new Succession(s.with(change.apply(s.view())), s.recorded().orElseThrow());
     }
 
     /** It came back empty, and somebody has met it, given it a primary and had the old id forgotten, before ours has looked. */

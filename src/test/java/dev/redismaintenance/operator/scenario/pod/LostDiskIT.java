@@ -10,6 +10,7 @@ import dev.redismaintenance.plan.Reason;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
 /** Does a node whose pod came back with an empty disk get its role, slots, data and replica back under its new id, and is the old id gone? */
@@ -54,6 +55,34 @@ class LostDiskIT {
             scene.deleteLedger();
             assertEquals(keys, keys(scene, "cache-1"));
             scene.assertOpened();
+        }
+    }
+
+    /** The node timeout is longer than this test waits, so no node ever marks the old ID as failed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"redis:7.0", "redis:8.0", "valkey:9.1"})
+    void the_successor_of_a_replica_does_not_wait_for_the_node_timeout(String image) {
+        try (Scene scene = new Scene(image)) {
+            String old = scene.cluster.nodeId("cache-1");
+            String address = scene.cluster.ip("cache-1");
+            long keys = keys(scene, "cache-1");
+            scene.maintenances.on("patch", "cache-1");
+            scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+            for (String pod : scene.cluster.pods()) {
+                try (Jedis jedis = scene.cluster.jedis(pod)) {
+                    jedis.configSet("cluster-node-timeout", "600000");
+                }
+            }
+            scene.recreateOnAnEmptyDisk("cache-1");
+            // another ID at the old address would prove at once that the old one is dead
+            assertNotEquals(address, scene.cluster.ip("cache-1"));
+
+            scene.maintenances.delete("patch");
+            scene.maintenances.awaitGone("patch");
+
+            assertEquals(scene.placement().of(old).slots(), scene.cluster.placement().of(scene.cluster.nodeId("cache-1")).slots());
+            assertEquals(List.of(), knowing(scene, old));
+            assertEquals(keys, keys(scene, "cache-1"));
         }
     }
 
