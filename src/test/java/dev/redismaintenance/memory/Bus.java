@@ -20,6 +20,7 @@ final class Bus {
     private final Map<String, MemoryNode> nodes = new LinkedHashMap<>();
     private final Map<NodeId, MemoryNode> byId = new HashMap<>();
     private final List<Meeting> meetings = new ArrayList<>();
+    private final Map<NodeId, Long> lostSince = new HashMap<>();
     private long now;
     private Map<NodeId, SlotRanges> truth = Map.of();
     private long truthOf = -1;
@@ -52,7 +53,9 @@ final class Bus {
     }
 
     /** Its disk was lost, and its name with it. */
-    void rename(MemoryNode node, NodeId id) {
+    /** @param silentSince when the old ID answered for the last time */
+    void rename(MemoryNode node, NodeId id, long silentSince) {
+        lostSince.put(node.id, silentSince);
         byId.remove(node.id);
         node.id = id;
         byId.put(id, node);
@@ -127,6 +130,11 @@ final class Bus {
     boolean majorityUp() {
         List<MemoryNode> voters = voters();
         return voters.stream().filter(n -> n.up).count() >= voters.size() / 2 + 1;
+    }
+
+    /** The ID of a lost disk is suspected after the node timeout, like any silent one (measured). */
+    boolean wasJustLost(NodeId id) {
+        return lostSince.containsKey(id) && now - lostSince.get(id) < timing.failure();
     }
 
     /** Long enough away to be suspected. */

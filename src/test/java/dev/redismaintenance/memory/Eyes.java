@@ -70,7 +70,7 @@ final class Eyes {
     }
 
     private boolean failed(MemoryNode eyes, NodeId id) {
-        return bus.node(id).filter(n -> !bus.overdue(n) && !(n.up && !bus.linked(eyes, n))).isEmpty();
+        return !bus.wasJustLost(id) && bus.node(id).filter(n -> !bus.overdue(n) && !(n.up && !bus.linked(eyes, n))).isEmpty();
     }
 
     private Replication replication(MemoryNode node) {

@@ -620,12 +620,13 @@ public final class InMemoryCluster implements Servers {
     /** Its disk is lost: a new id, knows nobody, holds nothing; to the others the old id stays dead. */
     public synchronized void loseDisk(String pod) {
         MemoryNode node = bus.named(pod);
+        long silentSince = node.up ? bus.now() : node.downSince;
         node.up = false;
         start(node, newIp());
         node.data.clear();
         node.offset = 0;
         node.forgetAll();
-        bus.rename(node, newId(pod, node.restarts));
+        bus.rename(node, newId(pod, node.restarts), silentSince);
         node.become(Role.PRIMARY, Optional.empty(), SlotRanges.NONE, 0, bus.now());
         node.tell(node.ip, bus.now());
     }

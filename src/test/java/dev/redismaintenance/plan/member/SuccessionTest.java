@@ -127,7 +127,7 @@ class SuccessionTest {
     @ParameterizedTest
     @EnumSource(Flavour.class)
     void the_successor_of_a_replica_is_recorded_before_the_old_id_has_failed(Flavour flavour) {
-        Story story = Story.of(SMALL, flavour, Timing.PROMPT, "cache-0").enters();
+        Story story = Story.of(SMALL, flavour, Timing.SLOW, "cache-0").enters();
         Succession succession = replacedAtOnce(story, view -> view);
 
         assertEquals(Reason.TakingItsPlace, succession.claim("cache-0").reason());
@@ -135,7 +135,7 @@ class SuccessionTest {
 
     @Test
     void an_old_id_counts_as_alive_while_its_primary_feeds_a_replica_that_does_not_answer() {
-        Story story = Story.of(SMALL, "cache-0").enters();
+        Story story = Story.of(SMALL, Flavour.VALKEY_9, Timing.SLOW, "cache-0").enters();
         NodeId primary = story.cluster().id("cache-3");
         NodeReport feeding = story.simulation().view().member(primary).flatMap(Member::report).orElseThrow();
         Decision decision = replacedAtOnce(story, view -> view.withReport(primary, now -> feeding)).claim("cache-0");
@@ -146,7 +146,7 @@ class SuccessionTest {
 
     @Test
     void an_old_id_that_was_no_replica_counts_as_alive_until_it_has_failed() {
-        Story story = Story.of(Topology.of(3, 0, 0), "cache-0").enters();
+        Story story = Story.of(Topology.of(3, 0, 0), Flavour.VALKEY_9, Timing.SLOW, "cache-0").enters();
 
         Decision decision = replacedAtOnce(story, view -> view).claim("cache-0");
 
@@ -171,6 +171,7 @@ class SuccessionTest {
         story.pods().recreateEmpty("cache-0");
         story.tick(1);
         Situation s = story.situation();
+        assertTrue(s.view().all().stream().noneMatch(Member::failing), "the old ID has failed already");
         return new Succession(s.with(change.apply(s.view())), s.recorded().orElseThrow());
     }
 
