@@ -41,6 +41,9 @@ final class RequestDeadline {
     synchronized void answered(boolean loggedIn) {
         if (--unanswered <= 0 && !loggedIn) {
             start();
+        } else if (unanswered < 0) {
+            // the event loop reports the end of this request later, and then leaves the time running
+            stop();
         }
     }
 
