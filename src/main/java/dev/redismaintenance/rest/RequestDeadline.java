@@ -42,7 +42,7 @@ final class RequestDeadline {
         if (--unanswered <= 0 && !loggedIn) {
             start();
         } else if (unanswered < 0) {
-            // the event loop reports the end of this request later, and then leaves the time running
+            // the answer came first, so received() will not stop the timer
             stop();
         }
     }

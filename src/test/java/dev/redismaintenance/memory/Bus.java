@@ -52,8 +52,11 @@ final class Bus {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** Its disk was lost, and its name with it. */
-    /** @param silentSince when the old ID answered for the last time */
+    /**
+     * Its disk was lost, and its name with it.
+     *
+     * @param silentSince when the old ID answered for the last time
+     */
     void rename(MemoryNode node, NodeId id, long silentSince) {
         lostSince.put(node.id, silentSince);
         byId.remove(node.id);

@@ -59,9 +59,9 @@ public final class Membership {
         List<NodeId> alsoVia = member.isolated() ? strangersTo(member, via.get(), s) : List.of();
         Step meet = new Step.Meet(via.get().id(), id, host, own.address().port(), own.busPort(), alsoVia);
         if (member.isolated() || forgotten) {
+            String servers = via.get().name() + (alsoVia.isEmpty() ? "" : " and " + Plural.of(alsoVia.size(), "other node"));
             return Optional.of(Decisions.act(meet, Reason.WaitingForMember,
-                    forgotten ? known : member.name() + " knows no other node; running CLUSTER MEET on " + via.get().name()
-                            + (alsoVia.isEmpty() ? "" : " and " + Plural.of(alsoVia.size(), "other node"))));
+                    forgotten ? known : member.name() + " knows no other node; running CLUSTER MEET on " + servers));
         }
         return Optional.of(Decisions.act(meet, Reason.ReportingAddress, member.name() + " announces " + own(member)
                         + " to clients, but its address is " + host + "; running CLUSTER MEET on " + via.get().name()));
@@ -69,7 +69,7 @@ public final class Membership {
 
     /**
      * Gossip takes one to five seconds to tell six nodes of a new ID (measured on Valkey 9.1), and the node cannot replicate before. Only
-     * nodes that know {@code via} and are known to it count, so that the new node never joins two clusters.
+     * nodes that know {@code via} and are known to it count, so that the new node never merges two clusters.
      */
     private static List<NodeId> strangersTo(Member member, Member via, Situation s) {
         return s.view().all().stream().filter(m -> !m.id().equals(via.id()) && !m.failing() && m.row(member.id()).isEmpty())

@@ -147,7 +147,7 @@ public final class Succession {
     }
 
     /**
-     * A primary drops the link of a replica that ends at once, while the flag {@code fail} takes the node timeout. A node that has heard
+     * A primary drops the link as soon as a replica ends, while the flag {@code fail} takes the node timeout. A node that has heard
      * of the replica only by gossip knows no primary of it (clusterProcessGossipSection).
      */
     private boolean hasDisconnected(NodeRow row) {
