@@ -24,6 +24,9 @@ spec:
     - jsonPath: ".status.conditions[?(@.type==\"Drainable\")].status"
       name: "Drainable"
       type: "string"
+    - jsonPath: ".status.conditions[?(@.type==\"Resilient\")].status"
+      name: "Resilient"
+      type: "string"
     - jsonPath: ".status.reason"
       name: "Reason"
       type: "string"
@@ -35,8 +38,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: "Says whether a cluster with the annotation redis-maintenance.dev/automatic\
-          \ is protected, and whether its workers could be drained now. The operator\
-          \ creates, updates and deletes it."
+          \ is protected, whether its workers could be drained now, and which failures\
+          \ it survives. The operator creates, updates and deletes it."
         properties:
           status:
             description: "What the last check has observed."
@@ -47,7 +50,7 @@ spec:
                 format: "date-time"
                 type: "string"
               conditions:
-                description: "The conditions Protected and Drainable."
+                description: "The conditions Protected, Drainable and Resilient."
                 items:
                   properties:
                     lastTransitionTime:
@@ -68,7 +71,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "Protected or Drainable."
+                      description: "Protected, Drainable or Resilient."
                       type: "string"
                   required:
                   - "lastTransitionTime"
@@ -95,6 +98,11 @@ spec:
                 description: "Number of primaries with slots. Absent if no server\
                   \ has answered."
                 type: "integer"
+              spares:
+                description: "The pods whose servers are primaries without slots."
+                items:
+                  type: "string"
+                type: "array"
               workers:
                 description: "Up to ten workers: first those that could not be drained,\
                   \ then those whose drain has a cost."

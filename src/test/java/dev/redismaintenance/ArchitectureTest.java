@@ -84,7 +84,7 @@ class ArchitectureTest {
                     "operator.observe", "operator.report", "operator.idle", "plan.client", "threads"),
             entry("operator.drains", "api", "cluster..", "kubernetes", "kubernetes.client", "plan", "plan.machine", "operator.resource",
                     "operator.underway", "operator.memory", "operator.report", "snapshot", "threads"),
-            entry("operator.protection", "api", "cluster..", "kubernetes", "metrics", "plan", "plan.machine", "operator.resource",
+            entry("operator.protection", "api", "cluster..", "kubernetes", "metrics", "plan", "plan.machine", "plan.replica", "operator.resource",
                     "operator.memory", "operator.observe", "operator.report", "operator.loop", "operator.drains"),
             entry("operator.sdk", "api", "cluster..", "gate", "kubernetes..", "metrics", "snapshot", "plan", "plan.pod",
                     "operator.resource", "operator.memory", "operator.report", "operator.loop", "operator.drains", "operator.idle", "threads"),

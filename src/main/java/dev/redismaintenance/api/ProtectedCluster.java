@@ -22,6 +22,10 @@ import io.fabric8.kubernetes.model.annotation.Version;
         name = "Drainable",
         jsonPath = ".status.conditions[?(@.type==\"Drainable\")].status",
         type = AdditionalPrinterColumn.Type.STRING)
+@AdditionalPrinterColumn(
+        name = "Resilient",
+        jsonPath = ".status.conditions[?(@.type==\"Resilient\")].status",
+        type = AdditionalPrinterColumn.Type.STRING)
 @AdditionalPrinterColumn(name = "Reason", jsonPath = ".status.reason", type = AdditionalPrinterColumn.Type.STRING)
 @AdditionalPrinterColumn(
         name = "Checked",
@@ -30,8 +34,8 @@ import io.fabric8.kubernetes.model.annotation.Version;
         priority = 1)
 public class ProtectedCluster extends CustomResource<Void, ProtectedClusterStatus> implements Namespaced {
     static final String DESCRIPTION =
-            "Says whether a cluster with the annotation redis-maintenance.dev/automatic is protected, and "
-                    + "whether its workers could be drained now. The operator creates, updates and deletes it.";
+            "Says whether a cluster with the annotation redis-maintenance.dev/automatic is protected, "
+                    + "whether its workers could be drained now, and which failures it survives. The operator creates, updates and deletes it.";
 
     @Override
     @JsonPropertyDescription("What the last check has observed.")

@@ -23,7 +23,7 @@ public record ProtectedClusterStatus(
                 "When the cluster was last checked. While the operator runs, that is at most five minutes ago.")
         String checkedAt,
 
-        @JsonPropertyDescription("The conditions Protected and Drainable.")
+        @JsonPropertyDescription("The conditions Protected, Drainable and Resilient.")
         List<ClusterCondition> conditions,
 
         @JsonPropertyDescription("The StatefulSets or other controllers whose pods have opted in.")
@@ -34,17 +34,34 @@ public record ProtectedClusterStatus(
         List<Worker> workers,
 
         @JsonPropertyDescription("How many such workers the list leaves out.")
-        Integer omittedWorkers) {
+        Integer omittedWorkers,
+
+        @JsonPropertyDescription("The pods whose servers are primaries without slots.")
+        List<String> spares) {
+    /** Creates the status of a cluster without spares. */
+    public ProtectedClusterStatus(
+            Integer shards,
+            int pods,
+            String reason,
+            String checkedAt,
+            List<ClusterCondition> conditions,
+            List<Workload> workloads,
+            List<Worker> workers,
+            Integer omittedWorkers) {
+        this(shards, pods, reason, checkedAt, conditions, workloads, workers, omittedWorkers, List.of());
+    }
+
     public ProtectedClusterStatus {
         conditions = List.copyOf(Lists.orEmpty(conditions));
         workloads = List.copyOf(Lists.orEmpty(workloads));
         workers = List.copyOf(Lists.orEmpty(workers));
+        spares = List.copyOf(Lists.orEmpty(spares));
     }
 
     /** One verdict, after the conventions for Kubernetes conditions. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record ClusterCondition(
-            @Required @JsonPropertyDescription("Protected or Drainable.")
+            @Required @JsonPropertyDescription("Protected, Drainable or Resilient.")
             String type,
 
             @Required @JsonPropertyDescription("True, False or Unknown.")

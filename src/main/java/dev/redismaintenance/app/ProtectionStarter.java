@@ -36,6 +36,10 @@ final class ProtectionStarter {
     private static final int PARALLEL_CHECKS = 8;
 
     private final SharedTimer timer = new SharedTimer();
+
+    /** The report of a stop waits for silent servers, which must not delay the checks. */
+    private final SharedTimer stops = new SharedTimer();
+
     private final ThreadPoolExecutor checks = new ThreadPoolExecutor(
             PARALLEL_CHECKS,
             PARALLEL_CHECKS,
@@ -67,10 +71,15 @@ final class ProtectionStarter {
                     TICK,
                     "the check of protected clusters",
                     new ProtectionMonitor(check, checks, metrics::verdicts)::tick);
-            MissedHandovers missed =
-                    new MissedHandovers(new DrainSource(informers), kubernetes, clock, metrics::missedHandover);
+            MissedHandovers missed = new MissedHandovers(
+                    new DrainSource(informers),
+                    kubernetes,
+                    api,
+                    loop.preview()::cluster,
+                    clock,
+                    metrics::missedHandover);
             informers.pods().tell(missed::changed);
-            timer.every(TICK, "the report of missed handovers", missed::report);
+            stops.every(TICK, "the report of missed handovers", missed::report);
         }
     }
 
@@ -83,6 +92,7 @@ final class ProtectionStarter {
 
     void stop(@Observes ShutdownEvent ending) {
         timer.close();
+        stops.close();
         checks.shutdownNow();
     }
 }

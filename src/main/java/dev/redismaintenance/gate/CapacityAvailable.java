@@ -89,7 +89,7 @@ final class CapacityAvailable implements Gate {
 
     private static String wayOfCaches(KeyLoss allowed) {
         return switch (allowed) {
-            case NONE -> ". If keys may be lost, as in a cache, set allowKeyLoss";
+            case NONE -> ". If keys may be lost, as in a cache, set allowKeyLoss: Evict";
             case EVICTED -> ". To move the slots without their keys, set allowKeyLoss: Drop";
             case DROPPED -> "";
         };

@@ -2,22 +2,36 @@ package dev.redismaintenance.gate;
 
 import static dev.redismaintenance.gate.GateName.CommandsPermitted;
 
-import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.node.OptionalPermission;
+import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.text.Plural;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** May the account run every command that will be needed, on every node? Asked with {@code ACL DRYRUN}, so nothing is run. */
+/** May the account run the commands that the change needs? Asked with {@code ACL DRYRUN}, so nothing is run. */
 final class CommandsPermitted implements Gate {
     @Override
     public Verdict ask(Question question) {
         if (question.denied().isEmpty()) {
-            return Verdict.passed(CommandsPermitted, "the Redis user may run all commands that the maintenance needs");
+            boolean known = question.now().all().stream().flatMap(m -> m.profile().stream()).allMatch(Profile::hasKnownPermissions);
+            return Verdict.passed(CommandsPermitted, known ? "the Redis user may run all commands that the maintenance needs"
+                    : "the permissions were not checked, because the Redis user may not run ACL DRYRUN. A refused command stops the "
+                            + "maintenance");
         }
-        String lacking = question.denied().entrySet().stream()
-                .map(e -> question.now().member(e.getKey()).map(Member::name).orElse(e.getKey().brief()) + " lacks "
-                        + e.getValue().stream().map(c -> c.startsWith("~") || c.equals("alldbs") ? c : "+" + c)
-                                .collect(Collectors.joining(" ")))
-                .sorted().collect(Collectors.joining("; "));
-        return Verdict.refused(CommandsPermitted, "the Redis user may not run all commands that the maintenance needs: " + lacking
-                + ". Grant them with ACL SETUSER, or name another user in spec.connection.auth");
+        Map<String, List<String>> byRules = new TreeMap<>();
+        question.denied().forEach((id, commands) -> byRules.computeIfAbsent(rules(commands), none -> new ArrayList<>())
+                .add(question.now().nameOf(id)));
+        String lacking = byRules.entrySet().stream().map(e -> e.getKey() + " on " + Plural.some(e.getValue()))
+                .collect(Collectors.joining(", and "));
+        boolean unknown = question.denied().values().stream().anyMatch(some -> some.contains(OptionalPermission.ACL_DRYRUN.right()));
+        return Verdict.refused(CommandsPermitted, (unknown ? "slots move only with known permissions, and " : "") + "the Redis user lacks "
+                + lacking + ". Grant that where the user is defined, such as its ACL file, or name another user in the connection settings");
+    }
+
+    private static String rules(List<String> commands) {
+        return commands.stream().map(c -> c.startsWith("~") || c.equals("alldbs") ? c : "+" + c).collect(Collectors.joining(" "));
     }
 }

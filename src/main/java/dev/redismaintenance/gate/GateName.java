@@ -19,8 +19,8 @@ public enum GateName {
                     + "its container, and every node that will send them?",
             "Raise maxmemory or the memory limit, add a primary or a replica, or delete data."),
     CommandsPermitted(
-            "May the Redis user run every command that the maintenance needs, on every node?",
-            "Grant the commands that the message names with ACL SETUSER, or name another user for the connection."),
+            "May the Redis user run the commands of the steps of this maintenance, on every node?",
+            "Grant the commands that the message names where the user is defined, or name another user for the connection."),
     NoOtherOperation(
             "Is no other maintenance active in this cluster, no one else moving slots or failing over, and no owner updating the pods?",
             "Wait until the other operation has finished. To pause an update of the pods, set a partition in their StatefulSet.");

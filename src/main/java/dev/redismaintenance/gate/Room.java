@@ -101,6 +101,16 @@ public final class Room {
         return cannotServe(node, primary, KeyLoss.NONE, Data.OF_OTHERS);
     }
 
+    /** Returns whether the node could hold a copy of the shard, but not within its {@code maxmemory}. */
+    public static boolean lacksOnlyMaxmemory(Member node, Member primary) {
+        return cannotServe(node, primary).isPresent() && cannotReplicate(node, primary, Data.OF_OTHERS).isEmpty();
+    }
+
+    /** The same where the request may allow the loss of keys. */
+    public static Optional<String> cannotServe(Member node, Member primary, KeyLoss allowed) {
+        return cannotServe(node, primary, allowed, Data.OF_OTHERS);
+    }
+
     static Optional<String> cannotServe(Member node, Member primary, KeyLoss allowed, Data data) {
         boolean mayEvict = allowed != KeyLoss.NONE && memory(node).filter(m -> m.evictable() == 1).isPresent();
         Optional<String> maxmemory = mayEvict ? Optional.empty() : lacks(node, primary, "maxmemory", Room::maxmemory, data.ofMaxmemory);

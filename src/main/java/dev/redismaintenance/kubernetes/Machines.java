@@ -2,6 +2,7 @@ package dev.redismaintenance.kubernetes;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.cluster.pod.DisruptionBudget;
 import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
@@ -43,6 +44,9 @@ public interface Machines {
 
     /** Could this pod run on another Kubernetes Node? What cannot be told, such as free memory there, counts as possible. */
     ReschedulingVerdict elsewhere(String namespace, String pod) throws KubernetesException;
+
+    /** Returns the PodDisruptionBudgets that select pods of servers. */
+    List<DisruptionBudget> budgets(String namespace) throws KubernetesException;
 
     /** Evicts the pod if it still has this uid. PodDisruptionBudgets are kept. */
     EvictionResult evict(String namespace, String pod, String uid) throws KubernetesException;

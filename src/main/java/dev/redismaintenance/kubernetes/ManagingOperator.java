@@ -14,6 +14,8 @@ import java.util.function.Function;
  * @param pause the command that pauses its operator for this cluster only, if it is known, with a way out for versions that ignore it
  */
 public record ManagingOperator(String name, Optional<String> pause) {
+    public static final String ANY_PAUSE = "for example by scaling its Deployment to 0";
+
     private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
     /** Helm does not count, because it does not reconcile what it has installed. */
     private static final String HELM = "Helm";
@@ -40,6 +42,23 @@ public record ManagingOperator(String name, Optional<String> pause) {
                         + program.map(p -> " (" + MANAGED_BY + ": " + p + ")").orElse(""))
                 .or(() -> program.map(p -> "the pod (" + MANAGED_BY + ": " + p + ")"))
                 .map(name -> new ManagingOperator(name, pause(pod, owner)));
+    }
+
+    /** Returns the end of a sentence that asks to pause it. */
+    public String howToPause() {
+        return pause.map(command -> "with: " + command).orElse(ANY_PAUSE);
+    }
+
+    /** Returns whether it is one of those that give slots to a primary without any, as both known ones do. */
+    public boolean refillsPrimaries() {
+        return pause.isPresent();
+    }
+
+    /** OT-CONTAINER-KIT sends CLUSTER REPLICATE to each replica whose link is down ({@code RepairStaleReplication}). */
+    public String restartsCopies() {
+        return "The operator that manages " + name
+                + " may abort each copy, by attaching the replica again. Pause it until the replica is in sync, "
+                + howToPause();
     }
 
     private static Optional<String> pause(Pod pod, Optional<OwnerReference> owner) {

@@ -9,9 +9,19 @@ import java.util.Optional;
  * @param pending  why the pod is not scheduled
  * @param password the Secret from which its containers read a password
  * @param mesh     the name of its service mesh sidecar
+ * @param tlsSecret a mounted Secret that looks like certificates, if the spec does not name the files of its server
  */
 public record PodHints(
-        Optional<String> failing, Optional<String> pending, Optional<Login> password, Optional<String> mesh) {
+        Optional<String> failing,
+        Optional<String> pending,
+        Optional<Login> password,
+        Optional<String> mesh,
+        Optional<String> tlsSecret) {
+    public PodHints(
+            Optional<String> failing, Optional<String> pending, Optional<Login> password, Optional<String> mesh) {
+        this(failing, pending, password, mesh, Optional.empty());
+    }
+
     public static final PodHints NONE =
             new PodHints(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 

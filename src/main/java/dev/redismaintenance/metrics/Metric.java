@@ -36,10 +36,12 @@ public enum Metric {
             NAMESPACE, Label.PROTECTED_CLUSTER, REASON),
     CLUSTER_DRAINABLE("redis_maintenance_cluster_drainable", Type.GAUGE, Unit.NONE,
             "1 while a ProtectedCluster has Drainable=True; else 0.", NAMESPACE, Label.PROTECTED_CLUSTER, REASON),
+    CLUSTER_RESILIENT("redis_maintenance_cluster_resilient", Type.GAUGE, Unit.NONE,
+            "1 while a ProtectedCluster has Resilient=True; else 0.", NAMESPACE, Label.PROTECTED_CLUSTER, REASON),
 
     // of this process, since it started
     MISSED_HANDOVERS("redis_maintenance_missed_handovers_total", Type.COUNTER, Unit.NONE,
-            "Protected pods that were stopped without being released. Every operator pod counts each."),
+            "Protected primaries and last copies that have stopped without a handover. Every operator pod counts each."),
     MOVED_BYTES("redis_maintenance_moved_bytes_total", Type.COUNTER, Unit.BYTES, "Data of slots that have migrated, out and back, as estimated for each slot at the start."),
     STEPS("redis_maintenance_steps_total", Type.COUNTER, Unit.NONE, "Steps that were started, including repetitions.", STEP),
     STEP_DURATION("redis_maintenance_step_duration_seconds", Type.TIMER, Unit.SECONDS, "From the start of a step until the next step, the end of the maintenance or a refusal. Waiting after a step is included.", STEP),

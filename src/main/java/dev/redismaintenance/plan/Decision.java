@@ -16,6 +16,19 @@ public sealed interface Decision {
         return this instanceof Act act && !(act.step() instanceof Step.CountSlots);
     }
 
+    /** Returns whether it waits or is refused. */
+    default boolean holds() {
+        return this instanceof Wait || this instanceof Refuse;
+    }
+
+    /** Returns the same wait, refusal or result with another message. */
+    default Decision saying(String other) {
+        if (this instanceof Done) {
+            return new Done(reason(), other, gates());
+        }
+        return this instanceof Refuse ? new Refuse(reason(), other, gates()) : new Wait(reason(), other, gates());
+    }
+
     /** One step is to be taken. */
     record Act(Step step, Reason reason, String message, List<Verdict> gates) implements Decision {
     }

@@ -26,11 +26,13 @@ public final class Decisions {
 
     /** The gates' answers for a change of the cluster from what the situation shows to {@code after}. */
     public static List<Verdict> ask(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched) {
-        return ask(s, after, away, touched, Map.of());
+        return ask(s, after, away, touched, Map.of(), Optional.empty());
     }
 
-    private static List<Verdict> ask(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Map<NodeId, Long> sending) {
-        return s.rights().overrides().apply(Gates.ask(new Question(s.view(), after, away, touched, s.denied(), s.others(), s.begun(),
+    private static List<Verdict> ask(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Map<NodeId, Long> sending,
+            Optional<Step> step) {
+        Map<NodeId, List<String>> denied = StepCommands.lacking(s, after, step);
+        return s.rights().overrides().apply(Gates.ask(new Question(s.view(), after, away, touched, denied, s.others(), s.begun(),
                 new Moving(Map.of(), 0, s.ours(), s.slots().left(), s.rights().keyLoss(), sending, s.node()), excused(s, after))));
     }
 
@@ -71,16 +73,17 @@ public final class Decisions {
 
     /** The step, if the gates let it pass in this very situation. */
     public static Decision gated(Situation s, ClusterView after, UnavailableNodes away, Set<NodeId> touched, Step step, Reason reason, String message) {
-        List<Verdict> verdicts = ask(s, after, away, touched);
+        List<Verdict> verdicts = ask(s, after, away, touched, Map.of(), Optional.of(step));
         return blocked(Moment.STEP, verdicts, Reason.GateRefused).orElseGet(() -> new Decision.Act(step, reason, message, verdicts));
     }
 
     /** The node becomes a replica by a full copy that only the maintenance makes necessary: the primary must have room to fork for it. */
     public static Decision copy(Situation s, Member node, Member primary, UnavailableNodes away, Set<NodeId> touched, Reason reason, String message) {
+        Step step = new Step.Replicate(node.id(), primary.id());
         List<Verdict> verdicts = ask(s, s.view().afterReplicate(node.id(), Optional.of(primary.id())), away, touched,
-                Map.of(primary.id(), Room.forFork(primary)));
+                Map.of(primary.id(), Room.forFork(primary)), Optional.of(step));
         return blocked(Moment.STEP, verdicts, Reason.GateRefused)
-                .orElseGet(() -> new Decision.Act(new Step.Replicate(node.id(), primary.id()), reason, message, verdicts));
+                .orElseGet(() -> new Decision.Act(step, reason, message, verdicts));
     }
 
     /** Makes the node a replica of the primary, if the gates pass. */

@@ -180,6 +180,11 @@ public enum Reason {
             "A PodDisruptionBudget blocks the eviction of a pod that serves nothing.",
             "Wait: after 10 seconds the operator deletes the pod. In an automatic maintenance, or if deleting is switched off, it does "
                     + "not: bring back the other pods that the budget counts, or delete the pod yourself."),
+    BudgetTooSmall(Hold.NOTHING,
+            "A PodDisruptionBudget of yours would keep a drain from ending. Usually an evicted pod cannot start elsewhere, and uses it up.",
+            "Set maxUnavailable to the value in the message, or remove the budget. The operator still releases only what the cluster can spare."),
+    BudgetsOverlap(Hold.NOTHING, "Several PodDisruptionBudgets select one pod, so Kubernetes refuses each eviction of it.",
+            "Keep one of the budgets."),
     NotReadyElsewhere(Hold.SHARD,
             "A pod was evicted and did not become ready on another worker in time. All pods serve again, unless the "
                     + "maintenance is automatic.",
@@ -213,7 +218,7 @@ public enum Reason {
             "A Secret or annotation for the connection is missing, incomplete or unusable.",
             "Correct what the message names."),
     CommandNotPermitted(Hold.SHARD,
-            "The Redis user may not run a command that the operator needs in order to read the cluster.",
+            "The Redis user may not run a command that the operator needs in order to read the cluster or to fail over.",
             "Grant the command that the message names."),
     NoEligibleReplica(Hold.SHARD,
             "The node must hand over its primary role, and no replica or spare node on an available worker can take it.",

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Pods run on other workers than recorded, in a cluster that could lose any one worker before the maintenance.
@@ -25,10 +26,20 @@ public final class Relocation {
     private final RecordedNodes nodes;
     private final Set<NodeId> reserved;
 
+    /** Those whose loss the recorded primaries survived, the largest first. */
+    private final List<FailureDomain> domains;
+
     private Relocation(Situation s, Placement recorded) {
         this.s = s;
         this.before = recorded.withoutMaintenances().values().stream()
                 .sorted(Comparator.comparing(Position::podName))
+                .toList();
+        this.domains = Stream.concat(
+                        FailureDomain.zones(s.view())
+                                .filter(zones ->
+                                        WorkerLoss.ofMajority(before, zones).isEmpty())
+                                .stream(),
+                        Stream.of(FailureDomain.WORKER))
                 .toList();
         this.nodes = new RecordedNodes(recorded, s.view());
         this.reserved = s.peers().stream()
@@ -69,34 +80,48 @@ public final class Relocation {
                         + ". Move one of these pods to another worker");
     }
 
-    /** Returns whether a majority of the primaries survives the loss of any worker, if this node is the primary of its shard. */
-    public boolean keepsMajorityWith(Member primary) {
-        return majorityRisksWith(primary).isEmpty();
+    public List<FailureDomain> domains() {
+        return domains;
+    }
+
+    /** Returns how many kinds of failure, of a zone and of a worker, end the majority if this node is the primary of its shard. */
+    public long exposureWith(Member primary) {
+        return domains.stream()
+                .filter(domain -> !majorityRisksWith(primary, domain).isEmpty())
+                .count();
     }
 
     /** The primaries of other maintenances count on their recorded workers, to which they may still be sent. */
-    private List<WorkerLoss.Risk> majorityRisksWith(Member primary) {
+    private List<WorkerLoss.Risk> majorityRisksWith(Member primary, FailureDomain domain) {
         Optional<NodeId> shard = s.view().primaryOf(primary.id()).map(Member::id);
         if (endsLast()) {
-            return WorkerLoss.ofMajority(s.view()
-                    .voters()
-                    .map(v -> voter(v, shard.equals(Optional.of(v.id())) ? primary : v))
-                    .toList());
+            return WorkerLoss.ofMajority(
+                    s.view()
+                            .voters()
+                            .map(v -> voter(v, shard.equals(Optional.of(v.id())) ? primary : v))
+                            .toList(),
+                    domain);
         }
-        return WorkerLoss.ofMajority(before.stream()
-                .map(was -> Optional.of(nodes.id(was.id()))
-                        .filter(id -> !reserved.contains(id))
-                        .flatMap(s.view()::primaryOf)
-                        .map(now -> in(was, shard.equals(Optional.of(now.id())) ? primary : now))
-                        .orElse(was))
-                .toList());
+        return WorkerLoss.ofMajority(
+                before.stream()
+                        .map(was -> Optional.of(nodes.id(was.id()))
+                                .filter(id -> !reserved.contains(id))
+                                .flatMap(s.view()::primaryOf)
+                                .map(now -> in(was, shard.equals(Optional.of(now.id())) ? primary : now))
+                                .orElse(was))
+                        .toList(),
+                domain);
     }
 
-    /** Returns the worker that would have too many primaries with the recorded roles, if the present roles avoid that. */
+    /** Returns the worker or zone that would have too many primaries with the recorded roles, if the present roles avoid that. */
     public Optional<WorkerLoss.Risk> avoidedRisk() {
+        return avoidedRisk(FailureDomain.WORKER).or(() -> avoidedRisk(domains.get(0)));
+    }
+
+    private Optional<WorkerLoss.Risk> avoidedRisk(FailureDomain domain) {
         Optional<Member> own = s.target();
         Optional<Member> primary = s.node().flatMap(s.view()::primaryOf);
-        if (primary.filter(this::keepsMajorityWith).isEmpty()) {
+        if (primary.filter(m -> majorityRisksWith(m, domain).isEmpty()).isEmpty()) {
             return Optional.empty();
         }
         List<Position> recordedRoles = before.stream()
@@ -107,10 +132,10 @@ public final class Relocation {
                 .toList();
         boolean wasPrimary =
                 s.recorded().filter(r -> !r.placement().own().slots().isEmpty()).isPresent();
-        return WorkerLoss.ofMajority(recordedRoles).stream()
+        return WorkerLoss.ofMajority(recordedRoles, domain).stream()
                 .findFirst()
                 .or(() -> own.filter(m -> wasPrimary)
-                        .flatMap(m -> majorityRisksWith(m).stream().findFirst()));
+                        .flatMap(m -> majorityRisksWith(m, domain).stream().findFirst()));
     }
 
     /** Returns whether the node was a primary before. */

@@ -44,6 +44,7 @@ public record Remembered(
      * @param handover empty if an earlier process may have requested it
      * @param watched the node that shows the result
      * @param serves whether that node owns slots afterwards
+     * @param denied the server's answer, if the Redis user may not request it
      */
     public record Failover(
             String maintenance,
@@ -51,5 +52,20 @@ public record Remembered(
             NodeId watched,
             boolean serves,
             Instant asked,
-            int tries) {}
+            int tries,
+            Optional<String> denied) {
+        public Failover(
+                String maintenance,
+                Optional<Step.Handover> handover,
+                NodeId watched,
+                boolean serves,
+                Instant asked,
+                int tries) {
+            this(maintenance, handover, watched, serves, asked, tries, Optional.empty());
+        }
+
+        public Failover deniedBecause(String why) {
+            return new Failover(maintenance, handover, watched, serves, asked, tries, Optional.of(why));
+        }
+    }
 }

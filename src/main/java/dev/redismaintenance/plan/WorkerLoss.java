@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the workers that a cluster cannot lose, because a majority of the primaries or a copy of some shard would not remain. Only the
+ * Finds the workers or zones that a cluster cannot lose, because a majority of the primaries or a copy of some shard would not remain. Only the
  * placement counts, not the health of the nodes. A node whose worker is unknown is no copy, and shares a worker with no other primary.
  */
 public final class WorkerLoss {
@@ -33,7 +33,8 @@ public final class WorkerLoss {
     }
 
     public static List<Risk> of(Collection<Position> nodes) {
-        return Stream.concat(ofMajority(nodes).stream(), ofCopies(nodes)).toList();
+        return Stream.concat(ofMajority(nodes).stream(), ofCopies(nodes, FailureDomain.WORKER).stream())
+                .toList();
     }
 
     public static List<Position> positions(ClusterView view) {
@@ -50,10 +51,15 @@ public final class WorkerLoss {
 
     /** Returns the workers with too many primaries. */
     public static List<Risk> ofMajority(Collection<Position> nodes) {
+        return ofMajority(nodes, FailureDomain.WORKER);
+    }
+
+    public static List<Risk> ofMajority(Collection<Position> nodes, FailureDomain domain) {
         List<Position> voters = nodes.stream().filter(p -> !p.slots().isEmpty()).toList();
-        return byMachine(voters).entrySet().stream()
+        return byDomain(voters, domain).entrySet().stream()
                 .filter(e -> e.getValue().size() > mostPrimaries(voters.size()))
                 .map(e -> risk(
+                        domain,
                         e.getKey(),
                         e.getValue(),
                         e.getValue().size() + " of " + voters.size() + " primaries",
@@ -61,37 +67,42 @@ public final class WorkerLoss {
                 .toList();
     }
 
-    private static Stream<Risk> ofCopies(Collection<Position> nodes) {
+    /** Returns a risk for each shard that has all its copies in one domain. */
+    public static List<Risk> ofCopies(Collection<Position> nodes, FailureDomain domain) {
         Map<NodeId, List<Position>> shards =
                 nodes.stream().collect(Collectors.groupingBy(p -> p.primary().orElse(p.id())));
         return nodes.stream()
                 .filter(p -> !p.slots().isEmpty())
                 .sorted(Comparator.comparing(Position::podName))
-                .flatMap(primary -> ofShard(shards.getOrDefault(primary.id(), List.of())).stream());
+                .flatMap(primary -> ofShard(shards.getOrDefault(primary.id(), List.of()), domain).stream())
+                .toList();
     }
 
-    private static Optional<Risk> ofShard(List<Position> shard) {
-        Map<String, List<Position>> machines = byMachine(shard);
+    private static Optional<Risk> ofShard(List<Position> shard, FailureDomain domain) {
+        Map<String, List<Position>> machines = byDomain(shard, domain);
         return machines.entrySet().stream()
                 .filter(e -> machines.size() == 1)
                 .findFirst()
-                .map(e -> risk(e.getKey(), e.getValue(), "all copies of a shard", "no copy of the shard is left"));
+                .map(e -> risk(
+                        domain, e.getKey(), e.getValue(), "all copies of a shard", "no copy of the shard is left"));
     }
 
-    private static Map<String, List<Position>> byMachine(List<Position> nodes) {
+    private static Map<String, List<Position>> byDomain(List<Position> nodes, FailureDomain domain) {
         return nodes.stream()
                 .filter(p -> p.kubernetesNode().isPresent())
-                .collect(Collectors.groupingBy(p -> p.kubernetesNode().get(), TreeMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(
+                        p -> domain.of(p.kubernetesNode().get()), TreeMap::new, Collectors.toList()));
     }
 
-    private static Risk risk(String machine, List<Position> nodes, String what, String consequence) {
+    private static Risk risk(
+            FailureDomain domain, String machine, List<Position> nodes, String what, String consequence) {
         List<String> pods =
                 nodes.stream().map(Position::podName).sorted().limit(NAMED).toList();
         String more = nodes.size() > NAMED ? " and " + (nodes.size() - NAMED) + " more" : "";
         return new Risk(
                 machine,
                 pods,
-                "worker " + machine + " has " + what + " (" + String.join(", ", pods) + more
-                        + "): if that worker fails, " + consequence);
+                domain.kind() + " " + machine + " has " + what + " (" + String.join(", ", pods) + more + "): if that "
+                        + domain.kind() + " fails, " + consequence);
     }
 }

@@ -25,8 +25,18 @@ public record ConnectionSettings(Optional<String> user, Optional<String> passwor
      * @param certPem    PEM of the client certificate chain, where the server demands one
      * @param keyPem     PEM of its private key
      * @param serverName the name the server's certificate must carry; empty: the chain is verified, the name is not
+     * @param recipient  the pod in whose spec the files were found; empty for configured ones
      */
-    public record Tls(Optional<String> caPem, Optional<String> certPem, Optional<String> keyPem, Optional<String> serverName) {
+    public record Tls(Optional<String> caPem, Optional<String> certPem, Optional<String> keyPem, Optional<String> serverName,
+            Optional<PasswordRecipient> recipient) {
+        public Tls(Optional<String> caPem, Optional<String> certPem, Optional<String> keyPem, Optional<String> serverName) {
+            this(caPem, certPem, keyPem, serverName, Optional.empty());
+        }
+
+        public Tls onlyFor(PasswordRecipient pod) {
+            return new Tls(caPem, certPem, keyPem, serverName, Optional.of(pod));
+        }
+
         @Override
         public String toString() {
             return "Tls[ownAuthorities=" + caPem.isPresent() + ", clientCertificate=" + certPem.isPresent() + ", serverName=" + serverName.orElse("") + "]";
@@ -39,6 +49,10 @@ public record ConnectionSettings(Optional<String> user, Optional<String> passwor
      */
     public List<String> passwords() {
         return password.stream().flatMap(p -> Stream.of(p, p.strip())).distinct().toList();
+    }
+
+    public ConnectionSettings with(Tls other) {
+        return new ConnectionSettings(user, password, Optional.of(other), source, recipient);
     }
 
     /** The same with the word that was taken. */

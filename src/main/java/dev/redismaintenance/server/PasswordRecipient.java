@@ -3,7 +3,7 @@ package dev.redismaintenance.server;
 import java.util.Optional;
 
 /**
- * The only pod that may receive a password. Probes and slot migrations keep an endpoint for minutes, and Kubernetes gives the address of a
+ * The only pod that may receive a password, or see a client certificate. Probes and slot migrations keep an endpoint for minutes, and Kubernetes gives the address of a
  * deleted pod to another one, so this is asked before each login.
  */
 public interface PasswordRecipient {

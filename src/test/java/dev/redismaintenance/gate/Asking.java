@@ -8,6 +8,7 @@ import dev.redismaintenance.cluster.view.Rollout;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.memory.Topology;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +25,7 @@ final class Asking {
     private UnaryOperator<ClusterView> step = view -> view;
     private Set<NodeId> gone = Set.of();
     private Set<NodeId> touched = Set.of();
-    private Map<NodeId, List<String>> denied = Map.of();
+    private final Map<NodeId, List<String>> denied = new HashMap<>();
     private List<Peer> peers = List.of();
     private boolean begun;
     private Moving moving = NO_SLOTS;
@@ -66,7 +67,7 @@ final class Asking {
     }
 
     Asking denied(String pod, String... commands) {
-        denied = Map.of(cluster().id(pod), List.of(commands));
+        denied.put(cluster().id(pod), List.of(commands));
         return this;
     }
 

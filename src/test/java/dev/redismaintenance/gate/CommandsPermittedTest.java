@@ -17,6 +17,17 @@ class CommandsPermittedTest {
     @Test
     void what_is_missing_is_named_with_the_node_and_the_way_out() {
         Says.refuses(CommandsPermitted, Asking.of(Topology.of(3, 1, 0)).denied("cache-3", "cluster|failover", "config|set").answerOf(gate),
-                "cache-3 lacks +cluster|failover +config|set", "ACL SETUSER", "spec.connection.auth");
+                "lacks +cluster|failover +config|set on cache-3", "where the user is defined", "connection settings");
+    }
+
+    @Test
+    void what_many_nodes_lack_is_said_once() {
+        Asking asking = Asking.of(Topology.of(3, 1, 0));
+        for (int i = 0; i < 6; i++) {
+            asking = asking.denied("cache-" + i, "acl|dryrun");
+        }
+
+        Says.refuses(CommandsPermitted, asking.answerOf(gate),
+                "slots move only with known permissions, and the Redis user lacks +acl|dryrun on cache-0, cache-1, cache-2 and 3 more.");
     }
 }

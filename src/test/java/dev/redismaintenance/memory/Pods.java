@@ -42,6 +42,7 @@ public final class Pods {
     private final Set<String> gated = new TreeSet<>();
     private final Map<String, String> machines = new TreeMap<>();
     private final Map<String, String> zones = new TreeMap<>();
+    private final Map<String, String> workerZones = new TreeMap<>();
     private final Set<String> unregistered = new TreeSet<>();
     private final Set<String> unowned = new TreeSet<>();
     private final Set<String> ignored = new TreeSet<>();
@@ -121,7 +122,7 @@ public final class Pods {
         boolean up = cluster(pod).up(pod);
         String machine = machines.get(pod);
         PodFacts facts = new PodFacts(pod, uid(pod), Optional.of(cluster(pod).ip(pod)),
-                Optional.of(machine), Optional.ofNullable(zones.get(pod)), cordoned.contains(machine), up, up && !unready.contains(pod),
+                Optional.of(machine), Optional.ofNullable(workerZones.getOrDefault(machine, zones.get(pod))), cordoned.contains(machine), up, up && !unready.contains(pod),
                 terminating.contains(pod), volumes(pod), markOf(pod),
                 cluster(pod).containerLimit(pod), Optional.empty(),
                 gated.contains(pod) ? gates.getOrDefault(pod, InServiceGate.NOT_SET) : InServiceGate.NOT_DECLARED,
@@ -408,5 +409,10 @@ public final class Pods {
 
     public boolean exists(String pod) {
         return !missing.contains(pod);
+    }
+
+    /** Gives a worker a zone, which its pods have wherever they come from. */
+    public void zone(String worker, String zone) {
+        workerZones.put(worker, zone);
     }
 }

@@ -1,5 +1,6 @@
 package dev.redismaintenance.memory;
 
+import dev.redismaintenance.cluster.pod.DisruptionBudget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -35,6 +36,10 @@ public final class Scheduler {
     private int graceSeconds;
     private int probeSeconds;
     private Optional<Random> chance = Optional.empty();
+
+    private final Map<String, Budget> budgets = new TreeMap<>();
+
+    private record Budget(Set<String> pods, int maxUnavailable) {}
 
     Scheduler(Pods pods) {
         this.pods = pods;
@@ -78,6 +83,55 @@ public final class Scheduler {
     /** Limits the number of unavailable pods, like a PodDisruptionBudget. */
     public void budget(int unavailable) {
         budget = unavailable;
+    }
+
+    /** Adds a PodDisruptionBudget that drains have to keep. */
+    public void addBudget(String name, List<String> selected, int maxUnavailable) {
+        budgets.put(name, new Budget(Set.copyOf(selected), maxUnavailable));
+    }
+
+    public void changeBudget(String name, int maxUnavailable) {
+        budgets.compute(name, (same, before) -> new Budget(before.pods(), maxUnavailable));
+    }
+
+    public void removeBudget(String name) {
+        budgets.remove(name);
+    }
+
+    public List<DisruptionBudget> budgets(String namespace) {
+        return budgets.entrySet().stream()
+                .map(e -> new DisruptionBudget(
+                        namespace,
+                        e.getKey(),
+                        e.getValue().pods(),
+                        false,
+                        Optional.of(counts(e.getValue())),
+                        false,
+                        Optional.empty()))
+                .toList();
+    }
+
+    private DisruptionBudget.Counts counts(Budget one) {
+        int healthy = (int) one.pods().stream().filter(this::isHealthy).count();
+        return new DisruptionBudget.Counts(
+                one.pods().size(), healthy, Math.max(0, one.pods().size() - one.maxUnavailable()));
+    }
+
+    private boolean isHealthy(String pod) {
+        return pods.find(pod)
+                .filter(facts -> facts.ready() && !facts.terminating())
+                .isPresent();
+    }
+
+    /** Returns whether the budgets let the pod go, by the rules of {@code eviction.go}. */
+    public boolean budgetsAllow(String pod) {
+        List<Budget> own = budgets.values().stream()
+                .filter(one -> one.pods().contains(pod))
+                .toList();
+        boolean pending = pods.find(pod).filter(facts -> facts.running()).isEmpty();
+        return pending
+                || own.isEmpty()
+                || (own.size() == 1 && counts(own.get(0)).allowed() >= (isHealthy(pod) ? 1 : 0));
     }
 
     /** Adds a worker without pods. */

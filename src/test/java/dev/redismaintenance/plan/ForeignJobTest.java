@@ -12,6 +12,7 @@ import dev.redismaintenance.gate.OtherOperations;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.plan.pod.DeletionCost;
 import dev.redismaintenance.plan.pod.LeavePlanner;
 import java.util.List;
 import java.util.Set;
@@ -64,6 +65,16 @@ class ForeignJobTest {
         assertEquals(Decision.Wait.class, decision.getClass());
         assertEquals(Reason.TakingSlotsBack, decision.reason());
         assertTrue(decision.message().contains("that someone else is migrating"), decision.message());
+    }
+
+    @Test
+    void an_emptied_pod_is_not_harmless_to_delete_while_someone_sends_it_slots() {
+        SlotJob refill = new SlotJob("theirs", true, SlotRanges.of(0, 399), id("cache-0"), id("cache-1"), "snapshotting", true, "");
+        ClusterView refilled = entered.view().withReport(id("cache-0"), r -> new NodeReport(r.flavour(), r.version(), r.runId(),
+                r.stateOk(), r.currentEpoch(), r.keys(), r.loading(), r.replication(), r.memory(), r.settings(), r.rows(), r.way(),
+                List.of(refill)));
+        assertEquals(DeletionCost.COPY, DeletionCost.of(entered));
+        assertEquals(DeletionCost.UNKNOWN, DeletionCost.of(entered.with(refilled)));
     }
 
     private Decision leaving(SlotJob... jobs) {

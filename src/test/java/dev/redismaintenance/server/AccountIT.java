@@ -68,8 +68,10 @@ class AccountIT {
                 makeOperator(server, needed.right());
                 Denied denied = servers.denied(server.endpoint(OPERATOR));
                 boolean absent = needed.mayBeAbsent() && !rules.contains("+" + needed.right() + " ");
-                assertEquals(needed.always() || absent ? List.of() : List.of(needed.right()), denied.slots());
-                assertEquals(needed.always() && !absent ? List.of(needed.right()) : List.of(), denied.always());
+                boolean unneeded = absent || needed == NeededCommand.ACL_WHOAMI;
+                boolean always = needed.always() && needed != NeededCommand.ACL_DRYRUN;
+                assertEquals(always || unneeded ? List.of() : List.of(needed.right()), denied.slots());
+                assertEquals(always && !unneeded ? List.of(needed.right()) : List.of(), denied.always());
             }
         }
     }
@@ -107,9 +109,9 @@ class AccountIT {
     void several_missing_rights_are_found_together_also_when_the_user_may_not_ask_its_name(Flavour flavour) throws Exception {
         try (LocalServer server = LocalServer.start(flavour)) {
             makeOperator(server, "acl|whoami", "cluster|failover", "config|set");
-            assertEquals(new Denied(List.of("acl|whoami", "config|set", "cluster|failover"), List.of()), servers.denied(server.endpoint(OPERATOR)));
+            assertEquals(new Denied(List.of("config|set", "cluster|failover"), List.of()), servers.denied(server.endpoint(OPERATOR)));
             makeOperator(server, "acl|whoami", "acl|dryrun", "config|set");
-            assertEquals(new Denied(List.of("acl|whoami", "acl|dryrun"), List.of()), servers.denied(server.endpoint(OPERATOR)));
+            assertEquals(new Denied(List.of(), List.of("acl|dryrun")), servers.denied(server.endpoint(OPERATOR)));
         }
     }
 
@@ -144,7 +146,7 @@ class AccountIT {
             Refused.as(Kind.Unsupported, () -> servers.report(server.endpoint()), "does not know CONFIG GET", "renamed");
         }
         try (LocalServer server = LocalServer.start(flavour, "--rename-command", "ACL", "")) {
-            assertEquals(new Denied(List.of("acl|whoami", "acl|dryrun"), List.of()), servers.denied(server.endpoint()));
+            assertEquals(new Denied(List.of(), List.of("acl|dryrun")), servers.denied(server.endpoint()));
         }
     }
 

@@ -4,6 +4,13 @@ import java.util.List;
 
 /** The commands without which a maintenance still works, but checks, restores or saves less. */
 public enum OptionalPermission {
+    ACL_DRYRUN(
+            "acl|dryrun",
+            "Checks the permissions beforehand. Without it, failovers go ahead, but no slot moves and no spare is borrowed.",
+            "ACL",
+            "DRYRUN",
+            "default",
+            "INFO"),
     ACL_USERS("acl|users", "Compares the names of the users before a node takes over.", "ACL", "USERS"),
     CLIENT_LIST(
             "client|list",
@@ -46,6 +53,11 @@ public enum OptionalPermission {
     /** Returns the name that ACL rules use. */
     public String right() {
         return right;
+    }
+
+    /** Returns whether its command may simply be tried, because a refusal half-way loses nothing. */
+    public boolean mayBeTried() {
+        return this != ACL_DRYRUN && this != FUNCTION_LOAD && this != BGSAVE;
     }
 
     public String sentence() {

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param denied the optional permissions that the operator lacks on this server
  * @param usage what its clients use; read only if another node lacks one of its users or modules
  * @param clients the counters of its clients
- * @param password servers whose default users have accepted different passwords from the operator have different numbers; 0 is unknown
+ * @param credentials those with which the operator has read it
  */
 public record Profile(
         Optional<Set<String>> users,
@@ -32,7 +32,7 @@ public record Profile(
         Set<OptionalPermission> denied,
         Usage usage,
         ClientActivity clients,
-        int password) {
+        Credentials credentials) {
     /** A server as it is installed. */
     public static final Profile PLAIN = new Profile(
             Optional.of(Set.of("default")),
@@ -46,6 +46,17 @@ public record Profile(
             ClientActivity.NONE);
 
     public static final String CODE_NOT_READ = "";
+
+    /**
+     * Numbers that let decisions compare secrets without seeing one. Servers with different secrets have different numbers; 0 is unknown.
+     *
+     * @param password that of the default user
+     * @param authority the certificate authority that vouches for the server
+     */
+    public record Credentials(int password, int authority) {
+        public static final Credentials UNKNOWN = new Credentials(0, 0);
+        public static final int NO_PASSWORD = -1;
+    }
 
     public Profile {
         users = users.map(Set::copyOf);
@@ -64,12 +75,22 @@ public record Profile(
             Set<OptionalPermission> denied,
             Usage usage,
             ClientActivity clients) {
-        this(users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, usage, clients, 0);
+        this(
+                users,
+                modules,
+                connections,
+                databasesInUse,
+                hasPrimaryAuth,
+                libraries,
+                denied,
+                usage,
+                clients,
+                Credentials.UNKNOWN);
     }
 
-    public Profile withPassword(int number) {
+    public Profile with(Credentials used) {
         return new Profile(
-                users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, usage, clients, number);
+                users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, usage, clients, used);
     }
 
     public Profile with(Usage read) {
@@ -83,17 +104,40 @@ public record Profile(
                 denied,
                 read,
                 clients,
-                password);
+                credentials);
     }
 
     public Profile with(ClientActivity other) {
         return new Profile(
-                users, modules, connections, databasesInUse, hasPrimaryAuth, libraries, denied, usage, other, password);
+                users,
+                modules,
+                connections,
+                databasesInUse,
+                hasPrimaryAuth,
+                libraries,
+                denied,
+                usage,
+                other,
+                credentials);
     }
 
     public Profile withLibraries(Optional<Map<String, String>> others) {
         return new Profile(
-                users, modules, connections, databasesInUse, hasPrimaryAuth, others, denied, usage, clients, password);
+                users,
+                modules,
+                connections,
+                databasesInUse,
+                hasPrimaryAuth,
+                others,
+                denied,
+                usage,
+                clients,
+                credentials);
+    }
+
+    /** Returns whether the server tells what the operator's user may run. */
+    public boolean hasKnownPermissions() {
+        return !denied.contains(OptionalPermission.ACL_DRYRUN);
     }
 
     /** Returns the names of the libraries, as far as they are known. */

@@ -22,8 +22,8 @@ import java.util.Set;
  */
 public record Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine,
                     Optional<Instant> started, Optional<String> astray, Optional<String> instance,
-                    Optional<String> standstill, boolean automatic, boolean ignored, List<PasswordSource> passwords,
-        boolean restartsWithData) {
+                    Optional<String> standstill, boolean automatic, boolean ignored, List<PasswordSource> passwords, boolean restartsWithData,
+        ServerContainer container) {
     public static final Reach UNKNOWN = new Reach(List.of(), Optional.empty(), Listening.UNSAID);
 
     public Reach {
@@ -47,7 +47,8 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
 
     public Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine, Optional<Instant> started,
                  Optional<String> astray, Optional<String> instance, Optional<String> standstill, boolean automatic, boolean ignored) {
-        this(ips, controller, listening, ofMachine, started, astray, instance, standstill, automatic, ignored, List.of(), false);
+        this(ips, controller, listening, ofMachine, started, astray, instance, standstill, automatic, ignored, List.of(), false,
+                ServerContainer.UNKNOWN);
     }
 
     /** Returns the name of the StatefulSet that controls the pod. */
@@ -57,7 +58,7 @@ public record Reach(List<String> ips, Optional<Controller> controller, Listening
 
     Reach astray(String name) {
         return new Reach(ips, controller, listening, ofMachine, started, Optional.of(name), instance, standstill, automatic, ignored,
-                passwords, restartsWithData);
+                passwords, restartsWithData, container);
     }
 
     /** @param statefulSet Kubernetes' own; others may have the same kind */

@@ -1,11 +1,22 @@
 package dev.redismaintenance.cluster.text;
 
+import java.util.Collection;
+import java.util.stream.Collectors;
+
 /** Formats a number with its noun: {@code 1 step}, {@code 2 steps}. */
 public final class Plural {
+    private static final int NAMED = 3;
+
     private Plural() {}
 
     /** @param noun in the singular; its plural ends with {@code s} */
     public static String of(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** Returns the first few names in order, and the number of the others: {@code a, b, c and 27 more}. */
+    public static String some(Collection<String> names) {
+        String first = names.stream().sorted().limit(NAMED).collect(Collectors.joining(", "));
+        return names.size() > NAMED ? first + " and " + (names.size() - NAMED) + " more" : first;
     }
 }

@@ -100,6 +100,10 @@ public record Member(NodeId id, Address address, Role role, Optional<NodeId> pri
         return report.map(NodeReport::profile);
     }
 
+    public Profile.Credentials credentials() {
+        return profile().map(Profile::credentials).orElse(Profile.Credentials.UNKNOWN);
+    }
+
     public Optional<String> setting(String name) {
         return report.flatMap(r -> r.setting(name));
     }

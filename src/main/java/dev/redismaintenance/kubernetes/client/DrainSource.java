@@ -46,7 +46,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
         return informers.pods().in(namespace);
     }
 
-    /** Returns the protected pods whose spec or connection settings may name a password, by namespace. */
+    /** Returns the protected pods whose spec or connection settings may name a password or certificates, by namespace. */
     public Map<String, List<PodFacts>> podsWithPassword() {
         return Stream.concat(askingPods().keySet().stream(), askingSets().keySet().stream())
                 .distinct()
@@ -60,6 +60,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
 
     private boolean mayHavePassword(String namespace, PodFacts pod) {
         return !pod.reach().passwords().isEmpty()
+                || !pod.reach().container().tls().secrets().isEmpty()
                 || pod.connection()
                         .or(() -> statefulSet(namespace, pod).flatMap(StatefulSetFacts::connection))
                         .isPresent();
@@ -115,7 +116,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
     public boolean wouldHold(String namespace, PodFacts pod) {
         boolean wanted = pod.reach().statefulSet().isEmpty()
                 || statefulSet(namespace, pod)
-                        .filter(set -> set.keeps(pod.name()))
+                        .filter(set -> set.keeps(pod.name()) && !set.deleted())
                         .isPresent();
         OptIns optIns = informers.optIns();
         // Sentinel and single servers in an annotated namespace have no report, and nothing to hand over

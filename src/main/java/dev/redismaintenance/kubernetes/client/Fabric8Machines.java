@@ -2,6 +2,7 @@ package dev.redismaintenance.kubernetes.client;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.cluster.pod.DisruptionBudget;
 import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
@@ -206,6 +207,13 @@ class Fabric8Machines implements Machines {
             volume(namespace, claim).ifPresent(volume -> volumes.put(claim, volume));
         }
         return new ReschedulingCheck(found, allNodes(), new AffinityPods(client, informers).of(found), volumes).verdictWithNewNodes();
+    }
+
+    @Override
+    public List<DisruptionBudget> budgets(String namespace) throws KubernetesException {
+        Map<String, Map<String, String>> labels = informers.map(all -> all.pods().labels(namespace)).orElse(Map.of());
+        return PagedList.list("poddisruptionbudgets", client.policy().v1().podDisruptionBudget().inNamespace(namespace),
+                budget -> BudgetReader.read(budget, labels));
     }
 
     @Override

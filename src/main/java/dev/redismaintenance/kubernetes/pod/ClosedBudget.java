@@ -7,10 +7,10 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpec;
 import java.util.Set;
 
 /** Recognises the budget of {@code docs/closed-budget.md}: it never allows an eviction, and leaves released pods out. */
-final class ClosedBudget {
+public final class ClosedBudget {
     private ClosedBudget() {}
 
-    static boolean is(PodDisruptionBudget budget) {
+    public static boolean is(PodDisruptionBudget budget) {
         PodDisruptionBudgetSpec spec = budget.getSpec();
         boolean closed = text(spec.getMinAvailable()).equals("100%")
                 || Set.of("0", "0%").contains(text(spec.getMaxUnavailable()));

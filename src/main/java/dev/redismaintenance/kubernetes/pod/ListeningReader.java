@@ -2,6 +2,7 @@ package dev.redismaintenance.kubernetes.pod;
 
 import dev.redismaintenance.cluster.pod.Listening;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  *     servers speak with each other.</li>
  * <li>Else the one container port with a name of a client port, else the only one that is no bus port and no other program's. What is
  *     called {@code cluster} may be either: a bus port is 10000 above the other, and so above 10000.</li>
+ * <li>A variable such as {@code REDIS_TLS_ENABLED} says that this port has TLS.</li>
  * </ol>
  *
  * <p>What the words are besides may be secret, so no other word is kept or told. No Secret and no ConfigMap is read.
@@ -36,6 +38,9 @@ final class ListeningReader {
     /** Between the words of a script; quotes stand around them. */
     private static final Pattern BETWEEN = Pattern.compile("[\\s;&|'\"]+");
     private static final Pattern NUMBER = Pattern.compile("\\d{1,5}");
+    /** Those of Bitnami's charts, valkey-operator and the redis-operator of OT-CONTAINER-KIT. */
+    private static final List<String> TLS_SWITCHES = List.of("REDIS_TLS_ENABLED", "VALKEY_TLS_ENABLED", "TLS_MODE");
+    private static final Pattern ON = Pattern.compile("(?i)yes|true|1");
     private static final int BUS = 10_000;
     private static final int CUSTOMARY = 6379;
 
@@ -77,11 +82,16 @@ final class ListeningReader {
         return words.stream().anyMatch(w -> SERVER.matcher(w).matches());
     }
 
-    private static List<String> words(Container container) {
+    static List<String> words(Container container) {
         Map<String, String> environment = container.getEnv().stream().filter(e -> e.getValue() != null)
                 .collect(Collectors.toMap(e -> "$(" + e.getName() + ")", e -> e.getValue(), (a, b) -> b));
         return Stream.concat(container.getCommand().stream(), container.getArgs().stream()).flatMap(BETWEEN::splitAsStream)
                 .map(word -> environment.getOrDefault(word, word)).filter(word -> !word.isEmpty()).toList();
+    }
+
+    /** The last variable of a name wins, as in the kubelet. */
+    static Optional<String> variable(Container container, String name) {
+        return container.getEnv().stream().filter(one -> name.equals(one.getName())).reduce((first, last) -> last).map(EnvVar::getValue);
     }
 
     private Listening read() {
@@ -90,7 +100,7 @@ final class ListeningReader {
         boolean tlsCluster = values("--tls-cluster").equals(List.of("yes"));
         if (doubtful(plain) || doubtful(tls)) {
             // a variable's value may stand in a Secret, and the port beside it
-            Optional<Listening> beside = Optional.of(declared(0, tlsCluster))
+            Optional<Listening> beside = Optional.of(declared(0, Optional.of("--tls-cluster yes").filter(said -> tlsCluster)))
                     .filter(d -> plain.size() == 1 && tls.isEmpty() && d.port().isPresent());
             return beside.orElseGet(() -> unclear(false, "the arguments of container " + container.getName()
                     + " say --port or --tls-port more than once, or not as a number"));
@@ -102,11 +112,17 @@ final class ListeningReader {
         if (port(plain) > 0) {
             return plain(port(plain), false, "--port " + port(plain));
         }
-        return noPlain ? unclear(true, "container " + container.getName() + " has --port 0 and no --tls-port") : declared(port(tls), tlsCluster);
+        if (noPlain) {
+            return unclear(true, "container " + container.getName() + " has --port 0 and no --tls-port");
+        }
+        Optional<String> variable = TLS_SWITCHES.stream()
+                .filter(name -> tls.isEmpty() && variable(container, name).filter(ON.asMatchPredicate()).isPresent()).findFirst();
+        return declared(port(tls), tlsCluster ? Optional.of("--tls-cluster yes") : variable);
     }
 
     /** @param besides a port at which it listens as well, but not this one; 0 is none */
-    private Listening declared(int besides, boolean tls) {
+    private Listening declared(int besides, Optional<String> tlsBy) {
+        boolean tls = tlsBy.isPresent();
         Map<Integer, String> ports = new TreeMap<>();
         container.getPorts().stream().filter(p -> p.getContainerPort() != null && p.getContainerPort() != besides)
                 .filter(p -> p.getProtocol() == null || p.getProtocol().equals("TCP"))
@@ -117,7 +133,7 @@ final class ListeningReader {
                 .filter(p -> p <= BUS || !CLUSTER.matcher(ports.get(p)).matches()).toList() : named;
         if (possible.size() == 1) {
             int port = possible.get(0);
-            return plain(port, tls, (named.isEmpty() ? "the only client port " + port : "the port " + ports.get(port) + " (" + port + ")") + (tls ? " and --tls-cluster yes" : ""));
+            return plain(port, tls, (named.isEmpty() ? "the only client port " + port : "the port " + ports.get(port) + " (" + port + ")") + tlsBy.map(by -> " and " + by).orElse(""));
         }
         return unclear(tls, "container " + container.getName() + (possible.isEmpty() ? " declares no client port" : " declares the ports " + possible));
     }

@@ -66,12 +66,9 @@ public final class PasswordReader {
 
     /** Returns none if the spec leaves open which container is the server's. */
     public static List<PasswordSource> read(PodSpec pod) {
-        List<Container> likely = ListeningReader.servers(pod.getContainers());
-        // sidecars often run the server's image, for its command line client
-        List<Container> servers = likely.size() > 1
-                ? likely.stream().filter(ListeningReader::hasClientPort).toList()
-                : likely;
-        return servers.size() == 1 ? new PasswordReader(pod, servers.get(0)).sources() : List.of();
+        return ServerContainerReader.container(pod)
+                .map(server -> new PasswordReader(pod, server).sources())
+                .orElse(List.of());
     }
 
     private List<PasswordSource> sources() {

@@ -10,12 +10,14 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarSource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +30,7 @@ public final class PodHintsReader {
     private static final Duration RECENT = Duration.ofMinutes(10);
 
     private static final Pattern PASSWORD = Pattern.compile("(?i).*(?:pass|_auth).*");
+    private static final Pattern CERTIFICATES = Pattern.compile("(?i)tls|ssl|cert");
     private static final String FILE = "_FILE";
     /** The sidecars of Istio, Linkerd, Kuma and Consul, and the usual names of a plain Envoy. */
     private static final Set<String> MESHES =
@@ -51,7 +54,8 @@ public final class PodHintsReader {
                 status.flatMap(reader::failing),
                 status.flatMap(UnreadyCause::unscheduled),
                 reader.password(),
-                reader.mesh());
+                reader.mesh(),
+                reader.tlsSecret());
     }
 
     private Optional<String> failing(PodStatus status) {
@@ -136,6 +140,21 @@ public final class PodHintsReader {
         return Stream.concat(pod.getSpec().getContainers().stream(), pod.getSpec().getInitContainers().stream())
                 .map(Container::getName)
                 .filter(MESHES::contains)
+                .findFirst();
+    }
+
+    private Optional<String> tlsSecret() {
+        Set<String> mounted = servers.stream()
+                .flatMap(c -> c.getVolumeMounts().stream())
+                .map(VolumeMount::getName)
+                .collect(Collectors.toSet());
+        boolean named = !ServerContainerReader.read(pod).tls().secrets().isEmpty();
+        return pod.getSpec().getVolumes().stream()
+                .filter(volume -> !named && mounted.contains(volume.getName()) && volume.getSecret() != null)
+                .filter(volume -> CERTIFICATES
+                        .matcher(volume.getName() + " " + volume.getSecret().getSecretName())
+                        .find())
+                .flatMap(volume -> Stream.ofNullable(volume.getSecret().getSecretName()))
                 .findFirst();
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param first     the ordinal of its first pod
  * @param passwords those of its present template
  * @param recreates its update stops all pods at once
+ * @param deleted   it waits for the deletion of its pods
  */
 public record StatefulSetFacts(
         String uid,
@@ -26,7 +27,8 @@ public record StatefulSetFacts(
         Optional<UpdatePlan> update,
         Optional<String> connection,
         List<PasswordSource> passwords,
-        boolean recreates) {
+        boolean recreates,
+        boolean deleted) {
     public static StatefulSetFacts of(StatefulSet set) {
         Optional<StatefulSetSpec> spec = Optional.ofNullable(set.getSpec());
         return new StatefulSetFacts(
@@ -43,7 +45,8 @@ public record StatefulSetFacts(
                         .map(template -> template.getSpec())
                         .map(PasswordReader::read)
                         .orElse(List.of()),
-                UpdatePlanReader.recreates(set));
+                UpdatePlanReader.recreates(set),
+                set.getMetadata().getDeletionTimestamp() != null);
     }
 
     /** Returns whether the annotation, on it or in its template, has this value. */

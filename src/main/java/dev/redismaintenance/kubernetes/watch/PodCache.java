@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.pod.AtRiskLabel;
 import dev.redismaintenance.kubernetes.pod.PodReader;
+import dev.redismaintenance.kubernetes.scheduling.Selectors;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,8 @@ public final class PodCache {
             boolean avoidsOthers,
             boolean server,
             boolean atRisk,
-            boolean looksLikeServer) {}
+            boolean looksLikeServer,
+            Map<String, String> labels) {}
 
     private record PodName(String namespace, String name) {
         static PodName of(Pod pod) {
@@ -85,6 +87,13 @@ public final class PodCache {
                 .filter(Entry::server)
                 .map(Entry::facts)
                 .toList();
+    }
+
+    /** Returns the labels of the recognised and the followed pods of the namespace, by name. */
+    public Map<String, Map<String, String>> labels(String namespace) {
+        return cache.in(namespace).values().stream()
+                .filter(Entry::server)
+                .collect(Collectors.toMap(entry -> entry.facts().name(), Entry::labels));
     }
 
     /** Returns the pod if it is recognised or followed. */
@@ -197,7 +206,8 @@ public final class PodCache {
                         avoidsOthers,
                         server,
                         AtRiskLabel.isOn(pod),
-                        ServerPods.looksLikeServer(pod)))
+                        ServerPods.looksLikeServer(pod),
+                        server ? Map.copyOf(Selectors.labels(pod)) : Map.of()))
                 : Optional.empty();
     }
 

@@ -5,14 +5,21 @@ import dev.redismaintenance.api.TlsSpec;
 import dev.redismaintenance.cluster.pod.Listening;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.text.ShellText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
+import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Who says how the servers are reached? The request; else the annotation of its pod, and while that is away or says nothing, of
@@ -25,13 +32,20 @@ import java.util.Optional;
  * @param where   port and TLS and where they are from, in words
  * @param guessed whether nobody says the port, and the pod's spec does not either
  * @param unread  an annotation that may not be read, in words
+ * @param hasTls  whoever speaks has said {@code tls}; else {@link FoundTls} finds the certificates
+ * @param bearer  what has or would get the annotation, as arguments of kubectl; empty where the request speaks
  */
-public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, String where, boolean guessed, Optional<String> unread) {
+public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, String where, boolean guessed, Optional<String> unread,
+        boolean hasTls, Optional<String> bearer) {
     private static final int DEFAULT_PORT = 6379;
     /** Each read costs a request, and a cluster may have a StatefulSet for each pod. So an earlier read serves for the others. */
     private static final int FRESH_OWNERS = 3;
 
-    private record Said(Optional<ConnectionSpec> spec, Optional<String> source, Optional<String> unread) {
+    private record Said(Optional<ConnectionSpec> spec, Optional<String> source, Optional<String> unread, Optional<String> bearer) {
+        Said(Optional<ConnectionSpec> spec, Optional<String> source, Optional<String> unread) {
+            this(spec, source, unread, Optional.empty());
+        }
+
         static final Said NOTHING = new Said(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
@@ -40,12 +54,14 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
             throws KubernetesException, InvalidConnection {
         Said said = requested.isPresent() ? new Said(requested, Optional.of("spec.connection"), Optional.empty()) : annotated(kubernetes, namespace, speakers);
         Listening plain = speakers.stream().map(p -> p.reach().listening()).findFirst().orElse(Listening.UNSAID);
-        return complete(said, plain);
+        Optional<String> bearer = said.bearer().or(() -> speakers.stream().findFirst().filter(pod -> requested.isEmpty())
+                .map(pod -> pod.reach().statefulSet().map(set -> "StatefulSet " + set).orElse("pod " + pod.name())));
+        return complete(said, plain, bearer.map(which -> which.toLowerCase(Locale.ROOT) + " -n " + namespace));
     }
 
     /** Returns what applies if nothing says otherwise. */
     public static ConnectionChoice defaults() {
-        return complete(Said.NOTHING, Listening.UNSAID);
+        return complete(Said.NOTHING, Listening.UNSAID, Optional.empty());
     }
 
     private static Said annotated(Kubernetes kubernetes, String namespace, List<PodFacts> speakers) throws KubernetesException, InvalidConnection {
@@ -74,10 +90,11 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
     }
 
     private static Said said(String bearer, String text) throws InvalidConnection {
-        return new Said(Optional.of(ConnectionText.read(bearer, text)), Optional.of("the annotation " + PodReader.CONNECTION + " of " + bearer), Optional.empty());
+        return new Said(Optional.of(ConnectionText.read(bearer, text)), Optional.of("the annotation " + PodReader.CONNECTION + " of " + bearer), Optional.empty(),
+                Optional.of(bearer));
     }
 
-    private static ConnectionChoice complete(Said said, Listening plain) {
+    private static ConnectionChoice complete(Said said, Listening plain, Optional<String> bearer) {
         ConnectionSpec whole = new ConnectionSpec();
         Optional<Integer> port = said.spec().map(ConnectionSpec::getPort);
         Optional<TlsSpec> tls = said.spec().map(ConnectionSpec::getTls);
@@ -90,7 +107,25 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
         String withTls = tls.isPresent() ? "with TLS to" : "with TLS, as the pod's spec says, to";
         return new ConnectionChoice(whole, said.source(), (whole.getTls() == null ? "in plain text to" : withTls) + " port "
                 + whole.getPort()
-                + (port.isPresent() ? "" : ofThePod), port.isEmpty() && plain.port().isEmpty(), said.unread());
+                + (port.isPresent() ? "" : ofThePod), port.isEmpty() && plain.port().isEmpty(), said.unread(), tls.isPresent(), bearer);
+    }
+
+    /** A pod with hostNetwork shares its address with all programs of its machine, so only its own port counts. */
+    boolean leadsTo(PodFacts pod, Endpoint server) {
+        Optional<Integer> own = pod.reach().listening().port().or(() -> Optional.of(port()).filter(port -> !guessed));
+        return pod.at(server.host()) && (!pod.reach().ofMachine() || own.equals(Optional.of(server.port())));
+    }
+
+    /** Returns how to change one field of the settings and keep the others, as a clause. */
+    String toSet(String field, String value) {
+        Map<String, String> fields = new TreeMap<>();
+        Optional.of(port()).filter(port -> source.isPresent()).ifPresent(port -> fields.put("port", String.valueOf(port)));
+        Optional.ofNullable(spec.getAuth()).ifPresent(auth -> fields.put("auth", Serialization.asJson(auth)));
+        Optional.ofNullable(spec.getTls()).filter(tls -> hasTls).ifPresent(tls -> fields.put("tls", Serialization.asJson(tls)));
+        fields.put(field, value);
+        String whole = fields.entrySet().stream().map(e -> e.getKey() + ": " + e.getValue()).collect(Collectors.joining(", ", "{", "}"));
+        return bearer.map(which -> "run: kubectl annotate --overwrite " + which + " " + ShellText.quote(PodReader.CONNECTION + "=" + whole))
+                .orElse("set " + field + ": " + value);
     }
 
     /** Returns whether the error shows that the pod runs no cluster node. Another program may answer beside the server, as exporters do. */
@@ -110,7 +145,7 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
             case Unreachable, AuthenticationFailed, TlsMismatch, SettingsInvalid, NotRedis -> ". The operator tried to connect " + where
                     + ". "
                     + source.map(who -> "The connection settings come from " + who)
-                    .orElse("No connection settings are configured. If this is wrong, or there is a password, set spec.connection or the "
+                    .orElse("No connection settings are configured. If this is wrong, or there is a password, set the "
                             + "annotation "
                             + PodReader.CONNECTION + " of the pods or their StatefulSet") + unread.map(u -> " (" + u + ")").orElse("");
             case Sentinel, Unsupported, NotClusterMode, NotPermitted, Loading, OutOfMemory, Refused -> "";

@@ -36,9 +36,12 @@ public final class ConnectionDiagnosis {
             // other connection settings would not help
             return new Trouble(trouble.reason(), e.getMessage() + mesh(tried.port(), hints.mesh()));
         }
+        if (e.kind() == Kind.TlsMismatch && !tried.hasTls()) {
+            return new Trouble(trouble.reason(), e.getMessage() + certificates(tried, hints.tlsSecret()));
+        }
         Optional<String> secret = hints.password()
                 .filter(login -> e.kind() == Kind.AuthenticationFailed)
-                .map(login -> password(login, Optional.ofNullable(tried.spec().getAuth())));
+                .map(login -> password(login, tried));
         return new Trouble(trouble.reason(), trouble.message() + secret.orElse(""));
     }
 
@@ -52,7 +55,16 @@ public final class ConnectionDiagnosis {
                 + " from it (Istio: traffic.sidecar.istio.io/excludeInboundPorts; Linkerd: config.linkerd.io/skip-inbound-ports)";
     }
 
-    private static String password(Login login, Optional<AuthSpec> configured) {
+    private static String certificates(ConnectionChoice tried, Optional<String> mounted) {
+        String secret = mounted.orElse("SECRET");
+        return mounted.map(name ->
+                                ". The pod mounts the Secret " + name + ". If that has ca.crt, tls.crt and tls.key, ")
+                        .orElse(". To use a SECRET with ca.crt, tls.crt and tls.key, ")
+                + tried.toSet("tls", "{caSecretName: " + secret + ", certSecretName: " + secret + "}");
+    }
+
+    private static String password(Login login, ConnectionChoice tried) {
+        Optional<AuthSpec> configured = Optional.ofNullable(tried.spec().getAuth());
         String key = login.key().orElse(DEFAULT_KEY);
         if (configured
                 .filter(auth -> auth.getSecretName().equals(login.secret())
@@ -63,7 +75,10 @@ public final class ConnectionDiagnosis {
                     + "changed since, restart the pod, or set the new password on its server";
         }
         return ". The pod reads " + login.variable() + " from the Secret " + login.secret()
-                + login.key().map(k -> ", key '" + k + "'").orElse("") + ". To use it, set auth: {secretName: "
-                + login.secret() + (key.equals(DEFAULT_KEY) ? "" : ", passwordKey: " + key) + "}";
+                + login.key().map(k -> ", key '" + k + "'").orElse("") + ". To use it, "
+                + tried.toSet(
+                        "auth",
+                        "{secretName: " + login.secret() + (key.equals(DEFAULT_KEY) ? "" : ", passwordKey: " + key)
+                                + "}");
     }
 }

@@ -29,11 +29,11 @@ final class ConnectionText {
         } catch (JsonProcessingException e) {
             // the text itself may be anything, also a password by mistake
             throw invalid(bearer, "cannot be read" + (e.getLocation() == null ? "" : " (line " + e.getLocation().getLineNr() + ", column "
-                    + e.getLocation().getColumnNr() + ")") + ". Use the format of spec.connection, such as {port: 6379, auth: "
+                    + e.getLocation().getColumnNr() + ")") + ". Use a format such as {port: 6379, auth: "
                     + "{secretName: cache-auth}}");
         }
         if (connection == null) {
-            throw invalid(bearer, "is empty. Remove it, or use the format of spec.connection");
+            throw invalid(bearer, "is empty. Remove it, or use a format such as {port: 6379}");
         }
         if (connection.getPort() != null && (connection.getPort() < 1 || connection.getPort() > LAST_PORT)) {
             throw invalid(bearer, "names port " + connection.getPort() + "; ports are 1 to " + LAST_PORT);

@@ -7,6 +7,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
+import dev.redismaintenance.server.PasswordRecipient;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
 import java.util.ArrayList;
@@ -31,12 +32,19 @@ import java.util.function.LongSupplier;
 public final class FoundPasswords {
     private final Kubernetes kubernetes;
     private final String namespace;
-    private final AcceptedLogins accepted;
+    private final AcceptedCredentials<Login> accepted;
+    private final AcceptedCredentials<ConnectionSettings.Tls> acceptedTls;
     private final LongSupplier nanoTime;
     private final long began;
     private final SecretValues secrets;
 
-    FoundPasswords(Kubernetes kubernetes, String namespace, AcceptedLogins accepted, LongSupplier nanoTime) {
+    FoundPasswords(
+            Kubernetes kubernetes,
+            String namespace,
+            AcceptedCredentials<Login> accepted,
+            AcceptedCredentials<ConnectionSettings.Tls> acceptedTls,
+            LongSupplier nanoTime) {
+        this.acceptedTls = acceptedTls;
         this.kubernetes = kubernetes;
         this.namespace = namespace;
         this.accepted = accepted;
@@ -46,7 +54,11 @@ public final class FoundPasswords {
     }
 
     public Logins with(ConnectionChoice choice) {
-        return new OwnLogins(choice);
+        return new FoundTls(new OwnLogins(choice), choice, secrets, acceptedTls, this::recipient);
+    }
+
+    private PasswordRecipient recipient(PodFacts pod) {
+        return new RecipientPod(kubernetes, namespace, pod, nanoTime, began);
     }
 
     /** Throws if the API server has failed to deliver a Secret. The servers' answers are then no basis for a decision. */
@@ -75,7 +87,7 @@ public final class FoundPasswords {
 
         @Override
         public NodeReport ask(PodFacts pod, Endpoint server, Question question) throws ServerException {
-            if (!belongsTo(pod, server)) {
+            if (!choice.leadsTo(pod, server)) {
                 return question.ask(server);
             }
             Attempts attempts = new Attempts(pod, server, question, used);
@@ -85,15 +97,6 @@ public final class FoundPasswords {
         @Override
         public Endpoint used(PodFacts pod, Endpoint server) {
             return used.getOrDefault(new Place(pod.name(), server), server);
-        }
-
-        /** A pod with hostNetwork shares its address with all programs of its machine, so only its own port counts. */
-        private boolean belongsTo(PodFacts pod, Endpoint server) {
-            Optional<Integer> own = pod.reach()
-                    .listening()
-                    .port()
-                    .or(() -> Optional.of(choice.port()).filter(port -> !choice.guessed()));
-            return pod.at(server.host()) && (!pod.reach().ofMachine() || own.equals(Optional.of(server.port())));
         }
     }
 
@@ -182,7 +185,7 @@ public final class FoundPasswords {
                     Optional.of(login.password()),
                     server.settings().tls(),
                     Optional.of((outdated ? "an earlier value of " : "") + login.source()),
-                    Optional.of(new RecipientPod(kubernetes, namespace, pod, nanoTime, began)));
+                    Optional.of(recipient(pod)));
             Endpoint endpoint = new Endpoint(server.host(), server.port(), settings);
             Place place = new Place(pod.name(), server);
             // the login also stands if the server fails for another cause, for example while it loads its data
@@ -197,7 +200,7 @@ public final class FoundPasswords {
                 }
                 used.remove(place);
                 refused.add(login);
-                accepted.forget(pod, login);
+                accepted.forget(pod, login::isSameAs);
                 return Optional.empty();
             }
         }

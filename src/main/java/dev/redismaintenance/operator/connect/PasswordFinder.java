@@ -1,13 +1,15 @@
 package dev.redismaintenance.operator.connect;
 
 import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.server.ConnectionSettings;
 import java.util.function.LongSupplier;
 
-/** Gives each observation its {@link FoundPasswords}. They share only which login each pod has accepted. */
+/** Gives each observation its {@link FoundPasswords}. They share only which login and certificates each pod has accepted. */
 public final class PasswordFinder {
     private final Kubernetes kubernetes;
     private final LongSupplier nanoTime;
-    private final AcceptedLogins accepted;
+    private final AcceptedCredentials<Login> accepted;
+    private final AcceptedCredentials<ConnectionSettings.Tls> acceptedTls;
 
     public PasswordFinder(Kubernetes kubernetes) {
         this(kubernetes, System::nanoTime);
@@ -16,15 +18,17 @@ public final class PasswordFinder {
     PasswordFinder(Kubernetes kubernetes, LongSupplier nanoTime) {
         this.kubernetes = kubernetes;
         this.nanoTime = nanoTime;
-        this.accepted = new AcceptedLogins(nanoTime);
+        this.accepted = new AcceptedCredentials<>(nanoTime);
+        this.acceptedTls = new AcceptedCredentials<>(nanoTime);
     }
 
     public FoundPasswords in(String namespace) {
-        return new FoundPasswords(kubernetes, namespace, accepted, nanoTime);
+        return new FoundPasswords(kubernetes, namespace, accepted, acceptedTls, nanoTime);
     }
 
-    /** Forgets the passwords that were not used for long. */
+    /** Forgets the passwords and keys that were not used for long. */
     public void expire() {
         accepted.expire();
+        acceptedTls.expire();
     }
 }

@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.connect;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.text.PasswordText;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
@@ -106,7 +105,7 @@ final class PodLogins {
             sentences.add(server + " refuses the password of its pod, which reads " + String.join(", and ", tried));
             sentences.add(
                     "A server keeps the password with which it was started. If the Secret has changed since, set the new "
-                            + "password on the server, or put the old one back. " + PasswordText.ACCEPT_NEW);
+                            + "password on the server, or put the old one back. The command ACL SETUSER default '>NEW-PASSWORD' keeps the old one valid for clients");
         }
         sentences.addAll(unusable.values());
         sentences.add("To use another Secret or a user, set auth in the annotation " + PodReader.CONNECTION

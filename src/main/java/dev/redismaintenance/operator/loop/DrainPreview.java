@@ -10,11 +10,13 @@ import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.observe.BudgetSurvey;
 import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.observe.DrainSurvey;
 import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.FieldAdvice;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.DrainForecast;
@@ -82,9 +84,14 @@ public final class DrainPreview {
         }
         // the worker with most pods needs most of a quota, so its writes are tried for all
         Optional<Trouble> refused = largest.isPresent() ? refusedWrite(largest.get()) : Optional.empty();
-        return forecasts.stream()
-                .map(forecast -> refused.map(forecast::refusedBy).orElse(forecast))
-                .toList();
+        BudgetSurvey budgets = new BudgetSurvey(sources.kubernetes(), namespace, webhook);
+        List<DrainForecast> all = new ArrayList<>();
+        for (DrainForecast forecast : forecasts) {
+            DrainForecast own = refused.map(forecast::refusedBy).orElse(forecast);
+            DrainForecast advised = own.saying(FieldAdvice.addTo(own.message(), namespace, own.worker()));
+            all.add(budgets.of(own.worker(), pods).map(advised::orWorse).orElse(advised));
+        }
+        return all;
     }
 
     private NodeMaintenance drain(String namespace, String worker, boolean webhook) {

@@ -4,6 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.PodDecision;
+import dev.redismaintenance.operator.resource.FieldAdvice;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
@@ -46,6 +47,7 @@ final class PodDecider {
     private final Optional<ManagingOperator> manager;
     private final OperatorSettings settings;
     private final Instant now;
+    private final String owner;
 
     PodDecider(Wish wish, OperatorSettings settings) {
         this.resource = wish.resource();
@@ -54,9 +56,15 @@ final class PodDecider {
         this.manager = wish.manager();
         this.settings = settings;
         this.now = wish.now();
+        this.owner = wish.request();
     }
 
     PodDecision decide() {
+        PodDecision planned = plan();
+        return planned.with(FieldAdvice.addTo(planned.decision(), resource, owner));
+    }
+
+    private PodDecision plan() {
         boolean outOfPatience = situation.remembered().outOfPatience();
         Optional<Decision> upgrade = outOfPatience
                 ? Optional.empty()
@@ -91,8 +99,11 @@ final class PodDecider {
         Decision decided = seen.wanted()
                 .map(w -> SnapshotPlanner.decide(planned, situation, request, w, seen.blocked()))
                 .orElse(planned);
-        Decision explained =
-                RepeatedCopies.explain(decided, situation, Reported.stalledBy(resource, Reason.CopyRestarts));
+        Decision explained = RepeatedCopies.explain(
+                decided,
+                situation,
+                Reported.stalledBy(resource, Reason.CopyRestarts),
+                manager.map(ManagingOperator::restartsCopies));
         Decision paced = FailoverPacing.apply(asAllowed(explained), situation, request.name(), now);
         return new PodDecision(
                 namingRevertedSettings(paced),
@@ -116,14 +127,13 @@ final class PodDecider {
 
     private Decision refusal(String what, String otherCause) {
         String who = manager.map(m -> "the operator that manages " + m.name()).orElse("an operator of the cluster");
-        String how = manager.flatMap(ManagingOperator::pause)
-                .map(command -> "with: " + command)
-                .orElse("for example by scaling its Deployment to 0");
+        String how = manager.map(ManagingOperator::howToPause).orElse(ManagingOperator.ANY_PAUSE);
         return Decisions.refuse(
                 Reason.UndoneByOthers,
                 "pod " + resource.getSpec().getPodName() + " " + what + ", most likely by " + who
                         + ". Pause that operator until this maintenance is over, " + how
-                        + "; then change this NodeMaintenance, for example its reason, and it continues" + otherCause);
+                        + " . Then change this NodeMaintenance, for example with reason: paused, and it continues"
+                        + otherCause);
     }
 
     /** The settings guard only against rare events, so the node stays in maintenance without them. */

@@ -87,7 +87,7 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
                     server -> servers.set(server, set.name(), set.value())));
         } else if (step instanceof Step.Handover s) {
             seen.cluster().failovers().begin(request.name(), s, now);
-            servers.failover(endpoint(seen, s.to()));
+            failOver(s, seen);
         } else if (step instanceof Step.Replicate s) {
             noting(s.node(), seen, now, server -> servers.replicate(server, s.primary()));
         } else if (step instanceof Step.LetGo s) {
@@ -102,6 +102,17 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             }
         } else {
             throw new IllegalStateException("no way to carry out " + step);
+        }
+    }
+
+    private void failOver(Step.Handover step, Observation seen) throws ServerException {
+        try {
+            servers.failover(endpoint(seen, step.to()));
+        } catch (ServerException e) {
+            if (e.kind() == ServerException.Kind.NotPermitted) {
+                seen.cluster().failovers().denied(e.getMessage());
+            }
+            throw e;
         }
     }
 

@@ -14,6 +14,7 @@ import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.operator.underway.PendingFailovers;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Situation;
 import java.util.HashMap;
@@ -91,7 +92,9 @@ record WishReader(Kubernetes kubernetes, Observer observer, Pace pace) {
         Remembered.Reverted reverted = situation.remembered().reverted();
         String pod = r.resource().getSpec().getPodName();
         try {
-            return reverted.slots() || reverted.label()
+            boolean copies = !situation.remembered().repeatedCopies().isEmpty()
+                    || Reported.stalledBy(r.resource(), Reason.CopyRestarts);
+            return reverted.slots() || reverted.label() || copies
                     ? kubernetes.keeper(r.namespace().name(), pod)
                     : Optional.empty();
         } catch (KubernetesException e) {

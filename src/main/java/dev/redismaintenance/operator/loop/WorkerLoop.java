@@ -17,6 +17,7 @@ import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.observe.WorkerObserver;
 import dev.redismaintenance.operator.report.StatusWriter;
 import dev.redismaintenance.operator.report.WorkerReport;
+import dev.redismaintenance.operator.resource.FieldAdvice;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PodFindings;
 import dev.redismaintenance.operator.resource.Reported;
@@ -164,8 +165,8 @@ record WorkerLoop(
         PassingStatus passing = new PassingStatus(r, pace); WorkerSituation s = seen.situation(); boolean begun = !seen.children().isEmpty()
                 || s.cordon().filter(c -> c.heldFor(s.self())).isPresent();
         boolean stalled = isStalled(r, seen, decided);
-        Decision decision =
-                GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided);
+        Decision advised = FieldAdvice.addTo(GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided), resource, r.name());
+        Decision decision = new BudgetWait(kubernetes).addTo(advised, r, seen);
         NodeMaintenanceStatus status =
                 WorkerReport.of(passing.latest(), seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));
         List<PodFindings.Entry> findings = WorkerReport.findings(resource, seen.children());

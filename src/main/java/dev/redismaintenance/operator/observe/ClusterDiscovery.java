@@ -146,7 +146,7 @@ public final class ClusterDiscovery {
             return new Reply.Report(logins.ask(
                     pod,
                     place,
-                    login -> login.equals(place)
+                    login -> ServerIdentifier.hasLoginOf(place, login)
                             ? ServerIdentifier.of(servers, answers, login)
                             : answers.report(servers, login)));
         } catch (ServerException e) {

@@ -392,7 +392,7 @@ final class MemberSearch {
         Optional<ServerException> error = Optional.empty();
         for (Endpoint place : places) {
             try {
-                NodeReport report = allowed.ask(q.pod(), place, login -> q.stranger() && login.equals(place)
+                NodeReport report = allowed.ask(q.pod(), place, login -> q.stranger() && ServerIdentifier.hasLoginOf(place, login)
                         ? ServerIdentifier.of(servers, answers, login) : answers.report(servers, login));
                 if (place.equals(first) || q.expected().filter(id -> !id.equals(report.id())).isEmpty()) {
                     return new Asked(Probe.answered(q.pod(), report), logins.used(q.pod(), place), Optional.empty());

@@ -216,7 +216,7 @@ public final class Observer {
             SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> memory.workers().seen(podName, left, now));
             Situation plain = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
             Situation situation = new AutomaticSurvey(kubernetes, self, all, members, chosen)
-                    .addTo(PasswordSurvey.addTo(plain, endpoints), pods.values(),
+                    .addTo(CredentialSurvey.addTo(plain, endpoints), pods.values(),
                             purpose == Purpose.PREVIEW ? new Absences(FOR_LONG) : cluster.absences(), now);
             return new Observation(purpose == Purpose.RELEASE ? situation : withClients(situation, memory, endpoints), pods, endpoints, ofOtherPods(),
                     going(), guests(view), requested.look(self, all), members.copies(),

@@ -13,6 +13,11 @@ import java.util.Optional;
 final class ServerIdentifier {
     private ServerIdentifier() {}
 
+    /** Returns whether an attempt has the configured login. A password that was found in the pod is sent only on demand anyway. */
+    static boolean hasLoginOf(Endpoint configured, Endpoint attempt) {
+        return configured.settings().password().equals(attempt.settings().password());
+    }
+
     static NodeReport of(Servers servers, ServerAnswers answers, Endpoint server) throws ServerException {
         ConnectionSettings settings = server.settings();
         if (settings.password().isPresent()) {

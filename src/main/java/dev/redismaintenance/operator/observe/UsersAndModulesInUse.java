@@ -76,7 +76,10 @@ final class UsersAndModulesInUse {
         try {
             return servers.usage(server, asked);
         } catch (ServerException e) {
-            return new Usage(asked.users(), asked.modules(), Optional.of(e.getMessage()));
+            // a user that may not ask for its permissions learns only here that it lacks this optional one
+            return e.kind() == ServerException.Kind.NotPermitted
+                    ? Usage.NONE
+                    : new Usage(asked.users(), asked.modules(), Optional.of(e.getMessage()));
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
 import dev.redismaintenance.kubernetes.ProtectionApi;
 import dev.redismaintenance.kubernetes.StoredReport;
@@ -16,6 +17,7 @@ import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.machine.DrainForecast;
 import java.time.Clock;
 import java.util.Comparator;
@@ -111,12 +113,18 @@ public record ClusterCheck(
             String namespace, WorkloadGroup group, ClusterView view, Judgement hold, ServerAnswers answers) {
         List<DrainForecast> forecasts = List.of();
         Optional<Judgement> unchecked;
+        Optional<ManagingOperator> manager = Optional.empty();
         try {
             unchecked = inMaintenance(namespace, group.pods(), view)
                     .map(pod -> Judgement.of(ProtectionReason.MaintenanceRunning, "Its name is " + pod + "."));
             if (unchecked.isEmpty()) {
                 forecasts = preview.of(
                         namespace, group.pods(), settings.webhookIn(namespace).isPresent(), answers);
+                boolean matters = Resilience.needsRepair(view)
+                        || forecasts.stream().anyMatch(one -> one.reason() == Reason.MovingSlots);
+                manager = matters && !group.pods().isEmpty()
+                        ? kubernetes.keeper(namespace, group.pods().get(0).name())
+                        : Optional.empty();
             }
         } catch (KubernetesException e) {
             unchecked = Optional.of(Judgement.ofFailure(e.getMessage()));
@@ -124,7 +132,7 @@ public record ClusterCheck(
             LOG.error("the drains of the cluster of {}/{} cannot be foreseen", namespace, group.key(), e);
             unchecked = Optional.of(Judgement.ofFailure("an error of the operator, which its log shows"));
         }
-        return new ProtectionStatus.Findings(group.workloads(), view, hold, forecasts, unchecked);
+        return new ProtectionStatus.Findings(group.workloads(), view, hold, forecasts, unchecked, manager);
     }
 
     /** Returns whether a maintenance takes steps on one of these pods, or a released one is about to go. It reads only caches. */

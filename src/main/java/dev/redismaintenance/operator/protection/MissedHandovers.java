@@ -1,23 +1,33 @@
 package dev.redismaintenance.operator.protection;
 
+import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.OptedInWorkload;
 import dev.redismaintenance.kubernetes.ProtectedPods;
+import dev.redismaintenance.kubernetes.ProtectionApi;
+import dev.redismaintenance.operator.memory.ServerAnswers;
+import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.operator.report.EventReason;
-import dev.redismaintenance.operator.resource.EvictionNotes;
+import dev.redismaintenance.plan.UnpreparedStop;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports protected pods that were stopped although nothing had released them: the webhook was not called or did not answer, or somebody
- * has deleted the pod.
+ * Reports the protected primaries and last copies that stop although nothing has released them: somebody has deleted the pod, the webhook
+ * was not called, the server has crashed, or its worker has failed. The remaining servers tell which role it had ({@link UnpreparedStop}).
  */
 public final class MissedHandovers {
     private static final Logger LOG = LoggerFactory.getLogger(MissedHandovers.class);
@@ -25,20 +35,47 @@ public final class MissedHandovers {
     /** The deletion or scale-down of a StatefulSet can reach its cache later than that of its pods. */
     static final Duration SETTLE = Duration.ofSeconds(2);
 
-    /** An older note is of an eviction that a budget has refused. That pod may serve again. */
-    private static final Duration OWN_EVICTION = Duration.ofMinutes(1);
+    /** A pod that is gone for good is not remembered for ever. */
+    private static final Duration REMEMBERED = Duration.ofDays(1);
 
     private final ProtectedPods pods;
     private final Kubernetes kubernetes;
+    private final ProtectionApi api;
+    private final Clusters clusters;
     private final Clock clock;
     private final Runnable counter;
     private final Queue<Stop> stops = new ConcurrentLinkedQueue<>();
+    private final Queue<Loss> losses = new ArrayDeque<>();
 
-    private record Stop(String namespace, PodFacts pod, Instant at) {}
+    /** The pods that were reported and have not been ready since. A crash loop or a deletion after a crash is no second stop. */
+    private final Map<List<String>, Instant> reported = new ConcurrentHashMap<>();
 
-    public MissedHandovers(ProtectedPods pods, Kubernetes kubernetes, Clock clock, Runnable counter) {
+    /** @param ended its server's container has ended; otherwise the pod has only become unready */
+    private record Stop(String namespace, PodFacts pod, boolean ended, Instant at) {
+        List<String> key() {
+            return List.of(namespace, pod.name());
+        }
+    }
+
+    private record Loss(Stop stop, UnpreparedStop role) {}
+
+    /** Finds the cluster of some pods. */
+    public interface Clusters {
+        ClusterOverview.Seen of(String namespace, List<PodFacts> pods, ServerAnswers answers)
+                throws KubernetesException;
+    }
+
+    public MissedHandovers(
+            ProtectedPods pods,
+            Kubernetes kubernetes,
+            ProtectionApi api,
+            Clusters clusters,
+            Clock clock,
+            Runnable counter) {
         this.pods = pods;
         this.kubernetes = kubernetes;
+        this.api = api;
+        this.clusters = clusters;
         this.clock = clock;
         this.counter = counter;
     }
@@ -46,53 +83,124 @@ public final class MissedHandovers {
     /** Notes a change of a pod. It does not block. */
     public void changed(String namespace, PodFacts before, Optional<PodFacts> after) {
         Optional<PodFacts> same = after.filter(pod -> pod.uid().equals(before.uid()));
-        boolean served = before.reach().started().isPresent() && !before.terminating();
+        boolean ran = before.reach().started().isPresent();
+        boolean ended = ran
+                && same.filter(pod ->
+                                pod.reach().started().equals(before.reach().started()))
+                        .isEmpty();
+        boolean unready = before.ready() && same.filter(PodFacts::ready).isEmpty();
         boolean released = before.leave().drainable()
                 || same.filter(pod -> pod.leave().drainable()).isPresent();
-        if (served && !released && same.map(PodFacts::terminating).orElse(true)) {
-            stops.add(new Stop(namespace, before, clock.instant()));
+        Stop stop = new Stop(namespace, before, ended, clock.instant());
+        if ((ended || unready) && !released && !reported.containsKey(stop.key())) {
+            stops.add(stop);
+        }
+        if (!before.ready() && after.filter(PodFacts::ready).isPresent()) {
+            reported.remove(stop.key());
         }
     }
 
-    /** One thread calls it. */
+    /** One thread calls it. It asks the servers at once, before an election hides the role, and reports when the caches have settled. */
     public void report() {
-        Instant limit = clock.instant().minus(SETTLE);
-        while (!stops.isEmpty() && !stops.element().at().isAfter(limit)) {
+        Instant now = clock.instant();
+        reported.values().removeIf(at -> at.plus(REMEMBERED).isBefore(now));
+        ServerAnswers answers = new ServerAnswers();
+        for (int waiting = stops.size(); waiting > 0; waiting--) {
             Stop stop = stops.remove();
-            if (pods.wouldHold(stop.namespace(), stop.pod()) && !isOwnEviction(stop)) {
-                report(stop.namespace(), stop.pod());
+            if (!reported.containsKey(stop.key()) && pods.wouldHold(stop.namespace(), stop.pod())) {
+                look(stop, answers).ifPresent(role -> {
+                    reported.put(stop.key(), now);
+                    losses.add(new Loss(stop, role));
+                });
+            }
+        }
+        while (!losses.isEmpty() && !losses.element().stop().at().plus(SETTLE).isAfter(now)) {
+            Loss loss = losses.remove();
+            if (!isDeleted(loss.stop())) {
+                publish(loss.stop(), loss.role());
             }
         }
     }
 
-    /** The operator confirms its own eviction with a fresh look, which can be ahead of the pod's label. It notes the eviction first. */
-    private boolean isOwnEviction(Stop stop) {
+    private Optional<WorkloadGroup> group(Stop stop) {
+        String workload = OptedInWorkload.nameOf(stop.pod());
+        return WorkloadGroup.of(api.workloads(stop.namespace()), api.reports(stop.namespace())).stream()
+                .filter(group ->
+                        group.workloads().stream().anyMatch(one -> one.name().equals(workload))
+                                || group.report().stream()
+                                        .flatMap(r -> r.workloads().stream())
+                                        .anyMatch(one -> one.name().equals(workload)))
+                .findFirst();
+    }
+
+    /** Returns empty if the stop is no reason to wake anybody. */
+    private Optional<UnpreparedStop> look(Stop stop, ServerAnswers answers) {
+        Optional<WorkloadGroup> group = group(stop);
+        Optional<ProtectedClusterStatus> status = group.flatMap(WorkloadGroup::status);
+        boolean spare = stop.pod().mark().isPresent()
+                || status.filter(last -> last.spares().contains(stop.pod().name()))
+                        .isPresent();
+        boolean noCluster = ProtectionStatus.find(status, ProtectionStatus.PROTECTED)
+                .filter(condition -> condition.reason().equals(ProtectionReason.NotACluster.name()))
+                .isPresent();
+        UnpreparedStop role;
         try {
-            return kubernetes.maintenances(stop.namespace()).stream()
-                    .flatMap(m -> EvictionNotes.read(m, stop.at()).stream())
-                    .anyMatch(eviction -> eviction.uid().equals(stop.pod().uid())
-                            && eviction.age().compareTo(OWN_EVICTION) < 0);
+            ClusterView view = clusters.of(
+                            stop.namespace(), group.map(WorkloadGroup::pods).orElse(List.of()), answers)
+                    .view();
+            role = UnpreparedStop.of(view, stop.pod(), stop.ended(), spare);
         } catch (KubernetesException e) {
             LOG.warn(
-                    "{}: the operator cannot tell whether it has evicted pod {} itself: {}",
+                    "{}: the role of the stopped pod {} is not known: {}",
                     stop.namespace(),
                     stop.pod().name(),
+                    e.getMessage());
+            role = stop.ended() ? UnpreparedStop.UNKNOWN : UnpreparedStop.STILL_RUNS;
+        }
+        return Optional.of(role)
+                .filter(found -> !noCluster && found != UnpreparedStop.STILL_RUNS && found != UnpreparedStop.HARMLESS);
+    }
+
+    /** Only StatefulSets are watched. Pods of other controllers count as deleted if none of their cluster is left. */
+    private boolean isDeleted(Stop stop) {
+        boolean noneLeft = stop.pod().reach().statefulSet().isEmpty()
+                && group(stop).stream().flatMap(group -> group.pods().stream()).allMatch(PodFacts::terminating);
+        try {
+            return noneLeft || !pods.wouldHold(stop.namespace(), stop.pod()) || kubernetes.ends(stop.namespace());
+        } catch (KubernetesException e) {
+            LOG.warn(
+                    "{}: the operator cannot tell whether the namespace is being deleted: {}",
+                    stop.namespace(),
                     e.getMessage());
             return false;
         }
     }
 
-    private void report(String namespace, PodFacts pod) {
+    private void publish(Stop stop, UnpreparedStop role) {
+        PodFacts pod = stop.pod();
+        String what =
+                switch (role) {
+                    case PRIMARY ->
+                        "The primary " + pod.name()
+                                + " has stopped without a handover, so its shard may have lost writes. ";
+                    case LAST_COPY ->
+                        "Pod " + pod.name() + " has stopped with the last copy of its shard. Keep its volume. ";
+                    default ->
+                        "Pod " + pod.name()
+                                + " has stopped without a handover. No other server tells whether it was a primary. ";
+                };
         String cause = pod.leave().request().isPresent()
-                ? "The webhook was holding it. Unless someone has deleted the pod, a call of the webhook has failed; "
+                ? "The webhook was holding it. Unless it has crashed or was deleted, a call of the webhook has failed; "
                         + "automatic.webhook.failurePolicy=Fail prevents that."
-                : "It was deleted, or the webhook did not answer: see kubectl get protectedclusters.";
-        String message =
-                "Pod " + pod.name() + " was stopped without a handover, so its shard may have lost writes. " + cause;
+                : "It was deleted, its server or worker has failed, or the webhook did not answer: see kubectl get protectedclusters.";
         counter.run();
-        LOG.warn("{}: {}", namespace, message);
+        LOG.warn("{}: {}{}", stop.namespace(), what, cause);
+        // both operator pods publish the same event, which the API server keeps once
+        String occasion =
+                pod.uid() + pod.reach().started().map(Instant::toString).orElse("");
         try {
-            kubernetes.controllerEvent(namespace, pod, EventReason.StoppedWithoutHandover.event(message, pod.uid()));
+            kubernetes.controllerEvent(
+                    stop.namespace(), pod, EventReason.StoppedWithoutHandover.event(what + cause, occasion));
         } catch (KubernetesException e) {
             LOG.warn("nor can an event say so: {}", e.getMessage());
         }

@@ -28,6 +28,14 @@ public final class ProtectionMonitor {
     /** After an installation, the webhook is unreachable until a pod of the operator is ready and in its Service. */
     static final Duration WEBHOOK_START = Duration.ofSeconds(30);
 
+    private static final Map<String, Metric> METRICS = Map.of(
+            ProtectionStatus.PROTECTED,
+            Metric.CLUSTER_PROTECTED,
+            ProtectionStatus.DRAINABLE,
+            Metric.CLUSTER_DRAINABLE,
+            ProtectionStatus.RESILIENT,
+            Metric.CLUSTER_RESILIENT);
+
     private final ClusterCheck check;
     private final Executor executor;
     private final Consumer<List<Sample>> metrics;
@@ -110,10 +118,9 @@ public final class ProtectionMonitor {
     private static List<Sample> samples(String namespace, StoredReport report) {
         return report.status().stream()
                 .flatMap(status -> status.conditions().stream())
+                .filter(condition -> METRICS.containsKey(condition.type()))
                 .map(condition -> Sample.of(
-                        condition.type().equals(ProtectionStatus.PROTECTED)
-                                ? Metric.CLUSTER_PROTECTED
-                                : Metric.CLUSTER_DRAINABLE,
+                        METRICS.get(condition.type()),
                         condition.status() == ConditionStatus.True ? 1 : 0,
                         namespace,
                         report.name(),

@@ -67,7 +67,35 @@ public enum ProtectionReason {
     // Drainable
     AllWorkersDrainable(ConditionStatus.True, "Each worker of the cluster could be drained now, one at a time.", ""),
     MaintenanceRunning(
-            ConditionStatus.Unknown, "A pod is in maintenance, so the workers are checked when that has ended.", "");
+            ConditionStatus.Unknown, "A pod is in maintenance, so the workers are checked when that has ended.", ""),
+
+    // Resilient
+    SurvivesWorker(
+            ConditionStatus.True,
+            "The cluster survives the failure of any one worker. Its pods span fewer than three zones.",
+            ""),
+    SurvivesZone(ConditionStatus.True, "The cluster survives the failure of any one worker, and of any one zone.", ""),
+    ShardOnOneWorker(ConditionStatus.False, "One worker has all copies of a shard.", Fix.OF_PLACEMENT),
+    MajorityOnOneWorker(
+            ConditionStatus.False,
+            "One worker has so many primaries that no replica can be promoted without it.",
+            Fix.OF_PLACEMENT),
+    ShardInOneZone(ConditionStatus.False, "One zone has all copies of a shard.", Fix.OF_PLACEMENT),
+    MajorityInOneZone(
+            ConditionStatus.False,
+            "One zone has so many primaries that no replica can be promoted without it.",
+            Fix.OF_PLACEMENT),
+    CopyMissing(
+            ConditionStatus.False,
+            "A primary is down, or a replica that the cluster needs is down, out of sync or may not be promoted.",
+            "Wait if it is copying. Otherwise its log says why."),
+    ClusterUnread(
+            ConditionStatus.Unknown, "No server of a cluster with slots has answered.", "See the condition Drainable.");
+
+    /** The constants of an enum cannot use its own. */
+    private static final class Fix {
+        static final String OF_PLACEMENT = "Run the commands in the message. The operator changes nothing by itself.";
+    }
 
     private final ConditionStatus status;
     private final String sentence;

@@ -4,11 +4,15 @@ import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus.ClusterCondition;
 import dev.redismaintenance.api.ProtectedClusterStatus.Worker;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -34,12 +38,15 @@ import java.util.stream.Stream;
 record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     static final String PROTECTED = "Protected";
     static final String DRAINABLE = "Drainable";
+    static final String RESILIENT = "Resilient";
     static final int MOST_WORKERS = 10;
 
     /** Servers agree within seconds after a change. A wait that lasts longer holds a drain like a refusal. */
     static final Duration PASSING_WAIT = Duration.ofSeconds(25);
 
-    private static final int LONGEST_MESSAGE = 2000;
+    private static final Set<Reason> NEVER_CERTAIN =
+            Set.of(Reason.CountingSlots, Reason.ServerLoading, Reason.UndoneByOthers);
+    private static final int LONGEST_MESSAGE = 4000;
     private static final Pattern AMOUNT = Pattern.compile("(?<![\\w.-])\\d{1,15}(\\.\\d{1,6})?(?![\\d.])");
     private static final double SAME_AMOUNT = 0.1;
 
@@ -48,13 +55,22 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
      *
      * @param hold      whether anything holds the pods
      * @param unchecked why there are no forecasts
+     * @param manager   the operator of the cluster, if that matters
      */
     record Findings(
             List<OptedInWorkload> workloads,
             ClusterView view,
             Judgement hold,
             List<DrainForecast> forecasts,
-            Optional<Judgement> unchecked) {
+            Optional<Judgement> unchecked,
+            Optional<ManagingOperator> manager) {
+        /** A full copy ends by itself, however long it takes. */
+        boolean isCopying() {
+            return view.all().stream()
+                    .flatMap(m -> m.report().stream())
+                    .anyMatch(r -> r.loading() || r.replication().syncing());
+        }
+
         boolean isNoCluster() {
             return !forecasts.isEmpty()
                     && forecasts.stream().allMatch(one -> one.outcome() == DrainForecast.Outcome.NO_CLUSTER_NODE);
@@ -71,19 +87,25 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
 
     ProtectedClusterStatus of(Findings found) {
         List<Worker> workers = found.forecasts().stream()
+                .map(forecast -> found.manager()
+                        .map(manager -> besideOperator(forecast, manager))
+                        .orElse(forecast))
                 .filter(forecast -> forecast.isHeld() || forecast.outcome() == DrainForecast.Outcome.COPIES)
                 .sorted(Comparator.comparing(DrainForecast::outcome).thenComparing(DrainForecast::worker))
-                .map(this::worker)
+                .map(forecast -> worker(forecast, found))
                 .toList();
         List<ClusterCondition> conditions = List.of(
                 condition(PROTECTED, protection(found)),
-                condition(DRAINABLE, found.unchecked().orElseGet(() -> drainable(workers))));
+                condition(DRAINABLE, found.unchecked().orElseGet(() -> drainable(workers, found.view()))),
+                condition(RESILIENT, resilient(found)));
         return new ProtectedClusterStatus(
                 found.view().blind() ? null : (int) found.view().voters().count(),
                 found.pods().size(),
                 conditions.stream()
                         .filter(ProtectionStatus::needsAttention)
-                        .min(Comparator.comparing(condition -> condition.status() != ConditionStatus.False))
+                        .min(Comparator.comparing((ClusterCondition condition) ->
+                                        condition.type().equals(RESILIENT))
+                                .thenComparing(condition -> condition.status() != ConditionStatus.False))
                         .map(ClusterCondition::reason)
                         .orElse(null),
                 TimeText.of(now),
@@ -93,7 +115,64 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                                 one.name(), one.annotatedUid().orElse(null), one.inherited() ? true : null))
                         .toList(),
                 workers.stream().limit(MOST_WORKERS).toList(),
-                workers.size() > MOST_WORKERS ? workers.size() - MOST_WORKERS : null);
+                workers.size() > MOST_WORKERS ? workers.size() - MOST_WORKERS : null,
+                spares(found.view()));
+    }
+
+    /** A primary that has failed has no slots either, so a node that does not answer stays what it was. */
+    private List<String> spares(ClusterView view) {
+        List<String> earlier = before.map(ProtectedClusterStatus::spares).orElse(List.of());
+        return view.all().stream()
+                .filter(m -> m.role() == Role.PRIMARY
+                        && !m.voter()
+                        && m.pod().isPresent()
+                        && (m.reachable() || earlier.contains(m.name())))
+                .map(Member::name)
+                .sorted()
+                .toList();
+    }
+
+    /** A drain ends if its pod is evicted before the other operator notices (measured), so the verdict stays open. */
+    private static DrainForecast besideOperator(DrainForecast forecast, ManagingOperator manager) {
+        boolean undone = forecast.reason() == Reason.MovingSlots && manager.refillsPrimaries();
+        return undone
+                ? new DrainForecast(
+                        forecast.worker(),
+                        DrainForecast.Outcome.WAITS,
+                        Reason.UndoneByOthers,
+                        forecast.message() + ". The operator that manages " + manager.name()
+                                + " may move them back just before the pod stops, which loses their keys unless the pod has a volume."
+                                + " Add replicas, or pause that operator during drains, "
+                                + manager.howToPause())
+                : forecast;
+    }
+
+    /** The roles of a cluster that has just been formed are not final, so a first finding has to last. */
+    private Judgement resilient(Findings found) {
+        if (found.unchecked()
+                .filter(why -> why.reason().equals(ProtectionReason.MaintenanceRunning.name()))
+                .isPresent()) {
+            return found.unchecked().get();
+        }
+        Judgement now = Resilience.of(found.view(), found.manager().map(ManagingOperator::name));
+        boolean mayPass = now.reason().equals(ProtectionReason.CopyMissing.name())
+                || !found.view().agreed()
+                || !spares(found.view()).isEmpty();
+        boolean passes = mayPass && (found.isCopying() || !lasts(RESILIENT, now.reason()));
+        return passes && now.status() == ConditionStatus.False
+                ? new Judgement(ConditionStatus.Unknown, now.reason(), now.message())
+                : now;
+    }
+
+    /** Returns whether the check before has found the same, long enough ago. */
+    private boolean lasts(String type, String reason) {
+        return find(before, type)
+                .filter(last -> last.status() == ConditionStatus.False
+                        || (last.reason().equals(reason)
+                                && !now.isBefore(
+                                        Instant.parse(before.orElseThrow().checkedAt())
+                                                .plus(PASSING_WAIT))))
+                .isPresent();
     }
 
     static boolean needsAttention(ClusterCondition condition) {
@@ -121,31 +200,50 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .filter(workload -> workload.inherited() && found.hold().status() == ConditionStatus.True)
                 .findFirst()
                 .map(heir -> Judgement.of(ProtectionReason.AnnotationInherited, "Its name is " + heir.name() + "."))
-                .orElse(found.hold());
+                .orElseGet(() -> withDeployments(found));
     }
 
-    private static Judgement drainable(List<Worker> workers) {
+    /** The controller of a ReplicaSet deletes pods without asking the webhook. */
+    private static Judgement withDeployments(Findings found) {
+        boolean deployment = found.workloads().stream()
+                .flatMap(workload -> workload.pods().stream())
+                .flatMap(pod -> pod.reach().controller().stream())
+                .anyMatch(controller -> controller.kind().equals("Deployment"));
+        return deployment && found.hold().reason().equals(ProtectionReason.HeldByWebhook.name())
+                ? Judgement.of(
+                        ProtectionReason.HeldByWebhook,
+                        "It does not hold the updates of a Deployment: use StatefulSets for that.")
+                : found.hold();
+    }
+
+    private static Judgement drainable(List<Worker> workers, ClusterView view) {
         List<Worker> held = workers.stream()
                 .filter(worker -> worker.drainable() != ConditionStatus.True)
                 .toList();
         Optional<Worker> worst =
                 held.stream().min(Comparator.comparing(worker -> worker.drainable() != ConditionStatus.False));
         if (worst.isEmpty()) {
-            return workers.isEmpty()
-                    ? Judgement.of(ProtectionReason.AllWorkersDrainable)
-                    : Judgement.of(
-                            ProtectionReason.AllWorkersDrainable,
-                            "The field status.workers names those whose drain copies data.");
+            boolean known =
+                    view.all().stream().flatMap(m -> m.profile().stream()).allMatch(Profile::hasKnownPermissions);
+            Stream<String> costs = Stream.of("The field status.workers names those whose drain copies data.")
+                    .filter(text -> !workers.isEmpty());
+            Stream<String> unchecked = Stream.of(
+                            "The permissions of the Redis user were not checked, because it may not run ACL DRYRUN.")
+                    .filter(text -> !known);
+            return Judgement.of(
+                    ProtectionReason.AllWorkersDrainable,
+                    Stream.concat(costs, unchecked).toArray(String[]::new));
         }
         String others = held.size() > 1 ? " and " + Plural.of(held.size() - 1L, "other worker") : "";
         Worker first = worst.get();
         return new Judgement(
                 first.drainable(),
                 first.reason(),
-                "A drain of " + first.name() + others + " would be held: " + first.message());
+                "A drain of " + first.name() + others + (first.drainable() == ConditionStatus.False ? " would" : " may")
+                        + " be held: " + first.message());
     }
 
-    private Worker worker(DrainForecast forecast) {
+    private Worker worker(DrainForecast forecast, Findings found) {
         Optional<String> earlier = before.stream()
                 .flatMap(status -> status.workers().stream())
                 .filter(worker -> worker.name().equals(forecast.worker()))
@@ -157,32 +255,35 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 : whole;
         return new Worker(
                 forecast.worker(),
-                status(forecast),
+                status(forecast, found),
                 forecast.reason().name(),
                 earlier.filter(old -> saysTheSame(old, message)).orElse(message));
     }
 
-    private ConditionStatus status(DrainForecast forecast) {
+    private ConditionStatus status(DrainForecast forecast, Findings found) {
         if (forecast.outcome() != DrainForecast.Outcome.WAITS) {
             return forecast.isHeld() ? ConditionStatus.False : ConditionStatus.True;
         }
-        boolean lasts = find(before, DRAINABLE)
-                .filter(last -> last.status() == ConditionStatus.False
-                        || (last.reason().equals(forecast.reason().name())
-                                && !now.isBefore(
-                                        Instant.parse(last.lastTransitionTime()).plus(PASSING_WAIT))))
-                .isPresent();
-        return lasts && forecast.reason() != Reason.CountingSlots ? ConditionStatus.False : ConditionStatus.Unknown;
+        boolean open = NEVER_CERTAIN.contains(forecast.reason()) || found.isCopying();
+        return !open && lasts(DRAINABLE, forecast.reason().name()) ? ConditionStatus.False : ConditionStatus.Unknown;
     }
 
     /** Refusals quote amounts of memory, which differ a little at each check. */
     static boolean saysTheSame(String one, String other) {
         List<Double> these = amounts(one);
         List<Double> those = amounts(other);
-        return AMOUNT.matcher(one).replaceAll("0").equals(AMOUNT.matcher(other).replaceAll("0"))
+        return commands(one).equals(commands(other))
+                && AMOUNT.matcher(one)
+                        .replaceAll("0")
+                        .equals(AMOUNT.matcher(other).replaceAll("0"))
                 && these.size() == those.size()
                 && IntStream.range(0, these.size())
                         .allMatch(i -> Math.abs(these.get(i) - those.get(i)) <= these.get(i) * SAME_AMOUNT);
+    }
+
+    /** A number in a command has to be exact. */
+    private static String commands(String text) {
+        return text.contains("kubectl") ? text.substring(text.indexOf("kubectl")) : "";
     }
 
     private static List<Double> amounts(String text) {
@@ -227,6 +328,9 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
     private static EventReason eventReason(ClusterCondition condition) {
         if (condition.type().equals(DRAINABLE)) {
             return EventReason.NotDrainable;
+        }
+        if (condition.type().equals(RESILIENT)) {
+            return EventReason.NotResilient;
         }
         return condition.status() == ConditionStatus.True ? EventReason.AnnotationMissing : EventReason.NotProtected;
     }

@@ -53,10 +53,11 @@ public enum EventReason {
     NotProtected(Type.Warning, "A cluster has the annotation, but nothing holds its pods. The message has the cause and the fix. This "
             + "event is on the StatefulSet, as are NotDrainable, AnnotationMissing, StoppedWithoutHandover and UpdateHeld."),
     NotDrainable(Type.Warning, "The drain of one of the cluster's workers would be held. The message has the cause and the fix."),
+    NotResilient(Type.Warning, "The cluster would not survive the failure of one of its workers or zones. The message has the repair."),
     AnnotationMissing(Type.Warning, "The StatefulSet was recreated without the annotation. It stays protected until that says true or "
             + "false."),
-    StoppedWithoutHandover(Type.Warning, "A protected pod was stopped although it was not released: someone has deleted it, or the webhook "
-            + "did not answer."),
+    StoppedWithoutHandover(Type.Warning, "A protected primary or last copy has stopped although it was not released: it was deleted, it "
+            + "has crashed, its worker has failed, or the webhook did not answer."),
     UpdateHeld(Type.Normal, "The webhook has held a rolling update for about a minute or longer. The message says what it waits for."),
     MissingPermission(Type.Warning, "The operator lacks a permission that it needs to start, to write the status, or to uncordon a "
             + "worker. The message has the verb and the resource. Other missing permissions are a reason of Ready."),

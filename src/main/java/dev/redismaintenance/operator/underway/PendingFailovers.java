@@ -40,6 +40,11 @@ public final class PendingFailovers {
         pending = Optional.of(new Failover(maintenance, Optional.of(handover), handover.to(), true, now, earlier + 1));
     }
 
+    /** Records that the server has refused the pending failover for lack of a permission. */
+    public synchronized void denied(String why) {
+        pending = pending.map(failover -> failover.deniedBecause(why));
+    }
+
     /** Records a failover to or from this node that, by the status, an earlier process was about to request. */
     public synchronized void inherit(
             String maintenance, NodeId node, boolean takesBack, ClusterView view, Instant now) {

@@ -31,7 +31,14 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
     public static DrainForecast of(WorkerSituation s) {
         Decision decision = WorkerPlanner.enter(s, true).get(0);
         if (decision instanceof Decision.Refuse) {
-            return new DrainForecast(s.kubernetesNode(), Outcome.REFUSED, decision.reason(), decision.message());
+            // a safety check also refuses what passes by itself, such as the replicas of a new cluster that have no
+            // copy yet
+            boolean mayPass = decision.reason() == Reason.GateRefused || new Trouble(decision.reason(), "").passes();
+            return new DrainForecast(
+                    s.kubernetesNode(),
+                    mayPass ? Outcome.WAITS : Outcome.REFUSED,
+                    decision.reason(),
+                    decision.message());
         }
         // a real maintenance would take the steps before the wait, and then wait too
         Optional<WorkerRehearsal.One> waits = s.stops().stream().findFirst();
@@ -87,6 +94,15 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
         return isHeld() || outcome == Outcome.NO_CLUSTER_NODE
                 ? this
                 : new DrainForecast(worker, Outcome.REFUSED, trouble.reason(), trouble.message());
+    }
+
+    /** Returns the other forecast if it is worse. */
+    public DrainForecast orWorse(DrainForecast other) {
+        return outcome != Outcome.NO_CLUSTER_NODE && other.outcome.compareTo(outcome) < 0 ? other : this;
+    }
+
+    public DrainForecast saying(String other) {
+        return new DrainForecast(worker, outcome, reason, other);
     }
 
     public boolean isHeld() {

@@ -177,11 +177,8 @@ public enum DeletionCost {
      */
     private static DeletionCost ofEmpty(Situation s, Member node) {
         if (s.mark().filter(mark -> !mark.open()).isPresent()) {
-            boolean moving = s.view().openSlots().stream()
-                    .anyMatch(slot ->
-                            slot.source().equals(node.id()) || slot.target().equals(node.id()));
             boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
-            return !moving && (empty || areShardsServed(s)) ? COPY : UNKNOWN;
+            return !movesSlots(s.view(), node.id()) && (empty || areShardsServed(s)) ? COPY : UNKNOWN;
         }
         boolean empty = node.report().filter(r -> r.keys() == 0).isPresent();
         if (!empty
@@ -191,6 +188,15 @@ public enum DeletionCost {
             return UNKNOWN;
         }
         return s.begun() ? COPY : NOTHING;
+    }
+
+    private static boolean movesSlots(ClusterView view, NodeId node) {
+        return view.openSlots().stream()
+                        .anyMatch(slot ->
+                                slot.source().equals(node) || slot.target().equals(node))
+                || view.activeJobs().stream()
+                        .anyMatch(
+                                job -> job.source().equals(node) || job.target().equals(node));
     }
 
     private static boolean serves(Member primary) {

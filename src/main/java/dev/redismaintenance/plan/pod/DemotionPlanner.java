@@ -172,7 +172,10 @@ final class DemotionPlanner {
                         .isPresent()) {
             return Way.SPARE;
         }
-        if (request.demoteNode().isEmpty()) {
+        // the slots could not return to a pod that the update gives the lower limit of its replica
+        if (request.demoteNode().isEmpty()
+                && (!s.forUpdate()
+                        || UpdateAdvice.withLowerLimit(s.view(), target).isEmpty())) {
             return Way.SLOTS;
         }
         // RedundancyKept then refuses the failover and gives the reason.

@@ -52,7 +52,7 @@ public final class Differences {
         }
         Relocation moved = relocation.get();
         Optional<String> chosen = moved.avoidedRisk().filter(risk -> rolesDiffer)
-                .map(risk -> "the roles differ so that no worker has too many primaries: " + moved.message()
+                .map(risk -> "the roles differ so that no worker or zone has too many primaries: " + moved.message()
                         + ". With the recorded roles, " + risk.message());
         Optional<String> remaining = moved.warning().or(() -> PlacementRisks.fewerCopies(recorded, machines));
         return Stream.concat(chosen.stream(), remaining.stream());

@@ -80,7 +80,7 @@ public final class EnterPlanner {
                         planner::reunite, planner::mend, planner::lastCopy, planner::finishHalfWay, planner::giveUpSlots,
                         planner::gatherReplicas, planner::moveReplicaDuty)
                 .flatMap(step -> step.get().stream()).findFirst().orElseGet(planner::settle);
-        return new ArrivingPods(situation).awaitInstead(HoldAdvice.addTo(next, situation));
+        return new ArrivingPods(situation).awaitInstead(HoldAdvice.addTo(UpdateAdvice.addTo(next, situation), situation));
     }
 
     private Optional<Decision> find() {

@@ -44,6 +44,16 @@ public final class FailoverPacing {
     private static Optional<Decision> whilePending(
             Remembered.Failover failover, Decision decision, ClusterView view, String maintenance, Instant now) {
         Duration age = Duration.between(failover.asked(), now);
+        if (failover.denied().isPresent()) {
+            return failover.handover()
+                    .filter(h ->
+                            decision instanceof Decision.Act act && act.step().equals(h) && age.compareTo(PAUSE) < 0)
+                    .map(h -> new Decision.Refuse(
+                            Reason.CommandNotPermitted,
+                            failover.denied().get() + ". No role has changed. The operator tries again every "
+                                    + PAUSE.toSeconds() + " s",
+                            decision.gates()));
+        }
         // views differ while a failover takes effect
         boolean ownViews = failover.maintenance().equals(maintenance) && decision.reason() == Reason.WaitingForViews;
         if ((decision instanceof Decision.Act || ownViews) && age.compareTo(timeout(view, failover.watched())) < 0) {

@@ -93,7 +93,7 @@ public final class LeavePlanner {
     /** @param outOfPatience of who skips the restore: nothing is asked of servers any more, only the traces in Kubernetes are removed */
     public static Decision decide(Situation situation, Request request, boolean outOfPatience) {
         LeavePlanner planner = new LeavePlanner(situation, request, outOfPatience);
-        return planner.release().orElseGet(planner::putBack);
+        return planner.release().orElseGet(() -> UpdateAdvice.addTo(planner.putBack(), situation));
     }
 
     private Decision putBack() {

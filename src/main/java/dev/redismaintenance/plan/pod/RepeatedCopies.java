@@ -6,6 +6,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.replica.BrokenLink;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -20,8 +21,11 @@ public final class RepeatedCopies {
 
     private RepeatedCopies() {}
 
-    /** @param reported the status has this refusal already, perhaps from a process that has counted for longer */
-    public static Decision explain(Decision planned, Situation s, boolean reported) {
+    /**
+     * @param reported the status has this refusal already, perhaps from a process that has counted for longer
+     * @param otherOperator sentences about another operator that may be the cause
+     */
+    public static Decision explain(Decision planned, Situation s, boolean reported, Optional<String> otherOperator) {
         if (!(planned instanceof Decision.Wait) || !WAITS.contains(planned.reason())) {
             return planned;
         }
@@ -30,8 +34,8 @@ public final class RepeatedCopies {
                 .filter(primary -> reported || s.remembered().repeatedCopies().contains(primary.id()))
                 .filter(primary -> !copying(s, primary).isEmpty())
                 .findFirst()
-                .<Decision>map(
-                        primary -> new Decision.Refuse(Reason.CopyRestarts, message(s, primary), planned.gates()))
+                .<Decision>map(primary ->
+                        new Decision.Refuse(Reason.CopyRestarts, message(s, primary, otherOperator), planned.gates()))
                 .orElse(planned);
     }
 
@@ -43,7 +47,7 @@ public final class RepeatedCopies {
                 .toList();
     }
 
-    private static String message(Situation s, Member primary) {
+    private static String message(Situation s, Member primary, Optional<String> otherOperator) {
         String failure = primary.name() + " has begun several full copies, but "
                 + String.join(" and ", copying(s, primary)) + " did not get in sync. ";
         return failure
@@ -51,11 +55,14 @@ public final class RepeatedCopies {
                         .filter(replica -> !replica.inSync())
                         .flatMap(replica -> BrokenLink.olderVersion(replica, primary).stream())
                         .findFirst()
-                        .orElseGet(() -> usualCauses(primary));
+                        .orElseGet(() -> otherOperator
+                                        .map(text -> text + " . Otherwise ")
+                                        .orElse("Most likely ")
+                                + usualCauses(primary));
     }
 
     private static String usualCauses(Member primary) {
-        return "Most likely the writes during a copy exceed client-output-buffer-limit for replicas: raise it on "
+        return "the writes during a copy exceed client-output-buffer-limit for replicas: raise it on "
                 + primary.name()
                 + ", or reduce the writes. Other causes are repl-timeout and a replica that runs out of memory. The "
                 + "logs of both servers say which";

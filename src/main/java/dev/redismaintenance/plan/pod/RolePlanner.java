@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.FailureDomain;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Relocation;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
 
 /**
  * Chooses other roles than the recorded ones after a {@link Relocation}, so that the cluster can still lose any one worker.
+ * If it could lose any one zone, roles that keep this come first.
  *
  * <ol>
  * <li>A node gets its shard back whenever that leaves no worker with too many primaries.</li>
@@ -44,24 +46,27 @@ final class RolePlanner {
 
     /** Returns whether the failback waits until lent spares are home, because it may not be wanted. */
     boolean postponesFailback(Member owner, Member node) {
-        return !relocation.keepsMajorityWith(node) && (relocation.endsLast() || relocation.keepsMajorityWith(owner));
+        return relocation.exposureWith(node) > 0 && (relocation.endsLast() || keeps(owner, node));
     }
 
-    /** Returns whether the shard should stay with its present primary, because the failback would overload a worker. */
+    /** Returns whether the shard should stay with its present primary, because the failback would overload a worker or zone. */
     boolean keeps(Member owner, Member node) {
-        return relocation.keepsMajorityWith(owner) && !relocation.keepsMajorityWith(node);
+        return relocation.exposureWith(owner) < relocation.exposureWith(node);
     }
 
     Optional<Decision> next() {
-        return relocation.endsLast()
-                ? PrimarySpread.next(s.view().voters().toList(), this::eligible)
-                        .map(this::failOver)
-                        .filter(decision -> !(decision instanceof Decision.Refuse))
-                : Optional.empty();
+        return relocation.domains().stream()
+                .filter(domain -> relocation.endsLast())
+                .flatMap(
+                        domain -> PrimarySpread.next(s.view().voters().toList(), this::eligible, domain)
+                                .map(f -> failOver(f, domain))
+                                .stream())
+                .filter(decision -> !(decision instanceof Decision.Refuse))
+                .findFirst();
     }
 
-    private Decision failOver(PrimarySpread.Failover f) {
-        String why = "so that the cluster can still lose any one worker: " + relocation.message();
+    private Decision failOver(PrimarySpread.Failover f, FailureDomain domain) {
+        String why = "so that the cluster can still lose any one " + domain.kind() + ": " + relocation.message();
         if (!f.to().available()) {
             return Decisions.wait(
                     Reason.WaitingForReplica,

@@ -1,6 +1,5 @@
 package dev.redismaintenance.plan.replica;
 
-import dev.redismaintenance.cluster.text.PasswordText;
 import dev.redismaintenance.cluster.view.Member;
 import java.util.Optional;
 
@@ -34,9 +33,22 @@ public final class BrokenLink {
         return PrimaryLogin.doubt(replica, primary)
                 .map(why -> replica.name() + " " + why)
                 .or(() -> Optional.of(replica.name() + " cannot replicate from " + primary.name()
-                                + ", because their passwords differ. " + PasswordText.ACCEPT_NEW)
+                                + ", because their passwords differ")
                         .filter(text -> PrimaryLogin.passwordsDiffer(replica, primary)))
+                .or(() -> Optional.of(replica.name() + " cannot replicate from " + primary.name()
+                                + ", because their certificate authorities differ")
+                        .filter(text -> authoritiesDiffer(replica, primary)))
                 .or(() -> olderVersion(replica, primary));
+    }
+
+    public static boolean authoritiesDiffer(Member one, Member other) {
+        int own = one.credentials().authority();
+        int theirs = other.credentials().authority();
+        return own != 0 && theirs != 0 && own != theirs;
+    }
+
+    public static boolean passwordsDiffer(Member replica, Member primary) {
+        return isDown(replica, primary) && PrimaryLogin.passwordsDiffer(replica, primary);
     }
 
     /** Valkey writes an older format only in a diskless copy, and aborts it at a hash field that expires (valkey#2735, valkey#3032). */

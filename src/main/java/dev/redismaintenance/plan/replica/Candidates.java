@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.ReplicaLink;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
  * Which replica should take over from this primary?
  *
  * <p>Eligible is a replica of it on an available node that is counted on, and that could serve the shard ({@link TakeoverChecks},
- * {@link Room}, {@link Mismatches}). Among those: in sync first, then one that has the users, modules and settings of the primary, then
+ * {@link Room}, {@link Mismatches}). Among those: in sync first, then one that need evict no keys, then one that has the users, modules and settings of the primary, then
  * one whose machine is neither cordoned nor asked for, another machine, the same version,
  * another zone, the least lag, and by id so that the answer is always the same. A spare that another maintenance has lent comes last: it
  * has to go home.
@@ -43,12 +44,14 @@ public final class Candidates {
     private final Set<NodeId> lent;
     private final Set<NodeId> avoided;
     private final boolean forGood;
+    private final KeyLoss keyLoss;
     private final Set<NodeId> awaited;
     private final Set<NodeId> overdue;
 
     /** @param forGood also one whose copy the others of the shard, the primary among them, could not load as they are now */
     public Candidates(Situation s, Member primary, Set<NodeId> gone, boolean forGood) {
         this.forGood = forGood;
+        this.keyLoss = s.rights().keyLoss();
         this.view = s.view();
         this.primary = primary;
         this.gone = gone;
@@ -62,6 +65,7 @@ public final class Candidates {
     public Optional<Member> best(Predicate<Member> wished) {
         return view.replicasOf(primary.id()).stream().filter(m -> unfit(m).isEmpty())
                 .min(Comparator.comparing((Member m) -> !m.inSync())
+                        .thenComparing(m -> Room.cannotServe(m, primary).isPresent())
                         .thenComparing(m -> !wished.test(m))
                         .thenComparing(m -> lent.contains(m.id()))
                         .thenComparing(m -> Mismatches.exist(primary, m))
@@ -138,7 +142,7 @@ public final class Candidates {
             return Optional.of("must not be promoted (" + Setting.REPLICA_NO_FAILOVER + " is yes)");
         }
         return TakeoverChecks.cannotWrite(m).map(why -> why + ": " + m.writeRepair())
-                .or(() -> Room.cannotServe(m, primary)).or(() -> Mismatches.obstacle(primary, m))
+                .or(() -> Room.cannotServe(m, primary, keyLoss)).or(() -> Mismatches.obstacle(primary, m))
                 .or(() -> view.shardOf(primary.id()).filter(other -> !forGood && !TakeoverChecks.canReplicate(other, m)).findFirst()
                 .map(older -> "runs " + TakeoverChecks.version(m) + ", and " + older.name() + " with " + TakeoverChecks.version(older)
                         + " cannot load its data: update that one first, or set demoteNode: true if it returns updated"));

@@ -36,8 +36,8 @@ final class PrimaryLogin {
 
     /** Returns whether the replica logs in as the default user, which has another password on its primary than on itself. */
     static boolean passwordsDiffer(Member replica, Member primary) {
-        int own = replica.profile().map(Profile::password).orElse(0);
-        int other = primary.profile().map(Profile::password).orElse(0);
+        int own = replica.credentials().password();
+        int other = primary.credentials().password();
         boolean byDefault = Set.of("", "default")
                 .contains(replica.setting(Setting.PRIMARY_USER).orElse(""));
         return byDefault && own != 0 && other != 0 && own != other;

@@ -2,6 +2,7 @@ package dev.redismaintenance.plan.replica;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.FailureDomain;
 import dev.redismaintenance.plan.WorkerLoss;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Finds failovers after which no worker has so many primaries that its loss would end the majority.
+ * Finds failovers after which no worker or zone has so many primaries that its loss would end the majority.
  *
  * <p>This is a bipartite matching of shards and workers, solved with shortest augmenting paths: an overloaded worker passes a shard to
  * another one, which passes one on if it is full. So a solution is found whenever one exists. The end of a path is taken first, so no step
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  */
 public final class PrimarySpread {
     private final int most;
+    private final FailureDomain domain;
     private final Function<Member, List<Member>> eligible;
     private final Map<NodeId, List<Member>> candidates = new HashMap<>();
     /** By worker, the shards whose primary is planned there, each named by its present primary. */
@@ -33,16 +35,14 @@ public final class PrimarySpread {
     /** @param from the present primary of the shard */
     public record Failover(Member from, Member to) {}
 
-    private record Edge(String source, Failover failover) {
-        String target() {
-            return failover.to().machine().orElseThrow();
-        }
-    }
+    private record Edge(String source, String target, Failover failover) {}
 
-    private PrimarySpread(List<Member> voters, Function<Member, List<Member>> eligible) {
+    private PrimarySpread(List<Member> voters, Function<Member, List<Member>> eligible, FailureDomain domain) {
+        this.domain = domain;
         this.most = WorkerLoss.mostPrimaries(voters.size());
         this.eligible = eligible;
-        voters.forEach(voter -> voter.machine().ifPresent(machine -> on(machine).add(voter)));
+        voters.forEach(
+                voter -> domain.of(voter).ifPresent(machine -> on(machine).add(voter)));
     }
 
     /**
@@ -51,7 +51,12 @@ public final class PrimarySpread {
      * @param eligible returns the replicas that may take over from a primary, the preferred one first
      */
     public static Optional<Failover> next(List<Member> voters, Function<Member, List<Member>> eligible) {
-        return new PrimarySpread(voters, eligible).solve();
+        return next(voters, eligible, FailureDomain.WORKER);
+    }
+
+    public static Optional<Failover> next(
+            List<Member> voters, Function<Member, List<Member>> eligible, FailureDomain domain) {
+        return new PrimarySpread(voters, eligible, domain).solve();
     }
 
     private Optional<Failover> solve() {
@@ -95,7 +100,7 @@ public final class PrimarySpread {
     private List<Edge> edgesFrom(String machine) {
         return on(machine).stream()
                 .flatMap(primary -> candidates.computeIfAbsent(primary.id(), id -> candidatesOf(primary)).stream()
-                        .map(to -> new Edge(machine, new Failover(primary, to))))
+                        .map(to -> new Edge(machine, domain.of(to).orElseThrow(), new Failover(primary, to))))
                 .toList();
     }
 

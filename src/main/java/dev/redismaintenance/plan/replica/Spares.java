@@ -2,6 +2,7 @@ package dev.redismaintenance.plan.replica;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.KeyLoss;
@@ -83,6 +84,9 @@ final class Spares {
 
     /** A server cannot load a copy with keys of a module that it lacks, and no command tells whether there are such keys. */
     private Optional<String> objection(Member m) {
+        if (m.profile().filter(Profile::hasKnownPermissions).isEmpty()) {
+            return Optional.of("is not borrowed, because the Redis user may lack the commands for its return: grant +acl|dryrun");
+        }
         Set<String> modules = primary.profile().flatMap(own -> m.profile().map(own::modulesMissingOn)).orElse(Set.of());
         if (!modules.isEmpty()) {
             return Optional.of("lacks " + Mismatches.named("module", modules) + " of " + primary.name() + ": load what is missing");

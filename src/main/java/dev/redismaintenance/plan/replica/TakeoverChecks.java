@@ -21,7 +21,7 @@ public final class TakeoverChecks {
     }
 
     /** Returns whether promotion is disabled on the replica but not on its primary, as is usual for replicas at a second site. */
-    static boolean promotionDisabled(Member replica, Member primary) {
+    public static boolean promotionDisabled(Member replica, Member primary) {
         return hasNoFailover(replica) && !hasNoFailover(primary);
     }
 

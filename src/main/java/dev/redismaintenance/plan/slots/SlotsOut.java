@@ -12,6 +12,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.gate.UnavailableNodes;
@@ -83,7 +84,7 @@ public final class SlotsOut {
         // what would refuse anyway does so before the servers are troubled with counting
         List<Verdict> before = Decisions.ask(s, emptied(), away, departure.touched());
         Optional<Decision> uncounted = Decisions.blocked(Moment.SLOT_PLANNING, before, Reason.GateRefused).or(this::nobodyAble)
-                .or(this::count).or(this::librariesMissing);
+                .or(() -> permissionsMissing(away)).or(this::count).or(this::librariesMissing);
         if (uncounted.isPresent()) {
             return uncounted;
         }
@@ -91,6 +92,16 @@ public final class SlotsOut {
         List<Verdict> verdicts = Decisions.askForSlots(s, plan, away, departure.touched());
         return blocked(plan, verdicts).map(this::withWhoCannot)
                 .or(() -> tooBig().map(why -> new Decision.Refuse(Reason.KeyTooBig, why, verdicts)));
+    }
+
+    /** A count needs permissions too, but its failure would name only the first that is missing. */
+    private Optional<Decision> permissionsMissing(UnavailableNodes away) {
+        if (s.rights().slotsDenied().isEmpty()) {
+            return Optional.empty();
+        }
+        List<Verdict> verdicts = Decisions.askForSlots(s, SlotPlan.of(List.of(), Map.of()), away, departure.touched()).stream()
+                .filter(verdict -> verdict.gate() == GateName.CommandsPermitted).toList();
+        return Decisions.blocked(Moment.STEP, verdicts, Reason.GateRefused);
     }
 
     /** The cluster when the node has no slots any more, wherever they are: it has one voter less. */

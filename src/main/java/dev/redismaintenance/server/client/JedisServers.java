@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** {@link Servers} over the network: each command that changes something has a new connection. Safe for any number of threads. */
 public final class JedisServers implements Servers {
@@ -111,17 +112,23 @@ public final class JedisServers implements Servers {
     public Denied denied(Endpoint server) throws ServerException {
         Set<String> always = new LinkedHashSet<>();
         Set<String> slots = new LinkedHashSet<>();
-        String user = whoAmI(server, always);
         NeededCommand[] needed = NeededCommand.values();
-        List<Command> dryRuns = NeededCommand.dryRuns(user);
-        List<Reply> replies = exchange.read(server, dryRuns, first -> List.of());
+        List<Command> dryRuns = NeededCommand.dryRuns(whoAmI(server));
+        List<Reply> replies = exchange.read(server, dryRuns.subList(0, 1),
+                first -> mayNotAsk(first.get(0)) ? List.of(WayAnswers.OF_VALKEY, WayAnswers.OF_REDIS) : dryRuns.subList(1, dryRuns.size()));
+        if (mayNotAsk(replies.get(0))) {
+            // the commands that only read show their permission by running, and no failover is safe without them
+            return new Denied(replies.stream().skip(1).flatMap(JedisServers::refusedCommand).toList(),
+                    List.of(NeededCommand.ACL_DRYRUN.right()));
+        }
         for (int i = 0; i < needed.length; i++) {
+            if (needed[i] == NeededCommand.ACL_WHOAMI) {
+                continue;
+            }
             Set<String> denied = needed[i].always() ? always : slots;
             Reply reply = replies.get(i);
             if (reply instanceof Reply.Failure failure) {
-                if (failure.is("NOPERM") || failure.unknownCommand()) {
-                    always.add(NeededCommand.ACL_DRYRUN.right());
-                } else if (failure.text().matches("ERR Command '.*' not found")) {
+                if (failure.text().matches("ERR Command '.*' not found")) {
                     // renamed, or not in this version
                     if (!needed[i].mayBeAbsent()) {
                         denied.add(needed[i].right());
@@ -140,8 +147,16 @@ public final class JedisServers implements Servers {
         return new Denied(List.copyOf(always), List.copyOf(slots));
     }
 
+    private static boolean mayNotAsk(Reply dryRun) {
+        return dryRun instanceof Reply.Failure failure && (failure.is("NOPERM") || failure.unknownCommand());
+    }
+
+    private static Stream<String> refusedCommand(Reply reply) {
+        return reply instanceof Reply.Failure failure ? Refusals.deniedCommand(failure.text()).stream() : Stream.empty();
+    }
+
     /** The name that the settings give, where the server will not tell: the connection has no other. */
-    private String whoAmI(Endpoint server, Set<String> denied) throws ServerException {
+    private String whoAmI(Endpoint server) throws ServerException {
         Reply reply = exchange.read(server, List.of(WHO_AM_I), first -> List.of()).get(0);
         if (reply instanceof Reply.Text name) {
             return name.text();
@@ -149,7 +164,6 @@ public final class JedisServers implements Servers {
         if (reply instanceof Reply.Failure failure && !failure.is("NOPERM") && !failure.unknownCommand()) {
             throw Refusals.of(server, WHO_AM_I, failure);
         }
-        denied.add(NeededCommand.ACL_WHOAMI.right());
         return server.settings().user().orElse("default");
     }
 

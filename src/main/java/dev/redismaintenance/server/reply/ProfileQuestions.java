@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The commands that make a {@link Profile}, in two rounds. The first asks for the permissions, because a server would add each refused
- * command to its ACL LOG. The second reads what is permitted.
+ * command to its ACL LOG. The second reads what is permitted, or tries it if the user may not ask.
  */
 public final class ProfileQuestions {
     private static final Command USERS = Command.of("ACL", "USERS");
@@ -48,13 +48,18 @@ public final class ProfileQuestions {
                 && pair.items().size() == 2
                 && !pair.items().get(1).isEmpty();
         this.hasLibraries = SOME_LIBRARIES.matcher(infoText).find();
+        boolean mayAsk = !(own.get(1 + OptionalPermission.ACL_DRYRUN.ordinal()) instanceof Reply.Failure);
         Stream.of(OptionalPermission.values())
-                .filter(permission -> !own.get(1 + permission.ordinal()).equals(new Reply.Text("OK")))
+                .filter(permission -> mayAsk ? !isOk(own.get(1 + permission.ordinal())) : !permission.mayBeTried())
                 .forEach(denied::add);
         this.libraries = hasLibraries && !denied.contains(OptionalPermission.FUNCTION_LIST)
                 ? Optional.of(listOfLibraries(textOrNothing(replies.get(0))))
                 : Optional.empty();
         this.secondReplies = List.copyOf(own.subList(1 + OptionalPermission.values().length, own.size()));
+    }
+
+    private static boolean isOk(Reply reply) {
+        return reply.equals(new Reply.Text("OK"));
     }
 
     /** The code can be large, and is only compared before an empty primary is lent. */

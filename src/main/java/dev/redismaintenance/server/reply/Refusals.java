@@ -23,7 +23,7 @@ public final class Refusals {
     public static ServerException of(Endpoint server, Command command, Reply.Failure reply) {
         if (reply.is("NOAUTH")) {
             return new ServerException(Kind.AuthenticationFailed, server + " requires a password, and none is configured: name a Secret "
-                    + "in spec.connection.auth");
+                    + "under auth in the connection settings");
         }
         if (reply.is("NOPERM") && reply.text().contains("access database")) {
             return new ServerException(Kind.NotPermitted, who(server) + " may only use some databases of " + server + ": grant alldbs");
@@ -67,7 +67,7 @@ public final class Refusals {
                     + ": wrong password, no such user, or the user is off");
         } else if (reply.text().startsWith("ERR AUTH <password> called without any password configured")) {
             why = Optional.of("has no password for the default user, but one is configured. If no server of the cluster has one, remove "
-                    + "spec.connection.auth; if they have ACL users, name one there");
+                    + "auth from the connection settings; if they have ACL users, name one there");
         } else if (reply.unknownCommand()) {
             why = Optional.of("does not know AUTH, because it is renamed or disabled, but a password is configured");
         }

@@ -32,6 +32,7 @@ public final class Exchange {
     private final Duration readTimeout;
     private final IdleConnections idle;
     private final AuthAttemptOrder accepted = new AuthAttemptOrder();
+    private final TlsContexts contexts = new TlsContexts();
     private final ClusterNodesText nodesParser = new ClusterNodesText();
 
     /** @param readTimeout bounds each read; the whole exchange, once connected, gets twice that */
@@ -53,7 +54,7 @@ public final class Exchange {
 
     /** @param timeout bounds each wait for an answer */
     public Line open(Endpoint server, Duration timeout) throws ServerException {
-        return Line.open(Transport.open(server, connectTimeout, timeout), connection -> logIn(server, connection), nodesParser);
+        return Line.open(Transport.open(server, contexts, connectTimeout, timeout), connection -> logIn(server, connection), nodesParser);
     }
 
     public Duration connectTimeout() {
@@ -75,7 +76,7 @@ public final class Exchange {
 
     /** Also sends, on the same connection, the commands that {@code then} makes of the first replies. Their replies follow. */
     public List<Reply> with(Endpoint server, List<Command> first, Function<List<Reply>, List<Command>> then) throws ServerException {
-        try (Transport transport = Transport.open(server, connectTimeout, readTimeout)) {
+        try (Transport transport = Transport.open(server, contexts, connectTimeout, readTimeout)) {
             List<Reply> replies = talk(server, transport, Optional.empty(), first, then).replies();
             if (replies.stream().limit(1).anyMatch(Reply.Failure.class::isInstance)) {
                 idle.closeAllLike(server);
@@ -104,7 +105,7 @@ public final class Exchange {
                 }
             }
         }
-        return read(server, Transport.open(server, connectTimeout, readTimeout), Optional.empty(), first, then);
+        return read(server, Transport.open(server, contexts, connectTimeout, readTimeout), Optional.empty(), first, then);
     }
 
     private List<Reply> read(Endpoint server, Transport transport, Optional<IdleConnections.Session> kept, List<Command> first,
@@ -158,7 +159,7 @@ public final class Exchange {
         }
         if (String.valueOf(why.getMessage()).startsWith("Unknown reply")) {
             return new ServerException(Kind.NotRedis, server + " does not speak the Redis protocol: name the pod of a server, or its port "
-                    + "in spec.connection.port", why);
+                    + "in the connection settings", why);
         }
         return transport.ended(why.getCause() instanceof IOException cause ? cause : new IOException(why.getMessage(), why), late);
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What does a TLS failure mean, in words for the person who wrote {@code spec.connection.tls}? The texts matched are those of Java 17. */
+/** What does a TLS failure mean, in words for the person who wrote the connection settings? The texts matched are those of Java 17. */
 final class TlsWords {
     private static final Pattern ALERT = Pattern.compile("Received fatal alert: (\\w+)");
 
@@ -35,11 +35,11 @@ final class TlsWords {
             String message = String.valueOf(cause.getMessage());
             if (message.startsWith("No subject alternative") || message.startsWith("No name matching")) {
                 return "the server's certificate is not valid for the name " + settings.tls().flatMap(ConnectionSettings.Tls::serverName).orElse("")
-                        + " that spec.connection.tls.serverName gives";
+                        + " in tls.serverName of the connection settings";
             }
             // the second: an authority of that name is trusted, and it has another key
             if (cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException) {
-                return "the server's certificate is not signed by a trusted authority, see spec.connection.tls.caSecretName ("
+                return "the server's certificate is not signed by a trusted authority: see tls.caSecretName of the connection settings ("
                         + cause.getMessage() + ")";
             }
         }
@@ -51,7 +51,7 @@ final class TlsWords {
         return switch (alert) {
             case "certificate_required", "bad_certificate", "handshake_failure" -> shown
                     ? "the server does not accept the client certificate (" + alert + ")"
-                    : "the server requires a client certificate: set spec.connection.tls.certSecretName (" + alert + ")";
+                    : "the server requires a client certificate: set tls.certSecretName in the connection settings (" + alert + ")";
             case "unknown_ca", "decrypt_error", "certificate_unknown", "unsupported_certificate", "certificate_expired", "certificate_revoked" ->
                     "the server does not accept the client certificate (" + alert + ")";
             default -> "the server answers " + alert;

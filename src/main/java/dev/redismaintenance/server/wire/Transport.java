@@ -43,11 +43,15 @@ final class Transport implements AutoCloseable {
     }
 
     /** Connects within the time, and shakes hands within the same time again. */
-    static Transport open(Endpoint server, Duration connectTimeout, Duration readTimeout) throws ServerException {
+    static Transport open(Endpoint server, TlsContexts contexts, Duration connectTimeout, Duration readTimeout) throws ServerException {
         Optional<ConnectionSettings.Tls> tls = server.settings().tls();
         // made before dialling: a garbled PEM is told whether or not the server is up
-        Optional<SSLContext> context = tls.isPresent() ? Optional.of(TlsContext.of(tls.get())) : Optional.empty();
+        Optional<SSLContext> context = tls.isPresent() ? Optional.of(contexts.of(tls.get())) : Optional.empty();
         List<SNIServerName> name = sni(tls.flatMap(ConnectionSettings.Tls::serverName));
+        Optional<String> objection = tls.flatMap(ConnectionSettings.Tls::recipient).flatMap(pod -> pod.objection(server.host()));
+        if (objection.isPresent()) {
+            throw new ServerException(Kind.Unreachable, server + " is not shown the client certificate, because " + objection.get());
+        }
         Socket raw = dial(server, connectTimeout);
         try {
             Socket socket = tls.isPresent() ? secured(raw, server, context.get(), name, connectTimeout) : raw;
@@ -92,8 +96,8 @@ final class Transport implements AutoCloseable {
             return tlsFailed(server, why);
         }
         if (server.settings().tls().isEmpty() && Language.isTls(server, connectTimeout)) {
-            return new ServerException(Kind.TlsMismatch, server + " uses TLS, but the operator connected in plain text: set "
-                    + "spec.connection.tls", why);
+            return new ServerException(Kind.TlsMismatch, server + " uses TLS, but the operator connected in plain text: set tls in the "
+                    + "connection settings", why);
         }
         return unreachable(server, ServerException.HUNG_UP, why);
     }
@@ -118,7 +122,7 @@ final class Transport implements AutoCloseable {
         try {
             return serverName.filter(name -> !IP.matcher(name).matches()).<List<SNIServerName>>map(name -> List.of(new SNIHostName(name))).orElse(List.of());
         } catch (IllegalArgumentException e) {
-            throw new ServerException(Kind.SettingsInvalid, "spec.connection.tls.serverName is not a DNS name: " + serverName.orElse(""), e);
+            throw new ServerException(Kind.SettingsInvalid, "tls.serverName of the connection settings is not a DNS name: " + serverName.orElse(""), e);
         }
     }
 
@@ -146,7 +150,7 @@ final class Transport implements AutoCloseable {
         }
         if (Language.isPlain(server, timeout)) {
             return new ServerException(Kind.TlsMismatch, server + " uses plain text, but the operator connected with TLS: remove "
-                    + "spec.connection.tls, or enable TLS on the server", why);
+                    + "tls from the connection settings, or enable TLS on the server", why);
         }
         return toldByTls(why) ? tlsFailed(server, why)
                 : unreachable(server, "did not complete a TLS handshake within " + timeout.toMillis() + " ms", why);

@@ -96,7 +96,7 @@ class ConnectionChoiceTest {
         ConnectionChoice choice = ConnectionChoice.of(failing(true), "ns", Optional.empty(), List.of(pod("cache-0", null, "cache", SAID)));
         assertEquals(6380, choice.port());
         assertEquals(". The operator tried to connect in plain text to port 6380, from --port 6380 of container server. No connection settings are configured. If this is wrong, or there is a "
-                + "password, set spec.connection or the annotation redis-maintenance.dev/connection of the pods or their StatefulSet (the annotation of "
+                + "password, set the annotation redis-maintenance.dev/connection of the pods or their StatefulSet (the annotation of "
                 + "StatefulSet cache could not be read: the operator may not get statefulsets)", choice.blame(Kind.AuthenticationFailed));
         assertEquals("", choice.blame(Kind.Loading));
         assertThrows(KubernetesException.class, () -> ConnectionChoice.of(failing(false), "ns", Optional.empty(), List.of(pod("cache-0", null, "cache", SAID))));

@@ -24,7 +24,13 @@ class ConnectionDiagnosisTest {
     private static ConnectionChoice choice(String connection) throws InvalidConnection {
         ConnectionSpec spec = ConnectionText.read("the test", connection);
         return new ConnectionChoice(
-                spec, Optional.of("spec.connection"), "in plain text to port 6379", false, Optional.empty());
+                spec,
+                Optional.of("spec.connection"),
+                "in plain text to port 6379",
+                false,
+                Optional.empty(),
+                true,
+                Optional.empty());
     }
 
     private static Trouble of(Kind kind, PodHints hints) throws InvalidConnection {

@@ -36,7 +36,7 @@ class ConnectionTextTest {
     void what_has_another_shape_is_refused_with_the_shape_it_should_have(String text) {
         String message = refused(text);
         assertTrue(message.startsWith("the annotation redis-maintenance.dev/connection of pod cache-0 cannot be read"), message);
-        assertTrue(message.contains("Use the format of spec.connection"), message);
+        assertTrue(message.contains("Use a format such as {port: 6379"), message);
     }
 
     @ParameterizedTest

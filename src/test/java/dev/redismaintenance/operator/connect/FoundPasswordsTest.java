@@ -281,7 +281,7 @@ class FoundPasswordsTest {
         PodFacts pod = pod(ENV);
         observe(pod);
         cluster.secrets.put("auth", Map.of("pw", "new"));
-        for (int i = 0; i < AcceptedLogins.RETRY_EVERY; i++) {
+        for (int i = 0; i < AcceptedCredentials.RETRY_EVERY; i++) {
             assertTrue(observe(pod).source().orElseThrow().startsWith("an earlier value of Secret auth"));
         }
         assertEquals(1, Collections.frequency(received, "new"));
@@ -297,7 +297,7 @@ class FoundPasswordsTest {
         cluster.secrets.clear();
         assertEquals(Optional.of("s3cret"), observe(pod).password());
         assertFails(cluster.add("cache-1", IP, "containers: [{name: server, " + ENV + "}]"), "there is no such Secret");
-        now += AcceptedLogins.UNUSED.toNanos() + 1;
+        now += AcceptedCredentials.UNUSED.toNanos() + 1;
         finder.expire();
         assertFails(pod, "there is no such Secret");
     }

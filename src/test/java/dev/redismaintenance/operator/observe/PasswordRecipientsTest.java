@@ -151,7 +151,8 @@ class PasswordRecipientsTest {
         add("cache", "", sidecar);
         for (String message :
                 List.of(troubleOfPod("cache"), census().troubles().get("cache").message())) {
-            assertTrue(message.contains("set auth: {secretName: auth, passwordKey: redis-password}"), message);
+            assertTrue(
+                    message.contains("connection={auth: {secretName: auth, passwordKey: redis-password}}'"), message);
         }
         assertEquals(List.of(), cluster.secretsRead);
     }

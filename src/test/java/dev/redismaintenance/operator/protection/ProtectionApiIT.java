@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.chart.Chart;
+import dev.redismaintenance.cluster.pod.DisruptionBudget;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.kubernetes.EvictionProbe;
@@ -30,15 +29,14 @@ import dev.redismaintenance.operator.drains.AdmissionChecks;
 import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
 import dev.redismaintenance.operator.drains.PodProtection;
 import dev.redismaintenance.operator.memory.OperatorMemory;
-import dev.redismaintenance.operator.resource.EvictionNotes;
-import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.operator.observe.ClusterOverview;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.tier.Core;
 import dev.redismaintenance.webhook.InstalledWebhook;
 import dev.redismaintenance.webhook.Webhook;
 import dev.redismaintenance.webhook.WebhookSettings;
+import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -232,6 +230,7 @@ class ProtectionApiIT {
                         Situation.NOTHING_SEEN.view(),
                         Judgement.of(ProtectionReason.HeldByWebhook),
                         List.of(),
+                        Optional.empty(),
                         Optional.empty()));
         api.write(namespace, old, status);
         await().atMost(PATIENCE)
@@ -349,6 +348,39 @@ class ProtectionApiIT {
         assertTrue(probe.sentence().contains("disruption budget"), probe.sentence());
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "matchLabels: {app: cache} | 1",
+                "matchLabels: {app: other} | 0",
+                "matchExpressions: [{key: redis-maintenance.dev/drainable, operator: DoesNotExist}] | 0"
+            })
+    void a_budget_counts_if_it_selects_a_pod_that_is_released(String selector, int expected)
+            throws KubernetesException {
+        createProtectedPod();
+        HasMetadata budget =
+                admin.resource("""
+                apiVersion: policy/v1
+                kind: PodDisruptionBudget
+                metadata: {name: cache}
+                spec: {maxUnavailable: 1, selector: {%s}}
+                """.formatted(selector)).inNamespace(namespace).create();
+        admin.resource(budget).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE), """
+                {"status": {"observedGeneration": 1, "disruptionsAllowed": 1, "currentHealthy": 6, "desiredHealthy": 5, "expectedPods": 6}}
+                """);
+
+        DisruptionBudget read = new DisruptionBudget(
+                namespace,
+                "cache",
+                Set.of("cache-0"),
+                false,
+                Optional.of(new DisruptionBudget.Counts(6, 6, 5)),
+                false,
+                Optional.empty());
+        assertEquals(Collections.nCopies(expected, read), new Fabric8Kubernetes(account, informers).budgets(namespace));
+    }
+
     @Test
     void a_report_is_written_only_over_the_version_that_was_read() throws KubernetesException {
         createProtectedPod();
@@ -433,23 +465,9 @@ class ProtectionApiIT {
     private List<String> events() {
         return admin.v1().events().inNamespace(namespace).list().getItems().stream()
                 .map(event -> event.getType() + " " + event.getInvolvedObject().getKind() + " " + event.getReason()
-                        + " " + event.getMessage().split("[:,]")[0])
+                        + " " + event.getMessage().split("[:,.]")[0])
                 .sorted()
                 .toList();
-    }
-
-    private void noteEviction(Instant at) {
-        NodeMaintenance m = new NodeMaintenance();
-        String note = EvictionNotes.with(
-                "", "cache-0", pod().get().getMetadata().getUid(), EvictionRecord.Purpose.RETURN, at);
-        m.setMetadata(new ObjectMetaBuilder()
-                .withNamespace(namespace)
-                .withName("worker-1")
-                .addToAnnotations(EvictionNotes.ANNOTATION, note)
-                .build());
-        m.setSpec(new NodeMaintenanceSpec());
-        m.getSpec().setPodName("cache-0");
-        admin.resource(m).create();
     }
 
     @ParameterizedTest
@@ -458,8 +476,8 @@ class ProtectionApiIT {
         "released, 0",
         "scaled-down, 0",
         "unannotated, 0",
-        "evicted-by-the-operator, 0",
-        "noted-long-ago, 1"
+        "deleted-in-the-foreground, 0",
+        "namespace-deleted, 0"
     })
     void only_a_pod_that_goes_while_it_is_held_counts_as_a_missed_handover(String state, int expected) {
         createProtectedPod();
@@ -467,6 +485,8 @@ class ProtectionApiIT {
         MissedHandovers missed = new MissedHandovers(
                 new DrainSource(informers),
                 new Fabric8Kubernetes(account, informers),
+                api,
+                (in, pods, answers) -> new ClusterOverview.Seen(pods, Situation.NOTHING_SEEN.view(), Optional.empty()),
                 Clock.systemUTC(),
                 counted::incrementAndGet);
         informers.pods().tell(missed::changed);
@@ -484,8 +504,14 @@ class ProtectionApiIT {
                         .withName("cache")
                         .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"replicas\":0}}");
             case "unannotated" -> annotate("null");
-            case "evicted-by-the-operator" -> noteEviction(Instant.now());
-            case "noted-long-ago" -> noteEviction(Instant.now().minusSeconds(600));
+            case "deleted-in-the-foreground" ->
+                admin.apps()
+                        .statefulSets()
+                        .inNamespace(namespace)
+                        .withName("cache")
+                        .withPropagationPolicy(DeletionPropagation.FOREGROUND)
+                        .delete();
+            case "namespace-deleted" -> admin.namespaces().withName(namespace).delete();
             default -> assertTrue(isProtected(informers));
         }
         pod().delete();
@@ -500,7 +526,7 @@ class ProtectionApiIT {
         assertEquals(
                 Collections.nCopies(
                         expected,
-                        "Warning StatefulSet StoppedWithoutHandover Pod cache-0 was stopped without a handover"),
+                        "Warning StatefulSet StoppedWithoutHandover Pod cache-0 has stopped without a handover"),
                 events());
     }
 

@@ -31,6 +31,7 @@ class ProtectionStatusTest {
                         Situation.NOTHING_SEEN.view(),
                         Judgement.of(ProtectionReason.HeldByWebhook),
                         forecasts,
+                        Optional.empty(),
                         Optional.empty()));
     }
 
@@ -55,7 +56,7 @@ class ProtectionStatusTest {
     void a_long_message_is_cut_between_characters() {
         String stored = refusalAfter("", "x" + "\ud83d\ude00".repeat(5000));
 
-        assertTrue(stored.length() < 2010 && stored.endsWith("\ud83d\ude00..."), stored);
+        assertTrue(stored.length() < 4010 && stored.endsWith("\ud83d\ude00..."), stored);
     }
 
     @ParameterizedTest

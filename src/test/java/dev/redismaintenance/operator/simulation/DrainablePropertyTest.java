@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The verdict about a worker of a random cluster with random faults is what its drain then meets. */
+/** The verdict about a worker of a random cluster with random faults, budgets, volumes and zones is what its drain then meets. */
 class DrainablePropertyTest {
     /** The seeds fail if a broken replica counts as a spare, a released spare stays, or a pod that has left releases its worker. */
     private static final Seeds SEEDS = Seeds.from(20261231L, 100, 20261474L, 20261441L, 20261255L);
@@ -56,6 +56,27 @@ class DrainablePropertyTest {
             workers.forEach(namespace::addWorker);
             workloads = new Workloads(namespace);
             namespace.clusters().forEach(cluster -> workloads.add(cluster, Workloads.Template.PLAIN));
+            addSurroundings(new Random(new Random(~seed).nextLong()));
+        }
+
+        /** These have numbers of their own, so that the seeds which have found a bug keep their clusters and faults. */
+        private void addSurroundings(Random other) {
+            if (other.nextBoolean()) {
+                IntStream.range(0, workers.size()).forEach(i -> namespace.pods.zone(workers.get(i), "zone-" + i % 3));
+            }
+            for (WatchedCluster cluster : namespace.clusters()) {
+                List<String> pods = cluster.topology.pods();
+                int budgets = List.of(0, 0, 0, 1, 1, 1, 1, 2).get(other.nextInt(8));
+                for (int i = 0; i < budgets; i++) {
+                    int unavailable = List.of(0, 1, 1, 1, 2, 3).get(other.nextInt(6));
+                    namespace.pods.scheduler().addBudget(cluster.name + "-" + i, pods, unavailable);
+                    story.add("a budget of " + unavailable + " for " + cluster.name);
+                }
+                if (budgets > 0 && other.nextBoolean()) {
+                    pods.forEach(one -> namespace.pods.scheduler().bind(one, namespace.pods.machineOf(one)));
+                    story.add("local volumes for " + cluster.name);
+                }
+            }
         }
 
         private Topology topology() {

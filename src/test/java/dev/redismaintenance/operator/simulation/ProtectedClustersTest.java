@@ -76,7 +76,7 @@ class ProtectedClustersTest {
         namespace.seconds(2);
         assertEquals(Set.of("cache"), reports.names());
         assertEquals(
-                List.of("cache", "cache"),
+                List.of("cache", "cache", "cache"),
                 reports.samples.stream()
                         .map(sample -> sample.series().labels().get(1))
                         .toList());
@@ -190,7 +190,7 @@ class ProtectedClustersTest {
         limitMemory(65 << 20);
         await(2, DRAINABLE, "False InsufficientCapacity");
         assertTrue(reports.condition("cache", DRAINABLE).message().contains("maxmemory"));
-        assertEquals(List.of("NotDrainable InsufficientCapacity"), warnings());
+        assertEquals(List.of("NotDrainable InsufficientCapacity", "NotResilient ShardOnOneWorker"), warnings());
 
         limitMemory(0);
         await(31, DRAINABLE, "True AllWorkersDrainable");

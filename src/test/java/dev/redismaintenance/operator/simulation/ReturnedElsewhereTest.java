@@ -124,14 +124,31 @@ class ReturnedElsewhereTest {
         assertEquals(List.of("cache-0", "cache-1", "cache-5"), primaries());
         assertEquals(2, failovers.size(), failovers::toString);
         assertTrue(
-                status.contains("the roles differ so that no worker has too many primaries: pod cache-0 now runs on "
-                        + "worker worker-2 instead of worker-0. With the recorded roles, worker "
-                        + "worker-2 has 2 of 3 primaries"),
+                status.contains(
+                        "the roles differ so that no worker or zone has too many primaries: pod cache-0 now runs on "
+                                + "worker worker-2 instead of worker-0. With the recorded roles, worker "
+                                + "worker-2 has 2 of 3 primaries"),
                 status);
         assertNoWarning();
         int writes = world.kubernetes.writes();
         turns(world, operator, 30);
         assertEquals(writes, world.kubernetes.writes());
+    }
+
+    @Test
+    void roles_that_survive_a_zone_are_preferred_although_every_worker_could_fail() {
+        start(Topology.of(3, 1, 0), Flavour.VALKEY_9);
+        List<String> zones = List.of("a", "b", "c", "a", "c", "b");
+        world.pods.scheduler().add("worker-9");
+        world.pods.zone("worker-9", "b");
+        IntStream.range(0, 6).forEach(i -> world.pods.zone(world.pods.machineOf("cache-" + i), zones.get(i)));
+        enter(world, operator);
+        drainTo("cache-0", "worker-9");
+
+        String status = switchOff();
+
+        assertEquals(List.of("cache-1", "cache-2", "cache-3"), primaries());
+        assertTrue(status.contains("With the recorded roles, zone b has 2 of 3 primaries"), status);
     }
 
     @Test

@@ -25,6 +25,7 @@ import redis.clients.jedis.exceptions.JedisException;
  * <ol>
  * <li>forgets failed nodes whose address belongs to no pod,</li>
  * <li>meets nodes that know no other,</li>
+ * <li>attaches each replica again whose link is down, if it imitates OT-CONTAINER-KIT (which is for every image but Valkey 9.1),</li>
  * <li>makes a primary without slots a replica of the primary that its shard has, where it has one,</li>
  * <li>and gives it slots of the others where it has none.</li>
  * </ol> It assigns pods to shards by ordinal and ignores maintenance, as do valkey-operator and OT-CONTAINER-KIT's
@@ -102,6 +103,9 @@ public final class OtherOperator implements AutoCloseable {
             });
         }
         forget(all, addresses);
+        if (!image.equals("valkey:9.1")) {
+            all.stream().filter(seen -> !seen.primary()).forEach(this::attachIfLinkIsDown);
+        }
         if (meet(all) || attach(all)) {
             return;
         }
@@ -184,6 +188,16 @@ public final class OtherOperator implements AutoCloseable {
             }
         });
         return !replicas.isEmpty();
+    }
+
+    /** The command aborts a full copy that has not ended (measured with OT-CONTAINER-KIT 0.26). */
+    private void attachIfLinkIsDown(Seen replica) {
+        try (Jedis jedis = cluster.jedis(replica.pod())) {
+            if (jedis.info("replication").contains("master_link_status:down")) {
+                jedis.clusterReplicate(replica.own().get(3));
+                done.add(replica.pod() + " is attached again");
+            }
+        }
     }
 
     private void refill(List<Seen> all, Seen empty) throws IOException, InterruptedException {

@@ -221,7 +221,7 @@ class EnterPlannerTest {
     void an_account_that_may_not_fail_over_is_refused() {
         Story story = Story.of(SMALL, "cache-0");
         story.cluster().deny("cache-3", "cluster|failover");
-        story.isRefused(Reason.GateRefused, "CommandsPermitted", "cache-3 lacks +cluster|failover").nothingChanged();
+        story.isRefused(Reason.GateRefused, "CommandsPermitted", "lacks +cluster|failover on cache-3").nothingChanged();
     }
 
     @Test

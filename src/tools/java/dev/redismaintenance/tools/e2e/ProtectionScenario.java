@@ -224,6 +224,7 @@ final class ProtectionScenario {
     private String verdict(HoldCluster cluster) {
         return status(cluster)
                 .map(status -> status.conditions().stream()
+                        .filter(one -> !one.type().equals("Resilient"))
                         .map(one -> one.status() + " " + one.reason())
                         .collect(Collectors.joining(", ")))
                 .orElse("none");

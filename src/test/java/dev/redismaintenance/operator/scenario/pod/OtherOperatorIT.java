@@ -14,9 +14,13 @@ import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.operator.support.OtherOperator;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import redis.clients.jedis.Jedis;
 
 /** Every kind of maintenance works beside the cluster's own operator, or says that this operator has to be paused. */
 class OtherOperatorIT {
@@ -106,6 +110,39 @@ class OtherOperatorIT {
             scene.maintenances.awaitGone("patch");
             scene.assertRestored();
         }
+    }
+
+    @Test
+    void an_operator_that_aborts_each_full_copy_is_named_and_the_return_ends_once_it_is_paused() {
+        String image = "redis:7.0";
+        scene = new Scene(image, spec -> spec.args("--repl-backlog-size", "16384", "--cluster-node-timeout", "15000"));
+        scene.ground
+                .client
+                .pods()
+                .inNamespace(scene.ground.namespace)
+                .withName("cache-1")
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "{\"metadata\": {\"labels\": {\"app.kubernetes.io/managed-by\": \"redis-operator\"}}}");
+        scene.maintenances.on("patch", "cache-1");
+        scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+        try (OtherOperator other = new OtherOperator(scene.cluster, image, 3);
+                Jedis primary = scene.cluster.jedis("cache-4")) {
+            // the delay is the server's default, and the large value breaks the link beyond the backlog
+            primary.configSet("repl-diskless-sync-delay", "5");
+            primary.configSet("client-output-buffer-limit", "replica 100kb 0 0");
+            primary.set(primary.randomKey().getBytes(StandardCharsets.UTF_8), new byte[5 << 20]);
+            scene.awaitThat("attached again", () -> other.done().contains("cache-1 is attached again"));
+
+            scene.maintenances.delete("patch");
+            NodeMaintenance told = scene.maintenances.awaitStalled("patch", Reason.CopyRestarts);
+            String message = ConditionList.find(told, ConditionType.Stalled)
+                    .orElseThrow()
+                    .getMessage();
+            assertTrue(message.contains("managed-by: redis-operator) may abort each copy"), message);
+        }
+        scene.maintenances.awaitGone("patch");
+        scene.assertRestored();
     }
 
     private static void assertPauseIsAskedFor(NodeMaintenance told) {

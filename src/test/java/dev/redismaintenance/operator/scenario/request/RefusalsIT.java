@@ -280,7 +280,7 @@ class RefusalsIT {
         try (RedisCluster locked = cluster("locked").primaries(1).replicasPerPrimary(0).password("right-secret")
                 .pods(LiteralPassword.of("right-secret")).create()) {
             RedisCluster[] both = {cache, locked};
-            refused(both, "locked-0", spec -> { }, Reason.AuthenticationFailed, "requires a password", "spec.connection.auth");
+            refused(both, "locked-0", spec -> { }, Reason.AuthenticationFailed, "requires a password", "auth in the connection settings");
             secret("wrong", Map.of("password", "wrong-secret"));
             refused(both, "locked-0", spec -> spec.setConnection(login("wrong", null)), Reason.AuthenticationFailed, "wrong password");
         }
@@ -305,8 +305,9 @@ class RefusalsIT {
     void plain_text_against_tls_and_tls_without_trust_or_certificate() {
         try (RedisCluster secure = cluster("secure").primaries(1).replicasPerPrimary(0).tls().create()) {
             RedisCluster[] both = {cache, secure};
-            refused(both, "secure-0", spec -> { }, Reason.TlsMismatch, "not signed by a trusted authority", "spec.connection.tls.caSecretName",
-                    "with TLS, as the pod's spec says, to port 6379, from --tls-port 6379 and --port 0 of container server", "No connection settings are configured");
+            annotate("secure-0", "{tls: {}}");
+            refused(both, "secure-0", spec -> { }, Reason.TlsMismatch, "not signed by a trusted authority", "tls.caSecretName",
+                    "with TLS to port 6379, from --tls-port 6379 and --port 0 of container server");
             annotate("secure-0", "{port: 6380}");
             refused(both, "secure-0", spec -> { }, Reason.NodeUnreachable, ":6380 cannot be reached", "in plain text to port 6380",
                     "come from the annotation redis-maintenance.dev/connection of pod secure-0");
@@ -340,7 +341,7 @@ class RefusalsIT {
         secret("weak", Map.of("user", "weak", "password", "weak-secret"));
         onAll(jedis -> jedis.aclSetUser("weak", "on", ">weak-secret", "+@all", "-cluster|failover"));
         refused("cache-1", spec -> spec.setConnection(login("weak", "user")), Reason.GateRefused,
-                "CommandsPermitted", "cache-4 lacks +cluster|failover", "ACL SETUSER");
+                "CommandsPermitted", "lacks +cluster|failover on cache-0, cache-1, cache-2 and 3 more", "where the user is defined");
         onAll(jedis -> jedis.aclSetUser("weak", "-cluster|nodes", "-config|get"));
         refused("cache-1", spec -> spec.setConnection(login("weak", "user")), Reason.CommandNotPermitted, "user weak", "+cluster|nodes", "+config|get");
         onAll(jedis -> jedis.aclDelUser("weak"));

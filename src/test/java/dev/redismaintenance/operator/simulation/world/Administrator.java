@@ -29,7 +29,7 @@ public record Administrator(SharedNamespace namespace, Workloads workloads) {
             namespace.clusterOf(heldPod).servers.personMeets(meet.group(1), meet.group(2));
             return Optional.of(meet.group());
         }
-        if (refusal.contains("ACL SETUSER default >NEW-PASSWORD")) {
+        if (refusal.contains("ACL SETUSER default")) {
             workloads.acceptNewPassword(heldPod);
             return Optional.of("the new password is accepted");
         }

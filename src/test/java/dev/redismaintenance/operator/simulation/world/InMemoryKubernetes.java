@@ -5,6 +5,7 @@ import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.Cordon;
+import dev.redismaintenance.cluster.pod.DisruptionBudget;
 import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.Mark;
@@ -17,6 +18,7 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
+import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.PlannedWrite;
 import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.Quota;
@@ -61,6 +63,7 @@ public final class InMemoryKubernetes implements Kubernetes {
     private final Map<Event, String> controllerEvents = new LinkedHashMap<>();
     private Optional<Integer> configMapLimit = Optional.empty();
     private Optional<LeaseState> lease = Optional.empty();
+    private Optional<ManagingOperator> manager = Optional.empty();
     private boolean ending;
     private int writes;
     private int created;
@@ -454,6 +457,11 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
+    public synchronized List<DisruptionBudget> budgets(String namespace) {
+        return pods.scheduler().budgets(namespace);
+    }
+
+    @Override
     public synchronized EvictionResult evict(String namespace, String pod, String uid) {
         if (pods.find(pod).filter(p -> p.uid().equals(uid)).isEmpty()) {
             return new EvictionResult(EvictionResult.Answer.ANOTHER_POD, "");
@@ -569,5 +577,14 @@ public final class InMemoryKubernetes implements Kubernetes {
         if (!ending && !events.contains(event)) {
             events.add(event);
         }
+    }
+
+    public synchronized void managedBy(ManagingOperator operator) {
+        manager = Optional.of(operator);
+    }
+
+    @Override
+    public synchronized Optional<ManagingOperator> keeper(String namespace, String pod) {
+        return manager;
     }
 }

@@ -12,6 +12,7 @@ import dev.redismaintenance.kubernetes.WebhookScope;
 import dev.redismaintenance.metrics.Sample;
 import dev.redismaintenance.operator.drains.DrainSettings;
 import dev.redismaintenance.operator.protection.ClusterCheck;
+import dev.redismaintenance.operator.protection.MissedHandovers;
 import dev.redismaintenance.operator.protection.ProtectionMonitor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,6 +57,19 @@ public final class ProtectionReports implements ProtectionApi {
             return false;
         });
         return this;
+    }
+
+    /** Returns the reporter of one more operator pod. */
+    public MissedHandovers missedHandovers(Runnable counter) {
+        LaggingCache pods = new LaggingCache(namespace);
+        pods.receive();
+        return new MissedHandovers(
+                pods,
+                namespace.kubernetes,
+                this,
+                namespace.operator().preview()::cluster,
+                namespace.world.clock(),
+                counter);
     }
 
     public Set<String> names() {

@@ -234,7 +234,9 @@ public final class SharedNamespace {
     /** Stops the pod if the webhook lets it go, and returns whether it has. The test fails if a running pod is still needed. */
     public boolean stop(String pod, Disruption.Kind kind) {
         WatchedCluster cluster = clusterOf(pod);
-        if (pods.isTerminating(pod) || !admits(pod, kind)) {
+        if (pods.isTerminating(pod)
+                || !admits(pod, kind)
+                || (kind == Disruption.Kind.EVICTION && !pods.scheduler().budgetsAllow(pod))) {
             return false;
         }
         if (!control) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.Revision;
+import dev.redismaintenance.cluster.pod.ServerContainer;
+import dev.redismaintenance.cluster.pod.TlsFiles;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
@@ -262,7 +264,8 @@ public final class Workloads {
                 false,
                 false,
                 read.reach().passwords(),
-                scheduled && crashOf(pod).filter(Crash::leavesData).isPresent());
+                scheduled && crashOf(pod).filter(Crash::leavesData).isPresent(),
+                new ServerContainer(InMemoryKubernetes.NAMESPACE, Optional.of("server"), TlsFiles.NONE));
         return new PodFacts(
                 pod.name(),
                 pod.uid(),

@@ -1,0 +1,61 @@
+package dev.redismaintenance.kubernetes.client;
+
+import dev.redismaintenance.cluster.pod.DisruptionBudget;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.kubernetes.ManagingOperator;
+import dev.redismaintenance.kubernetes.pod.ClosedBudget;
+import dev.redismaintenance.kubernetes.pod.MarkText;
+import dev.redismaintenance.kubernetes.scheduling.Selectors;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads a PodDisruptionBudget as the API server applies it to an eviction ({@code eviction.go}). */
+final class BudgetReader {
+    private BudgetReader() {}
+
+    /**
+     * Returns empty if the budget selects none of the pods.
+     *
+     * @param labels those of each pod, by its name
+     */
+    static Optional<DisruptionBudget> read(PodDisruptionBudget budget, Map<String, Map<String, String>> labels) {
+        boolean closed = ClosedBudget.is(budget);
+        Set<String> pods = labels.keySet().stream()
+                .filter(pod -> Selectors.matches(budget.getSpec().getSelector(), released(labels.get(pod), !closed)))
+                .collect(Collectors.toSet());
+        ObjectMeta meta = budget.getMetadata();
+        Optional<DisruptionBudget.Counts> counts = Optional.ofNullable(budget.getStatus())
+                .filter(status -> Objects.equals(status.getObservedGeneration(), meta.getGeneration()))
+                .map(BudgetReader::counts);
+        return Optional.of(new DisruptionBudget(
+                        meta.getNamespace(),
+                        meta.getName(),
+                        pods,
+                        closed,
+                        counts,
+                        "AlwaysAllow".equals(budget.getSpec().getUnhealthyPodEvictionPolicy()),
+                        ManagingOperator.controller(budget)
+                                .map(owner -> new Reach.Controller(owner.getKind(), owner.getName(), false))))
+                .filter(found -> !pods.isEmpty());
+    }
+
+    private static Map<String, String> released(Map<String, String> labels, boolean isSo) {
+        Map<String, String> changed = new HashMap<>(labels);
+        changed.compute(MarkText.DRAINABLE, (name, before) -> isSo ? "true" : null);
+        return changed;
+    }
+
+    private static DisruptionBudget.Counts counts(PodDisruptionBudgetStatus status) {
+        return new DisruptionBudget.Counts(
+                Objects.requireNonNullElse(status.getExpectedPods(), 0),
+                Objects.requireNonNullElse(status.getCurrentHealthy(), 0),
+                Objects.requireNonNullElse(status.getDesiredHealthy(), 0));
+    }
+}

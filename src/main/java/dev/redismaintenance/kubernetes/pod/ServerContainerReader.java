@@ -1,0 +1,86 @@
+package dev.redismaintenance.kubernetes.pod;
+
+import dev.redismaintenance.cluster.pod.ServerContainer;
+import dev.redismaintenance.cluster.pod.TlsFiles;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Finds the container of a pod's server, and the files with which it speaks TLS: by its arguments, and else by the variables of Bitnami's
+ * charts, valkey-operator and the redis-operator of OT-CONTAINER-KIT. No Secret is read.
+ */
+final class ServerContainerReader {
+    /** OT-CONTAINER-KIT has renamed its variable for the authority, which was {@code REDIS_TLS_CA_KEY}. */
+    private static final List<String> AUTHORITY =
+            List.of("REDIS_TLS_CA_FILE", "VALKEY_TLS_CA_FILE", "REDIS_TLS_CA_CERT", "REDIS_TLS_CA_KEY");
+
+    private static final List<String> CERTIFICATE =
+            List.of("REDIS_TLS_CERT_FILE", "VALKEY_TLS_CERT_FILE", "REDIS_TLS_CERT");
+    private static final List<String> KEY = List.of("REDIS_TLS_KEY_FILE", "VALKEY_TLS_KEY_FILE", "REDIS_TLS_CERT_KEY");
+    private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
+
+    private final Container container;
+    private final SecretFiles files;
+    private final List<String> words;
+
+    private ServerContainerReader(PodSpec pod, Container container) {
+        this.container = container;
+        this.files = new SecretFiles(pod, container);
+        this.words = ListeningReader.words(container);
+    }
+
+    static ServerContainer read(Pod pod) {
+        Optional<Container> server = container(pod.getSpec());
+        return new ServerContainer(
+                Objects.requireNonNullElse(pod.getMetadata().getNamespace(), ""),
+                server.map(Container::getName),
+                server.map(one -> new ServerContainerReader(pod.getSpec(), one).tls())
+                        .orElse(TlsFiles.NONE));
+    }
+
+    /** Returns empty if the spec leaves open which container is the server's. */
+    static Optional<Container> container(PodSpec pod) {
+        List<Container> likely = ListeningReader.servers(pod.getContainers());
+        // sidecars often run the server's image, for its command line client
+        List<Container> servers = likely.size() > 1
+                ? likely.stream().filter(ListeningReader::hasClientPort).toList()
+                : likely;
+        return servers.stream().findFirst().filter(only -> servers.size() == 1);
+    }
+
+    /** A server with a certificate of its own for outgoing connections may have one for clients that is no good as a client's. */
+    private TlsFiles tls() {
+        return new TlsFiles(
+                file(List.of("tls-ca-cert-file"), AUTHORITY),
+                file(List.of("tls-client-cert-file", "tls-cert-file"), CERTIFICATE),
+                file(List.of("tls-client-key-file", "tls-key-file"), KEY));
+    }
+
+    private Optional<TlsFiles.File> file(List<String> settings, List<String> variables) {
+        return Stream.concat(
+                        settings.stream().flatMap(this::argument),
+                        variables.stream().flatMap(n -> ListeningReader.variable(container, n).stream()))
+                .filter(path -> path.startsWith("/"))
+                .findFirst()
+                .map(path -> new TlsFiles.File(path, files.at(path, path)));
+    }
+
+    /** A script may write the setting into a file, where it has no dashes. */
+    private Stream<String> argument(String setting) {
+        return IntStream.range(1, words.size())
+                .filter(i -> words.get(i - 1).equals("--" + setting)
+                        || words.get(i - 1).equals(setting))
+                .mapToObj(i -> SHELL_VARIABLE
+                        .matcher(words.get(i))
+                        .replaceAll(name -> Matcher.quoteReplacement(ListeningReader.variable(container, name.group(1))
+                                .orElse(name.group()))));
+    }
+}

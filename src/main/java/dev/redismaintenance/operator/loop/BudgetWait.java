@@ -1,0 +1,56 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.observe.BudgetSurvey;
+import dev.redismaintenance.operator.observe.WorkerObservation;
+import dev.redismaintenance.operator.observe.WorkerObserver;
+import dev.redismaintenance.operator.resource.Automatic;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.machine.DrainForecast;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adds to the status of a worker that its drain waits for a PodDisruptionBudget, although the operator has released the pods. */
+record BudgetWait(Kubernetes kubernetes) {
+    private static final Logger LOG = LoggerFactory.getLogger(BudgetWait.class);
+
+    /** Most drains have ended by then (measured), and cost no request for the budgets. */
+    private static final Duration USUAL_DRAIN = Duration.ofSeconds(15);
+
+    Decision addTo(Decision decision, Reconciliation r, WorkerObservation seen) {
+        NodeMaintenance worker = r.resource();
+        boolean late = WorkerObserver.sinceLastPod(seen.children(), r.now()).compareTo(USUAL_DRAIN) >= 0;
+        if (!late
+                || !Intent.wants(worker)
+                || Intent.dryRun(worker)
+                || !(decision.holds() || decision instanceof Decision.Done)) {
+            return decision;
+        }
+        // without the webhook, nothing shows whether the drain has asked
+        boolean unseen = Automatic.is(worker) && Automatic.requestedBy(worker).isEmpty();
+        String name = worker.getSpec().getNodeName();
+        try {
+            List<PodFacts> refused = kubernetes.pods(r.namespace().name()).stream()
+                    .filter(pod -> pod.kubernetesNode().equals(Optional.of(name))
+                            && pod.leave().released()
+                            && !pod.terminating())
+                    .filter(pod -> unseen || pod.leave().admitted().isPresent())
+                    .toList();
+            Optional<DrainForecast> held = refused.isEmpty()
+                    ? Optional.empty()
+                    : new BudgetSurvey(kubernetes, r.namespace().name(), !unseen).of(name, refused);
+            return held.map(why -> decision.saying(decision.message() + ". The drain waits, because " + why.message()))
+                    .orElse(decision);
+        } catch (KubernetesException e) {
+            LOG.debug("the budgets of worker {} are not known: {}", name, e.getMessage());
+            return decision;
+        }
+    }
+}

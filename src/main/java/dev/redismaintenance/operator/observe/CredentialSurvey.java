@@ -1,0 +1,50 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.server.ConnectionSettings;
+import dev.redismaintenance.server.Endpoint;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Numbers the passwords and authorities with which the servers were read, so that decisions can compare them without seeing one. */
+final class CredentialSurvey {
+    private CredentialSurvey() {}
+
+    static Situation addTo(Situation s, Map<NodeId, Endpoint> endpoints) {
+        Map<NodeId, String> passwords = new TreeMap<>();
+        Map<NodeId, String> authorities = new TreeMap<>();
+        endpoints.forEach((id, server) -> {
+            ConnectionSettings settings = server.settings();
+            if (s.view().member(id).filter(Member::reachable).isPresent()) {
+                settings.tls().flatMap(ConnectionSettings.Tls::caPem).ifPresent(pem -> authorities.put(id, pem));
+                if (settings.user().isEmpty()) {
+                    passwords.put(id, settings.password().map(String::strip).orElse(""));
+                }
+            }
+        });
+        List<String> allPasswords = passwords.values().stream().distinct().toList();
+        List<String> allAuthorities = authorities.values().stream().distinct().toList();
+        if (allPasswords.size() < 2 && allAuthorities.size() < 2) {
+            return s;
+        }
+        return s.with(s.view()
+                .withReports(
+                        s.view().members().keySet(),
+                        (id, report) -> report.with(report.profile()
+                                .with(new Profile.Credentials(
+                                        number(passwords.get(id), allPasswords),
+                                        number(authorities.get(id), allAuthorities))))));
+    }
+
+    /** @param secret null if it is unknown */
+    private static int number(String secret, List<String> all) {
+        if (secret == null) {
+            return 0;
+        }
+        return secret.isEmpty() ? Profile.Credentials.NO_PASSWORD : all.indexOf(secret) + 1;
+    }
+}

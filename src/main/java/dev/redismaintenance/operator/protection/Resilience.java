@@ -1,0 +1,103 @@
+package dev.redismaintenance.operator.protection;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.text.Plural;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.plan.FailureDomain;
+import dev.redismaintenance.plan.WorkerLoss;
+import dev.redismaintenance.plan.replica.PlacementRepair;
+import dev.redismaintenance.plan.replica.TakeoverChecks;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Judges whether a cluster survives the failure of any one worker, and of any one zone. This is a pure function. */
+final class Resilience {
+    private static final int NAMED = 3;
+
+    private Resilience() {}
+
+    /** Returns whether the placement has a risk, whose repair depends on who manages the cluster. */
+    static boolean needsRepair(ClusterView view) {
+        return domains(view).stream()
+                .anyMatch(domain -> !risks(WorkerLoss.positions(view), domain).isEmpty());
+    }
+
+    /** @param manager the resource of another operator that manages the cluster */
+    static Judgement of(ClusterView view, Optional<String> manager) {
+        if (view.blind() || view.voters().findAny().isEmpty()) {
+            return Judgement.of(ProtectionReason.ClusterUnread);
+        }
+        List<FailureDomain> domains = domains(view);
+        Set<NodeId> idle =
+                view.all().stream().filter(m -> !works(view, m)).map(Member::id).collect(Collectors.toSet());
+        List<Position> all = WorkerLoss.positions(view);
+        List<Position> working =
+                all.stream().filter(node -> !idle.contains(node.id())).toList();
+        boolean primaryDown = view.voters().anyMatch(voter -> idle.contains(voter.id()));
+        Optional<Judgement> misplaced = domains.stream()
+                .flatMap(domain -> placement(view, domain, manager).stream())
+                .findFirst();
+        // a node that is down may have no known worker, and the roles of a new cluster are not final
+        boolean lacks = primaryDown
+                || domains.stream().anyMatch(domain -> !risks(working, domain).isEmpty());
+        List<String> missing = view.all().stream()
+                .filter(m -> idle.contains(m.id()) && (m.voter() || m.role() == Role.REPLICA))
+                .map(Member::name)
+                .toList();
+        if (lacks && !missing.isEmpty()) {
+            return Judgement.of(ProtectionReason.CopyMissing, "This concerns " + Plural.some(missing) + ".");
+        }
+        return misplaced.orElseGet(() ->
+                Judgement.of(domains.size() > 1 ? ProtectionReason.SurvivesZone : ProtectionReason.SurvivesWorker));
+    }
+
+    /** A risk of a worker is also one of its zone. The repair is for the larger domain, because that covers both. */
+    private static List<FailureDomain> domains(ClusterView view) {
+        return Stream.concat(Stream.of(FailureDomain.WORKER), FailureDomain.zones(view).stream())
+                .toList();
+    }
+
+    private static boolean works(ClusterView view, Member node) {
+        if (node.role() != Role.REPLICA) {
+            return node.reachable() && !node.failing();
+        }
+        return node.receivesStream()
+                && !node.failing()
+                && view.primaryOf(node.id())
+                        .filter(primary -> TakeoverChecks.promotionDisabled(node, primary))
+                        .isEmpty();
+    }
+
+    private static List<WorkerLoss.Risk> risks(List<Position> nodes, FailureDomain domain) {
+        return Stream.concat(WorkerLoss.ofCopies(nodes, domain).stream(), WorkerLoss.ofMajority(nodes, domain).stream())
+                .toList();
+    }
+
+    private static Optional<Judgement> placement(ClusterView view, FailureDomain domain, Optional<String> manager) {
+        List<Position> nodes = WorkerLoss.positions(view);
+        List<WorkerLoss.Risk> risks = risks(nodes, domain);
+        if (risks.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean ofShard = !WorkerLoss.ofCopies(nodes, domain).isEmpty();
+        ProtectionReason ofWorker = ofShard ? ProtectionReason.ShardOnOneWorker : ProtectionReason.MajorityOnOneWorker;
+        ProtectionReason ofZone = ofShard ? ProtectionReason.ShardInOneZone : ProtectionReason.MajorityInOneZone;
+        ProtectionReason reason = domain.equals(FailureDomain.WORKER) ? ofWorker : ofZone;
+        String named = risks.stream().limit(NAMED).map(WorkerLoss.Risk::message).collect(Collectors.joining("; "));
+        String more = risks.size() > NAMED ? ". The cluster has " + (risks.size() - NAMED) + " more such risks" : "";
+        FailureDomain largest = FailureDomain.zones(view)
+                .filter(zones -> new PlacementRepair(zones).hasCommands(view, manager))
+                .orElse(domain);
+        return Optional.of(new Judgement(
+                reason.status(),
+                reason.name(),
+                Character.toUpperCase(named.charAt(0)) + named.substring(1) + more + ". "
+                        + new PlacementRepair(largest).advice(view, manager)));
+    }
+}

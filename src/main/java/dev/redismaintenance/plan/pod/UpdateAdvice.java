@@ -1,0 +1,142 @@
+package dev.redismaintenance.plan.pod;
+
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Profile;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.text.Bytes;
+import dev.redismaintenance.cluster.text.ShellText;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.gate.Room;
+import dev.redismaintenance.plan.CliCommand;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.replica.BrokenLink;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Names the commands after which an update can go on that changes the password, the certificate authority or {@code maxmemory}. Updated
+ * and outdated servers do not work together then, so the commands give the outdated ones the new value while they run.
+ */
+final class UpdateAdvice {
+    private static final Set<Reason> FOR_MEMORY = Set.of(Reason.InsufficientCapacity, Reason.NoEligibleReplica);
+    private static final Comparator<Member> BY_START = Comparator.comparing(
+            m -> m.pod().flatMap(pod -> pod.reach().started()).orElse(Instant.EPOCH));
+
+    private UpdateAdvice() {}
+
+    static Decision addTo(Decision decision, Situation s) {
+        if (!decision.holds()) {
+            return decision;
+        }
+        Optional<String> memory = s.node()
+                .filter(node -> FOR_MEMORY.contains(decision.reason()))
+                .flatMap(s.view()::primaryOf)
+                .flatMap(primary ->
+                        withLowerLimit(s.view(), primary).map(replica -> lowerLimit(s.view(), primary, replica)));
+        return memory.or(() -> password(s.view())
+                        .or(() -> authority(s.view()))
+                        .map(advice -> decision.message() + ". " + advice))
+                .map(decision::saying)
+                .orElse(decision);
+    }
+
+    /** Returns a replica that lacks only the {@code maxmemory} to take over, if the primary could evict keys down to that. */
+    static Optional<Member> withLowerLimit(ClusterView view, Member primary) {
+        return primary.report().filter(NodeReport::evicts).map(NodeReport::memory).stream()
+                .flatMap(memory -> view.replicasOf(primary.id()).stream()
+                        .filter(replica -> replica.available() && limit(replica) > 0 && limit(replica) < memory.limit())
+                        .filter(replica -> memory.used() - memory.dataset() * memory.evictable() < limit(replica))
+                        .filter(replica -> Room.lacksOnlyMaxmemory(replica, primary)))
+                .findFirst();
+    }
+
+    private static long limit(Member server) {
+        return server.report().map(report -> report.memory().limit()).orElse(0L);
+    }
+
+    private static String lowerLimit(ClusterView view, Member primary, Member replica) {
+        long limit = limit(replica);
+        return replica.name() + " cannot take over from " + primary.name() + ", because its maxmemory is only "
+                + Bytes.text(limit)
+                + ". To keep that limit, set it on the other servers too. They evict keys at once, so clients get more misses: "
+                + CliCommand.on(servers(view, m -> limit(m) > limit), "CONFIG SET maxmemory " + limit)
+                + " . To keep all keys, raise it on " + replica.name() + " instead";
+    }
+
+    private static List<Member> servers(ClusterView view, Predicate<Member> which) {
+        return view.all().stream()
+                .filter(m -> m.reachable() && m.pod().isPresent() && which.test(m))
+                .toList();
+    }
+
+    private static Optional<String> password(ClusterView view) {
+        return view.voters()
+                .flatMap(primary -> view.replicasOf(primary.id()).stream()
+                        .filter(replica -> BrokenLink.passwordsDiffer(replica, primary))
+                        .flatMap(replica -> Stream.of(replica, primary)))
+                .filter(m -> m.pod().isPresent())
+                .max(BY_START)
+                .map(updated -> password(view, updated));
+    }
+
+    /** The password passes through standard input, because the arguments of an exec appear in the audit log. */
+    private static String password(ClusterView view, Member updated) {
+        int wanted = updated.credentials().password();
+        List<Member> outdated = servers(
+                view, m -> m.credentials().password() != 0 && m.credentials().password() != wanted);
+        if (wanted == Profile.Credentials.NO_PASSWORD) {
+            return "Remove the password of the other servers too, which opens them to every client: "
+                    + CliCommand.script(
+                            outdated,
+                            "",
+                            true,
+                            cli -> cli + " CONFIG SET masterauth \"\" && " + cli + " ACL SETUSER default nopass");
+        }
+        Reach reach = updated.pod().orElseThrow().reach();
+        Optional<String> fromSecret = CliCommand.source(reach)
+                .map(key -> "kubectl get secret " + ShellText.quote(key.secret()) + " -n "
+                        + ShellText.quote(reach.container().namespace()) + " -o "
+                        + ShellText.quote("jsonpath={.data." + key.key().replace(".", "\\.") + "}")
+                        + " | base64 -d");
+        boolean open = outdated.stream().anyMatch(m -> m.credentials().password() == Profile.Credentials.NO_PASSWORD);
+        return "Give the other servers the password of " + updated.name()
+                + (fromSecret.isPresent() ? "" : " (as the variable NEW_PASSWORD)")
+                + (open
+                        ? ". They then refuse new connections without it, so give it to your clients first: "
+                        : ". Clients can still use the old one: ")
+                + CliCommand.script(
+                        outdated,
+                        fromSecret.orElse("printf %s \"$NEW_PASSWORD\""),
+                        true,
+                        cli -> "new=$(cat); [ -n \"$new\" ] && " + cli + " CONFIG SET masterauth \"$new\" && " + cli
+                                + " ACL SETUSER default \">$new\"");
+    }
+
+    /** Setting a file to the name that it has makes the server read all its TLS files again ({@code VOLATILE_CONFIG} in config.c). */
+    private static Optional<String> authority(ClusterView view) {
+        Optional<Member> updated = servers(view, m -> m.credentials().authority() != 0).stream()
+                .max(BY_START)
+                .filter(m -> m.failing() || !m.inSync());
+        return updated.map(newest -> servers(view, m -> BrokenLink.authoritiesDiffer(m, newest)))
+                .filter(outdated -> !outdated.isEmpty())
+                .map(outdated -> updated.get().name()
+                        + " has a new certificate authority. Once the kubelet has given the other pods the new files, let their servers load them. "
+                        + "Clients then need the new authority, and the cluster can pause for seconds: "
+                        + CliCommand.script(
+                                outdated,
+                                "",
+                                false,
+                                cli -> cli + " CONFIG GET tls-cert-file | xargs " + cli + " CONFIG SET")
+                        + " . Servers that demand a client certificate refuse that. Then put the old certificate back into the Secret, "
+                        + "beside both authorities, delete pod " + updated.get().name()
+                        + ", and change the certificate after this update");
+    }
+}
