@@ -33,8 +33,9 @@ spec:
           ports: [{ name: client, containerPort: 6379 }]
           readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 1 }
           resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 256Mi } }
-          volumeMounts: [{ name: data, mountPath: /data }]
+          volumeMounts: [{ name: data, mountPath: /data }, { name: tls, mountPath: /tls }]
         - { name: exporter, image: "localhost/pause:1", imagePullPolicy: IfNotPresent }
+      volumes: [{ name: tls, secret: { secretName: "${APP}-tls", optional: true } }]
   volumeClaimTemplates:
     - metadata: { name: data }
-      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+      spec: { ${STORAGE} accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }

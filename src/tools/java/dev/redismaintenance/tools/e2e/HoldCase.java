@@ -17,6 +17,12 @@ enum HoldCase {
     ACL_USER(HoldSteps::aclUser),
     DELETED_SET(HoldSteps::deletedSet),
     CONTROLLER(steps -> ControllerCheck.run()),
+    FIRST_PASSWORD(steps -> new AdviceSteps(steps).firstPassword()),
+    LOWER_LIMIT(steps -> new AdviceSteps(steps).lowerLimit()),
+    NEW_AUTHORITY(steps -> new AdviceSteps(steps).newAuthority()),
+    KEY_LOSS(steps -> new AdviceSteps(steps).keyLoss()),
+    PLACEMENT(steps -> new AdviceSteps(steps).placement()),
+    BUDGETS(steps -> new AdviceSteps(steps).budgets()),
     SHORT_ATTEMPTS(HoldSteps::shortAttempts);
 
     private final Consumer<HoldSteps> steps;
@@ -31,7 +37,7 @@ enum HoldCase {
 
     /** A cordon would keep the pods of other cases from their volumes. */
     boolean runsAlone() {
-        return this == SHORT_ATTEMPTS;
+        return this == SHORT_ATTEMPTS || this == BUDGETS;
     }
 
     /** Returns the name in {@code E2E_HOLD_CASES}, which is also that of its cluster. */

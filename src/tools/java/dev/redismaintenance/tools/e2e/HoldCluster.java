@@ -1,10 +1,15 @@
 package dev.redismaintenance.tools.e2e;
 
+import dev.redismaintenance.api.ProtectedCluster;
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.ground.TestCertificates;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -16,7 +21,7 @@ final class HoldCluster {
 
     private final KubernetesClient client;
     private final Map<String, String> values =
-            new HashMap<>(Map.of("FIRST", "0", "IMAGE", "valkey/valkey:9.1", "ENV", "", "OPTIONS", ""));
+            new HashMap<>(Map.of("FIRST", "0", "IMAGE", "valkey/valkey:9.1", "ENV", "", "OPTIONS", "", "STORAGE", ""));
     private String cliOptions = "";
     private int count;
 
@@ -43,6 +48,25 @@ final class HoldCluster {
 
     void logInAs(String user) {
         cliOptions = "--user " + user;
+    }
+
+    /** Creates the Secret of the servers' certificates, or gives it a new authority. */
+    void newCertificates() {
+        Kube.apply("{apiVersion: v1, kind: Secret, metadata: {name: %1$s-tls, labels: {app: %1$s}}, data: %2$s}"
+                .formatted(
+                        name,
+                        Serialization.asJson(
+                                TestCertificates.forNames(name + ".test").secretData())));
+    }
+
+    /** The nodes show each other their certificates, and clients need none. */
+    HoldCluster withTls() {
+        newCertificates();
+        cliOptions = "--tls --insecure";
+        return with(
+                "OPTIONS",
+                "--port 0 --tls-port 6379 --tls-cluster yes --tls-replication yes --tls-auth-clients no "
+                        + "--tls-cert-file /tls/tls.crt --tls-key-file /tls/tls.key --tls-ca-cert-file /tls/ca.crt");
     }
 
     void secret(String secret, String password) {
@@ -106,6 +130,18 @@ final class HoldCluster {
         return name + "-" + ordinal;
     }
 
+    /** Returns the condition of the cluster's ProtectedCluster. */
+    Optional<ProtectedClusterStatus.ClusterCondition> verdict(String type) {
+        return Optional.ofNullable(client.resources(ProtectedCluster.class)
+                        .inNamespace(Kube.NAMESPACE)
+                        .withName(name)
+                        .get())
+                .map(ProtectedCluster::getStatus)
+                .flatMap(status -> status.conditions().stream()
+                        .filter(condition -> condition.type().equals(type))
+                        .findFirst());
+    }
+
     void protect() {
         Kube.in("annotate", "statefulsets", "--selector", "app=" + name, "redis-maintenance.dev/automatic=true");
     }
@@ -164,6 +200,11 @@ final class HoldCluster {
     }
 
     void delete() {
-        Kube.in("delete", "statefulsets,secrets,persistentvolumeclaims", "--selector", "app=" + name, "--wait=false");
+        Kube.in(
+                "delete",
+                "statefulsets,secrets,persistentvolumeclaims,poddisruptionbudgets",
+                "--selector",
+                "app=" + name,
+                "--wait=false");
     }
 }

@@ -12,7 +12,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** What each {@link HoldCase} does. A step throws if the operator holds too much, too little, or names the wrong way out. */
 record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
@@ -108,11 +107,8 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         cluster.requireWhole();
         cluster.secret("rotated", "new");
         Kube.in("rollout", "restart", "statefulset/" + cluster.name);
-        await(entry -> entry.message()
-                .contains(cluster.pod(5) + " cannot replicate from " + cluster.pod(2)
-                        + ", because their passwords differ"));
-        IntStream.range(0, 5).forEach(n -> cluster.cli(cluster.pod(n), "acl setuser default '>new'"));
-        IntStream.range(0, 5).forEach(n -> cluster.cli(cluster.pod(n), "config set masterauth new"));
+        Advice.follow(await(entry -> entry.message().contains("Clients can still use the old one"))
+                .message());
         finishUpdate();
         requireNever("AuthenticationFailed");
     }
@@ -211,7 +207,7 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
                 attempts + " attempts have started " + maintenances + " maintenances");
     }
 
-    private void evict(String pod) {
+    void evict(String pod) {
         awaitProtection(pod);
         Polling.untilNothing("the eviction of " + pod, TIMEOUT, () -> Eviction.REAL.refusal(pod));
     }
@@ -225,21 +221,21 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
                         : Optional.of("not held"));
     }
 
-    private void finishUpdate() {
+    void finishUpdate() {
         cluster.awaitUpdate(cluster.name);
         finish();
     }
 
-    private void finish() {
+    void finish() {
         awaitNoMaintenance();
         cluster.requireWhole();
     }
 
-    private void awaitNoMaintenance() {
+    void awaitNoMaintenance() {
         Polling.untilNothing("the end of all maintenances", TIMEOUT, () -> history.remaining(cluster.name));
     }
 
-    private MaintenanceHistory.Entry await(Predicate<MaintenanceHistory.Entry> wanted) {
+    MaintenanceHistory.Entry await(Predicate<MaintenanceHistory.Entry> wanted) {
         Polling.untilNothing(
                 "the expected status",
                 TIMEOUT,
@@ -269,7 +265,7 @@ record HoldSteps(HoldCluster cluster, MaintenanceHistory history) {
         await(entry -> entry.reason().equals(reason));
     }
 
-    private void requireNever(String reason) {
+    void requireNever(String reason) {
         require(
                 history.of(cluster.name).noneMatch(entry -> entry.reason().equals(reason)),
                 "a maintenance had the reason " + reason);

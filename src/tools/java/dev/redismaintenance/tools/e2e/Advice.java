@@ -1,0 +1,22 @@
+package dev.redismaintenance.tools.e2e;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Pastes the commands of a message into a shell, as a user would. */
+final class Advice {
+    private static final Pattern START = Pattern.compile("for pod in |kubectl (exec|patch|get secret|delete pdb) ");
+
+    /** A command ends with the message, with a full stop after a blank, or with one after its last quote or its loop. */
+    private static final Pattern END = Pattern.compile("(?<= |'|; done)\\. [A-Z]|$");
+
+    private Advice() {}
+
+    static void follow(String message) {
+        Matcher start = START.matcher(message);
+        Polling.require(start.find(), "the message has no command: " + message);
+        String rest = message.substring(start.start());
+        Cli.say("# %s", message);
+        Cli.shown("bash", "-ec", END.split(rest, 2)[0]);
+    }
+}

@@ -1,0 +1,170 @@
+package dev.redismaintenance.tools.e2e;
+
+import dev.redismaintenance.api.ProtectedClusterStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The {@link HoldCase}s in which a user knows nothing but the message. A step throws unless its commands end the hold. */
+record AdviceSteps(HoldSteps steps) {
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final String CACHE = "--maxmemory-policy allkeys-lru --repl-backlog-size 1mb --maxmemory ";
+
+    /** Each of the three shards then has 33 MB. */
+    private static final int LARGE = 330_000;
+
+    private static final int SMALL = 10;
+
+    private HoldCluster cluster() {
+        return steps.cluster();
+    }
+
+    private String held(String words) {
+        return steps.await(entry -> entry.message().contains(words)).message();
+    }
+
+    void firstPassword() {
+        cluster().create(0, SMALL);
+        cluster().protect();
+        cluster().secret("first", "it's $new");
+        cluster()
+                .withPasswordFrom("first")
+                .with("OPTIONS", "--requirepass \"$VALKEYCLI_AUTH\" --masterauth \"$VALKEYCLI_AUTH\"")
+                .apply(cluster().name, 6);
+        Advice.follow(held("so give it to your clients first"));
+        steps.finishUpdate();
+    }
+
+    void lowerLimit() {
+        cluster().with("OPTIONS", CACHE + "48mb").create(0, LARGE);
+        cluster().protect();
+        cluster().with("OPTIONS", CACHE + "30mb").apply(cluster().name, 6);
+        Advice.follow(held("To keep that limit"));
+        cluster().awaitUpdate(cluster().name);
+        steps.awaitNoMaintenance();
+        steps.requireNever("MovingSlots");
+    }
+
+    void newAuthority() {
+        cluster().withTls().create(0, SMALL);
+        cluster().protect();
+        verdict("Drainable", "AllWorkersDrainable");
+        cluster().newCertificates();
+        Kube.in("rollout", "restart", "statefulset/" + cluster().name);
+        String message = held("has a new certificate authority");
+        String updated = cluster().pod(5);
+        // the kubelet changes the files of a running pod within a minute or two
+        Polling.untilNothing(
+                "the new files",
+                TIMEOUT,
+                () -> IntStream.range(0, 5)
+                        .mapToObj(cluster()::pod)
+                        .filter(pod -> !authority(pod).equals(authority(updated)))
+                        .findFirst());
+        Advice.follow(message);
+        steps.finishUpdate();
+    }
+
+    private static String authority(String pod) {
+        return Kube.in("exec", pod, "-c", "server", "--", "cat", "/tls/ca.crt");
+    }
+
+    /** The user of the annotation has no spec, so the message has to say where the field goes. */
+    void keyLoss() {
+        cluster().with("OPTIONS", CACHE + "48mb").apply(cluster().name, 3);
+        cluster().form(cluster().awaitPods(3), List.of(), LARGE);
+        cluster().protect();
+        verdict("Drainable", "InsufficientCapacity");
+        Eviction.REAL.refusal(cluster().pod(0));
+        Advice.follow(held("To set allowKeyLoss"));
+        steps.evict(cluster().pod(0));
+        steps.awaitNoMaintenance();
+    }
+
+    void placement() {
+        cluster().apply(cluster().name, 6);
+        Collection<List<Pod>> byWorker = cluster().awaitPods(6).stream()
+                .collect(Collectors.groupingBy(pod -> pod.getSpec().getNodeName()))
+                .values();
+        cluster()
+                .form(
+                        byWorker.stream().map(pods -> pods.get(0)).toList(),
+                        byWorker.stream().map(pods -> pods.get(1)).toList(),
+                        SMALL);
+        cluster().protect();
+        Advice.follow(verdict("Resilient", "ShardOnOneWorker"));
+        verdict("Resilient", "SurvivesZone");
+        cluster()
+                .cli(
+                        cluster().servers().pods().stream()
+                                .map(pod -> pod.getMetadata().getName())
+                                .filter(pod -> !cluster().isPrimary(pod))
+                                .findFirst()
+                                .orElseThrow(),
+                        "cluster failover");
+        Advice.follow(verdict("Resilient", "MajorityOnOneWorker"));
+        verdict("Resilient", "SurvivesZone");
+        cluster().requireWhole();
+    }
+
+    void budgets() {
+        String name = cluster().name;
+        cluster().with("STORAGE", "storageClassName: local,").create(0, SMALL);
+        Stream.of(name + "-a", name + "-b")
+                .forEach(budget -> Kube.apply(("{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: "
+                                + "{name: %s, labels: {app: %2$s}}, spec: {maxUnavailable: 1, selector: {matchLabels: {app: %2$s}}}}")
+                        .formatted(budget, name)));
+        cluster().protect();
+        Advice.follow(verdict("Drainable", "BudgetsOverlap"));
+        verdict("Drainable", "BudgetTooSmall");
+        String worker = cluster().servers().pods().get(0).getSpec().getNodeName();
+        try {
+            CompletableFuture<String> drain = CompletableFuture.supplyAsync(() ->
+                    Kube.typed("drain", worker, "--pod-selector=app=" + name, "--timeout=180s", "--grace-period=1"));
+            Supplier<String> status = () -> Kube.in(
+                    "get",
+                    Installation.DEFINITION,
+                    worker,
+                    "--ignore-not-found",
+                    "-o",
+                    "jsonpath={.status.conditions[?(@.type=='Ready')].message}");
+            Polling.untilNothing(
+                    "the wait for the budget",
+                    TIMEOUT,
+                    () -> Optional.of(status.get()).filter(s -> !s.contains("The drain waits")));
+            Advice.follow(status.get());
+            drain.join();
+        } finally {
+            Kube.typed("uncordon", worker);
+        }
+        steps.finish();
+        verdict("Drainable", "AllWorkersDrainable");
+    }
+
+    /** Waits for the reason, and returns its message. A change of the annotation makes the operator check at once. */
+    private String verdict(String type, String reason) {
+        Kube.in(
+                "annotate",
+                "--overwrite",
+                "statefulset",
+                cluster().name,
+                "redis-maintenance.dev/connection={port: 6379} # " + Instant.now());
+        Supplier<Optional<ProtectedClusterStatus.ClusterCondition>> found =
+                () -> cluster().verdict(type).filter(c -> c.reason().equals(reason));
+        Polling.untilNothing(
+                reason,
+                TIMEOUT,
+                () -> found.get().isPresent()
+                        ? Optional.empty()
+                        : Optional.of(cluster().verdict(type).toString()));
+        return found.get().orElseThrow().message();
+    }
+}
