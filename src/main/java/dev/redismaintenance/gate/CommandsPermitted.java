@@ -3,7 +3,6 @@ package dev.redismaintenance.gate;
 import static dev.redismaintenance.gate.GateName.CommandsPermitted;
 
 import dev.redismaintenance.cluster.node.OptionalPermission;
-import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +15,7 @@ final class CommandsPermitted implements Gate {
     @Override
     public Verdict ask(Question question) {
         if (question.denied().isEmpty()) {
-            boolean known = question.now().all().stream().flatMap(m -> m.profile().stream()).allMatch(Profile::hasKnownPermissions);
+            boolean known = question.now().hasKnownPermissions();
             return Verdict.passed(CommandsPermitted, known ? "the Redis user may run all commands that the maintenance needs"
                     : "the permissions were not checked, because the Redis user may not run ACL DRYRUN. A refused command stops the "
                             + "maintenance");

@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the workers or zones that a cluster cannot lose, because a majority of the primaries or a copy of some shard would not remain. Only the
- * placement counts, not the health of the nodes. A node whose worker is unknown is no copy, and shares a worker with no other primary.
+ * Finds the workers or zones that a cluster cannot lose, because a majority of the primaries or a copy of some shard would not remain.
+ * Only the placement counts, not the health of the nodes. A node whose worker is unknown is no copy, and shares a worker with no other
+ * primary.
  */
 public final class WorkerLoss {
     private static final int NAMED = 5;
@@ -50,6 +51,12 @@ public final class WorkerLoss {
     }
 
     /** Returns the workers with too many primaries. */
+    /** Returns the risks for the data before those for the majority. */
+    public static List<Risk> worstFirst(Collection<Position> nodes, FailureDomain domain) {
+        return Stream.concat(ofCopies(nodes, domain).stream(), ofMajority(nodes, domain).stream())
+                .toList();
+    }
+
     public static List<Risk> ofMajority(Collection<Position> nodes) {
         return ofMajority(nodes, FailureDomain.WORKER);
     }

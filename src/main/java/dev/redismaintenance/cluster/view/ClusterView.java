@@ -176,6 +176,11 @@ public final class ClusterView {
         return voters().filter(m -> m.slots().intersects(slots)).toList();
     }
 
+    /** Returns whether each server that was read tells what the operator's user may run. */
+    public boolean hasKnownPermissions() {
+        return all().stream().flatMap(m -> m.profile().stream()).allMatch(profile -> profile.hasKnownPermissions());
+    }
+
     /** Atomic migrations that are going on, each as its source or else its target tells. */
     public List<SlotJob> activeJobs() {
         Map<String, SlotJob> jobs = new TreeMap<>();

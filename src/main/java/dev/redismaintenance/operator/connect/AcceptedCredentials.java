@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Remembers the login or the certificates that each pod has last accepted, in memory only. A server keeps those with which it was started, so this may
- * be the only way in after its Secret has changed.
+ * Remembers the login or the certificates that each pod has last accepted, in memory only. A server keeps those with which it was
+ * started, so this may be the only way in after its Secret has changed.
  */
 final class AcceptedCredentials<T> {
     /** A server logs each refused login, so a changed password is offered only at one of so many questions. */

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs in to the servers of protected pods now and then, so that their password and certificates are known before a Secret changes. Afterwards nothing else
- * has the old ones, and a reloader starts the update at once. One thread uses an instance.
+ * Logs in to the servers of protected pods now and then, so that their password and certificates are known before a Secret changes.
+ * Afterwards nothing else has the old ones, and a reloader starts the update at once. One thread uses an instance.
  */
 public final class PasswordCheck {
     private static final Logger LOG = LoggerFactory.getLogger(PasswordCheck.class);

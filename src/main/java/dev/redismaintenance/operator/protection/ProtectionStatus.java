@@ -5,7 +5,6 @@ import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus.ClusterCondition;
 import dev.redismaintenance.api.ProtectedClusterStatus.Worker;
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.text.TimeText;
@@ -223,13 +222,12 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         Optional<Worker> worst =
                 held.stream().min(Comparator.comparing(worker -> worker.drainable() != ConditionStatus.False));
         if (worst.isEmpty()) {
-            boolean known =
-                    view.all().stream().flatMap(m -> m.profile().stream()).allMatch(Profile::hasKnownPermissions);
+
             Stream<String> costs = Stream.of("The field status.workers names those whose drain copies data.")
                     .filter(text -> !workers.isEmpty());
             Stream<String> unchecked = Stream.of(
                             "The permissions of the Redis user were not checked, because it may not run ACL DRYRUN.")
-                    .filter(text -> !known);
+                    .filter(text -> !view.hasKnownPermissions());
             return Judgement.of(
                     ProtectionReason.AllWorkersDrainable,
                     Stream.concat(costs, unchecked).toArray(String[]::new));

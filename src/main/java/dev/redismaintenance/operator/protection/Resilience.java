@@ -25,7 +25,8 @@ final class Resilience {
     /** Returns whether the placement has a risk, whose repair depends on who manages the cluster. */
     static boolean needsRepair(ClusterView view) {
         return domains(view).stream()
-                .anyMatch(domain -> !risks(WorkerLoss.positions(view), domain).isEmpty());
+                .anyMatch(domain -> !WorkerLoss.worstFirst(WorkerLoss.positions(view), domain)
+                        .isEmpty());
     }
 
     /** @param manager the resource of another operator that manages the cluster */
@@ -45,7 +46,9 @@ final class Resilience {
                 .findFirst();
         // a node that is down may have no known worker, and the roles of a new cluster are not final
         boolean lacks = primaryDown
-                || domains.stream().anyMatch(domain -> !risks(working, domain).isEmpty());
+                || domains.stream()
+                        .anyMatch(domain ->
+                                !WorkerLoss.worstFirst(working, domain).isEmpty());
         List<String> missing = view.all().stream()
                 .filter(m -> idle.contains(m.id()) && (m.voter() || m.role() == Role.REPLICA))
                 .map(Member::name)
@@ -74,14 +77,9 @@ final class Resilience {
                         .isEmpty();
     }
 
-    private static List<WorkerLoss.Risk> risks(List<Position> nodes, FailureDomain domain) {
-        return Stream.concat(WorkerLoss.ofCopies(nodes, domain).stream(), WorkerLoss.ofMajority(nodes, domain).stream())
-                .toList();
-    }
-
     private static Optional<Judgement> placement(ClusterView view, FailureDomain domain, Optional<String> manager) {
         List<Position> nodes = WorkerLoss.positions(view);
-        List<WorkerLoss.Risk> risks = risks(nodes, domain);
+        List<WorkerLoss.Risk> risks = WorkerLoss.worstFirst(nodes, domain);
         if (risks.isEmpty()) {
             return Optional.empty();
         }

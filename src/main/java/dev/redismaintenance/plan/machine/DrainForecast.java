@@ -31,8 +31,7 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
     public static DrainForecast of(WorkerSituation s) {
         Decision decision = WorkerPlanner.enter(s, true).get(0);
         if (decision instanceof Decision.Refuse) {
-            // a safety check also refuses what passes by itself, such as the replicas of a new cluster that have no
-            // copy yet
+            // a safety check also refuses what passes by itself, such as a new cluster without copies
             boolean mayPass = decision.reason() == Reason.GateRefused || new Trouble(decision.reason(), "").passes();
             return new DrainForecast(
                     s.kubernetesNode(),

@@ -32,7 +32,8 @@ import java.util.stream.Stream;
  * Which replica should take over from this primary?
  *
  * <p>Eligible is a replica of it on an available node that is counted on, and that could serve the shard ({@link TakeoverChecks},
- * {@link Room}, {@link Mismatches}). Among those: in sync first, then one that need evict no keys, then one that has the users, modules and settings of the primary, then
+ * {@link Room}, {@link Mismatches}). Among those: in sync first, then one that has room for all keys, then one that has the
+ * users, modules and settings of the primary, then
  * one whose machine is neither cordoned nor asked for, another machine, the same version,
  * another zone, the least lag, and by id so that the answer is always the same. A spare that another maintenance has lent comes last: it
  * has to go home.

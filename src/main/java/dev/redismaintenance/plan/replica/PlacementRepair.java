@@ -127,8 +127,7 @@ public final class PlacementRepair {
 
     /** Returns the primaries of the first few risks. */
     private List<Member> atRisk(ClusterView view) {
-        List<Position> nodes = WorkerLoss.positions(view);
-        return Stream.concat(WorkerLoss.ofCopies(nodes, domain).stream(), WorkerLoss.ofMajority(nodes, domain).stream())
+        return WorkerLoss.worstFirst(WorkerLoss.positions(view), domain).stream()
                 .flatMap(risk -> risk.pods().stream())
                 .flatMap(pod -> view.ofPod(pod).filter(Member::voter).stream())
                 .distinct()
