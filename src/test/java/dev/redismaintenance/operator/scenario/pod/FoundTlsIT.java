@@ -12,20 +12,21 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Maintenances without connection settings, of real servers that demand a client certificate. */
 class FoundTlsIT {
     private static void replaceCertificates(Scene scene) {
+        // keytool starts two JVMs, which can outlast the limit of an edit on a busy machine
+        Map<String, String> other = TestCertificates.forNames("other.test").secretData();
         Ground.edit(
                 scene.ground
                         .client
                         .secrets()
                         .inNamespace(scene.ground.namespace)
                         .withName("cache-tls"),
-                secret -> new SecretBuilder(secret)
-                        .withData(TestCertificates.forNames("other.test").secretData())
-                        .build());
+                secret -> new SecretBuilder(secret).withData(other).build());
     }
 
     @Core
