@@ -27,6 +27,9 @@ final class ServerContainerReader {
     private static final List<String> KEY = List.of("REDIS_TLS_KEY_FILE", "VALKEY_TLS_KEY_FILE", "REDIS_TLS_CERT_KEY");
     private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
 
+    /** The script of Bitnami's redis-cluster resolves each of these names before it starts the server ({@code redis_cluster_update_ips}). */
+    private static final String PEERS = "REDIS_NODES";
+
     private final Container container;
     private final SecretFiles files;
     private final List<String> words;
@@ -43,7 +46,8 @@ final class ServerContainerReader {
                 Objects.requireNonNullElse(pod.getMetadata().getNamespace(), ""),
                 server.map(Container::getName),
                 server.map(one -> new ServerContainerReader(pod.getSpec(), one).tls())
-                        .orElse(TlsFiles.NONE));
+                        .orElse(TlsFiles.NONE),
+                server.flatMap(one -> ListeningReader.variable(one, PEERS)).isPresent());
     }
 
     /** Returns empty if the spec leaves open which container is the server's. */

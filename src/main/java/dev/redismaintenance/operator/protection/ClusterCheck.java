@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.protection;
 
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.kubernetes.Kubernetes;
@@ -121,9 +122,14 @@ public record ClusterCheck(
                 forecasts = preview.of(
                         namespace, group.pods(), settings.webhookIn(namespace).isPresent(), answers);
                 boolean matters = Resilience.needsRepair(view)
+                        || view.all().stream().anyMatch(node -> node.role() == Role.PRIMARY && !node.voter())
                         || forecasts.stream().anyMatch(one -> one.reason() == Reason.MovingSlots);
-                manager = matters && !group.pods().isEmpty()
-                        ? kubernetes.keeper(namespace, group.pods().get(0).name())
+                // a spare node may have another owner than the pods with slots
+                Optional<PodFacts> owned = Stream.concat(
+                                view.voters().flatMap(voter -> voter.pod().stream()), group.pods().stream())
+                        .findFirst();
+                manager = matters && owned.isPresent()
+                        ? kubernetes.keeper(namespace, owned.get().name())
                         : Optional.empty();
             }
         } catch (KubernetesException e) {

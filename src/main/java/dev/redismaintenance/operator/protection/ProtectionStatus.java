@@ -95,7 +95,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .toList();
         List<ClusterCondition> conditions = List.of(
                 condition(PROTECTED, protection(found)),
-                condition(DRAINABLE, found.unchecked().orElseGet(() -> drainable(workers, found.view()))),
+                condition(DRAINABLE, found.unchecked().orElseGet(() -> drainable(workers, found))),
                 condition(RESILIENT, resilient(found)));
         return new ProtectedClusterStatus(
                 found.view().blind() ? null : (int) found.view().voters().count(),
@@ -153,7 +153,8 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 .isPresent()) {
             return found.unchecked().get();
         }
-        Judgement now = Resilience.of(found.view(), found.manager().map(ManagingOperator::name));
+        Judgement now = Resilience.of(found.view(), found.manager().map(ManagingOperator::name))
+                .precededBy(PeerCaveats.ofSpares(spares(found.view()), found.manager()));
         boolean mayPass = now.reason().equals(ProtectionReason.CopyMissing.name())
                 || !found.view().agreed()
                 || !spares(found.view()).isEmpty();
@@ -215,22 +216,26 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                 : found.hold();
     }
 
-    private static Judgement drainable(List<Worker> workers, ClusterView view) {
+    private static Judgement drainable(List<Worker> workers, Findings found) {
         List<Worker> held = workers.stream()
                 .filter(worker -> worker.drainable() != ConditionStatus.True)
                 .toList();
         Optional<Worker> worst =
                 held.stream().min(Comparator.comparing(worker -> worker.drainable() != ConditionStatus.False));
         if (worst.isEmpty()) {
-
             Stream<String> costs = Stream.of("The field status.workers names those whose drain copies data.")
                     .filter(text -> !workers.isEmpty());
             Stream<String> unchecked = Stream.of(
                             "The permissions of the Redis user were not checked, because it may not run ACL DRYRUN.")
-                    .filter(text -> !view.hasKnownPermissions());
+                    .filter(text -> !found.view().hasKnownPermissions());
+            Optional<String> caveat = PeerCaveats.ofDrains(found.workloads().stream()
+                    .flatMap(one -> one.pods().stream())
+                    .toList());
             return Judgement.of(
                     ProtectionReason.AllWorkersDrainable,
-                    Stream.concat(costs, unchecked).toArray(String[]::new));
+                    Stream.of(costs, unchecked, caveat.stream())
+                            .flatMap(texts -> texts)
+                            .toArray(String[]::new));
         }
         String others = held.size() > 1 ? " and " + Plural.of(held.size() - 1L, "other worker") : "";
         Worker first = worst.get();

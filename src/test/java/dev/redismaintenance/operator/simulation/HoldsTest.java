@@ -286,6 +286,23 @@ class HoldsTest {
     }
 
     @Test
+    void a_role_does_not_return_to_a_newer_leader_while_the_stateful_set_of_the_followers_is_unchanged() {
+        create(PRIMARIES_FIRST, Flavour.REDIS_7);
+        Workloads.StatefulSet leaders =
+                workloads.add("leader", cache, new StatefulSetRules(0, 3, 0, true, Optional.empty()), WITH_SIDECAR);
+        workloads.add("follower", cache, new StatefulSetRules(3, 3, 0, true, Optional.empty()), WITH_SIDECAR);
+
+        leaders.apply(CURE);
+        for (String leader : List.of("cache-2", "cache-1", "cache-0")) {
+            namespace.within(120, "the replacement", () -> namespace.wasEvicted(leader));
+            cache.servers.update(leader, Flavour.REDIS_8);
+        }
+        finish();
+
+        assertTrue(Stream.of("cache-3", "cache-4", "cache-5").allMatch(cache::ownsSlots));
+    }
+
+    @Test
     void a_replica_that_cannot_copy_after_a_rollback_is_named_with_both_versions() {
         Workloads.StatefulSet set = sample(PRIMARIES_FIRST);
         namespace.neverReplicates("cache-5");

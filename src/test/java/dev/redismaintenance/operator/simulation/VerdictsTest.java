@@ -202,6 +202,18 @@ class VerdictsTest {
                 .endsWith("pause that operator during drains, with: kubectl annotate it"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, true, true", "0, true, false", "1, false, false"})
+    void a_spare_node_is_named_beside_an_operator_that_does_not_expect_it(int spares, boolean known, boolean named) {
+        create(Topology.of(3, 1, spares));
+        namespace.kubernetes.managedBy(new ManagingOperator(
+                "RedisCluster cache", Optional.of("kubectl annotate it").filter(pause -> known)));
+
+        String message = await(RESILIENT, "True SurvivesWorker");
+
+        assertEquals(named, message.contains("remove these from the cluster: cache-6."), message);
+    }
+
     @Test
     void the_replicas_of_a_cluster_that_another_operator_manages_keep_their_shards() {
         create(SharedNamespace.pairs(0, 0, 1, 2, 2, 1));

@@ -265,7 +265,7 @@ public final class Workloads {
                 false,
                 read.reach().passwords(),
                 scheduled && crashOf(pod).filter(Crash::leavesData).isPresent(),
-                new ServerContainer(InMemoryKubernetes.NAMESPACE, Optional.of("server"), TlsFiles.NONE));
+                new ServerContainer(InMemoryKubernetes.NAMESPACE, Optional.of("server"), TlsFiles.NONE, false));
         return new PodFacts(
                 pod.name(),
                 pod.uid(),
