@@ -27,7 +27,7 @@ final class ServerContainerReader {
     private static final List<String> KEY = List.of("REDIS_TLS_KEY_FILE", "VALKEY_TLS_KEY_FILE", "REDIS_TLS_CERT_KEY");
     private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
 
-    /** The script of Bitnami's redis-cluster resolves each of these names before it starts the server ({@code redis_cluster_update_ips}). */
+    /** The script of Bitnami's redis-cluster resolves these names before it starts the server ({@code redis_cluster_update_ips}). */
     private static final String PEERS = "REDIS_NODES";
 
     private final Container container;
