@@ -75,9 +75,16 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                     && forecasts.stream().allMatch(one -> one.outcome() == DrainForecast.Outcome.NO_CLUSTER_NODE);
         }
 
+        /** Returns the pods that have opted in. */
+        List<PodFacts> ownPods() {
+            return workloads.stream()
+                    .flatMap(workload -> workload.pods().stream())
+                    .toList();
+        }
+
         List<String> pods() {
             Stream<PodFacts> members = view.all().stream().flatMap(member -> member.pod().stream());
-            return Stream.concat(workloads.stream().flatMap(workload -> workload.pods().stream()), members)
+            return Stream.concat(ownPods().stream(), members)
                     .map(PodFacts::name)
                     .distinct()
                     .toList();
@@ -158,21 +165,27 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         boolean mayPass = now.reason().equals(ProtectionReason.CopyMissing.name())
                 || !found.view().agreed()
                 || !spares(found.view()).isEmpty();
-        boolean passes = mayPass && (found.isCopying() || !lasts(RESILIENT, now.reason()));
+        boolean passes = mayPass && (found.isCopying() || !lasts(RESILIENT, now.reason(), found));
         return passes && now.status() == ConditionStatus.False
                 ? new Judgement(ConditionStatus.Unknown, now.reason(), now.message())
                 : now;
     }
 
-    /** Returns whether the check before has found the same, long enough ago. */
-    private boolean lasts(String type, String reason) {
-        return find(before, type)
-                .filter(last -> last.status() == ConditionStatus.False
-                        || (last.reason().equals(reason)
-                                && !now.isBefore(
-                                        Instant.parse(before.orElseThrow().checkedAt())
-                                                .plus(PASSING_WAIT))))
-                .isPresent();
+    /**
+     * Returns whether the check before has found the same, long enough ago. A server that has started since is a new cause: in a loop of
+     * drains, each check met other servers whose new addresses had not spread yet (measured with 30 pods).
+     */
+    private boolean lasts(String type, String reason, Findings found) {
+        Optional<ClusterCondition> last = find(before, type);
+        if (last.isEmpty()) {
+            return false;
+        }
+        Instant then = Instant.parse(before.orElseThrow().checkedAt());
+        boolean restarted = found.ownPods().stream()
+                .flatMap(pod -> pod.reach().started().stream())
+                .anyMatch(then::isBefore);
+        return last.get().status() == ConditionStatus.False
+                || (last.get().reason().equals(reason) && !restarted && !now.isBefore(then.plus(PASSING_WAIT)));
     }
 
     static boolean needsAttention(ClusterCondition condition) {
@@ -187,10 +200,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         if (found.isNoCluster()) {
             return Judgement.of(ProtectionReason.NotACluster);
         }
-        Set<String> optedIn = found.workloads().stream()
-                .flatMap(one -> one.pods().stream())
-                .map(PodFacts::name)
-                .collect(Collectors.toSet());
+        Set<String> optedIn = found.ownPods().stream().map(PodFacts::name).collect(Collectors.toSet());
         Optional<String> outsider =
                 found.pods().stream().filter(pod -> !optedIn.contains(pod)).min(Comparator.naturalOrder());
         if (outsider.isPresent()) {
@@ -205,8 +215,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
 
     /** The controller of a ReplicaSet deletes pods without asking the webhook. */
     private static Judgement withDeployments(Findings found) {
-        boolean deployment = found.workloads().stream()
-                .flatMap(workload -> workload.pods().stream())
+        boolean deployment = found.ownPods().stream()
                 .flatMap(pod -> pod.reach().controller().stream())
                 .anyMatch(controller -> controller.kind().equals("Deployment"));
         return deployment && found.hold().reason().equals(ProtectionReason.HeldByWebhook.name())
@@ -228,9 +237,7 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             Stream<String> unchecked = Stream.of(
                             "The permissions of the Redis user were not checked, because it may not run ACL DRYRUN.")
                     .filter(text -> !found.view().hasKnownPermissions());
-            Optional<String> caveat = PeerCaveats.ofDrains(found.workloads().stream()
-                    .flatMap(one -> one.pods().stream())
-                    .toList());
+            Optional<String> caveat = PeerCaveats.ofDrains(found.ownPods());
             return Judgement.of(
                     ProtectionReason.AllWorkersDrainable,
                     Stream.of(costs, unchecked, caveat.stream())
@@ -268,7 +275,9 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             return forecast.isHeld() ? ConditionStatus.False : ConditionStatus.True;
         }
         boolean open = NEVER_CERTAIN.contains(forecast.reason()) || found.isCopying();
-        return !open && lasts(DRAINABLE, forecast.reason().name()) ? ConditionStatus.False : ConditionStatus.Unknown;
+        return !open && lasts(DRAINABLE, forecast.reason().name(), found)
+                ? ConditionStatus.False
+                : ConditionStatus.Unknown;
     }
 
     /** Refusals quote amounts of memory, which differ a little at each check. */

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.OptedInWorkload;
+import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.machine.DrainForecast;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +27,12 @@ class ProtectionStatusTest {
             int second,
             DrainForecast.Outcome outcome,
             Reason reason,
-            String message) {
+            String message,
+            PodFacts... pods) {
         List<DrainForecast> forecasts = List.of(new DrainForecast("worker-1", outcome, reason, message));
         return new ProtectionStatus(before, START.plusSeconds(second))
                 .of(new ProtectionStatus.Findings(
-                        List.of(),
+                        List.of(new OptedInWorkload("cache", Optional.empty(), false, Optional.empty(), List.of(pods))),
                         Situation.NOTHING_SEEN.view(),
                         Judgement.of(ProtectionReason.HeldByWebhook),
                         forecasts,
@@ -72,5 +77,40 @@ class ProtectionStatusTest {
                         .conditions()
                         .get(1)
                         .status());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-5, False", "20, Unknown"})
+    void a_wait_has_not_lasted_if_a_server_has_started_between_the_checks(int started, ConditionStatus expected) {
+        PodFacts pod = PodReader.read(new PodBuilder()
+                .withNewMetadata()
+                .withName("cache-0")
+                .withUid("uid")
+                .endMetadata()
+                .withNewSpec()
+                .addNewContainer()
+                .withName("server")
+                .withImage("redis:8.0")
+                .endContainer()
+                .endSpec()
+                .withNewStatus()
+                .withPhase("Running")
+                .addNewContainerStatus()
+                .withName("server")
+                .withReady(true)
+                .withRestartCount(0)
+                .withNewState()
+                .withNewRunning(START.plusSeconds(started).toString())
+                .endState()
+                .endContainerStatus()
+                .endStatus()
+                .build());
+        ProtectedClusterStatus first =
+                status(Optional.empty(), 0, DrainForecast.Outcome.WAITS, Reason.WaitingForViews, "waits");
+
+        ProtectedClusterStatus second =
+                status(Optional.of(first), 30, DrainForecast.Outcome.WAITS, Reason.WaitingForViews, "waits", pod);
+
+        assertEquals(expected, second.conditions().get(1).status());
     }
 }
