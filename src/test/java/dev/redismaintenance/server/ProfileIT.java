@@ -12,6 +12,7 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.node.Usage;
 import dev.redismaintenance.server.client.JedisServers;
 import dev.redismaintenance.server.client.JedisSlotWork;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,7 +78,7 @@ class ProfileIT {
                     "-function|load",
                     "-bgsave");
             Profile restricted = profile(server);
-            assertEquals(Set.of(OptionalPermission.values()), restricted.denied());
+            assertEquals(EnumSet.complementOf(EnumSet.of(OptionalPermission.ACL_DRYRUN)), restricted.denied());
             assertTrue(restricted.users().isEmpty() && restricted.libraries().isEmpty() && restricted.hasLibraries());
             assertEquals(List.of(), admin.aclLog());
         }
