@@ -5,7 +5,6 @@ import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.InSync;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.ReplicaLink;
-import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.view.ClusterView;
@@ -139,11 +138,7 @@ public final class Candidates {
     }
 
     private Optional<String> unable(Member m) {
-        if (TakeoverChecks.promotionDisabled(m, primary)) {
-            return Optional.of("must not be promoted (" + Setting.REPLICA_NO_FAILOVER + " is yes)");
-        }
-        return TakeoverChecks.cannotWrite(m).map(why -> why + ": " + m.writeRepair())
-                .or(() -> Room.cannotServe(m, primary, keyLoss)).or(() -> Mismatches.obstacle(primary, m))
+        return TakeoverChecks.cannotBePromoted(m, primary, keyLoss)
                 .or(() -> view.shardOf(primary.id()).filter(other -> !forGood && !TakeoverChecks.canReplicate(other, m)).findFirst()
                 .map(older -> "runs " + TakeoverChecks.version(m) + ", and " + older.name() + " with " + TakeoverChecks.version(older)
                         + " cannot load its data: update that one first, or set demoteNode: true if it returns updated"));

@@ -3,6 +3,7 @@ package dev.redismaintenance.plan.replica;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.text.ShellText;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
@@ -57,7 +58,7 @@ public final class PlacementRepair {
         }
         List<Attachment> attachments = manager.isPresent() ? List.of() : attachments(view);
         if (attachments.isEmpty()) {
-            return otherwise(view);
+            return unfitReplica(view).orElseGet(() -> otherwise(view));
         }
         return "Attach replicas to other shards. Each copies its new shard, and is no copy of any until then: "
                 + attachments.stream()
@@ -85,10 +86,19 @@ public final class PlacementRepair {
                 view.voters().toList(),
                 primary -> view.replicasOf(primary.id()).stream()
                         .filter(replica -> replica.available()
-                                && Room.cannotServe(replica, primary).isEmpty())
-                        .filter(replica -> !TakeoverChecks.promotionDisabled(replica, primary))
+                                && obstacle(replica, primary).isEmpty())
                         .toList(),
                 domain);
+    }
+
+    /** A pasted command passes no safety check. The users and modules in use are not read for a verdict, so any difference counts. */
+    private static Optional<String> obstacle(Member node, Member owner) {
+        return TakeoverChecks.cannotBePromoted(node, owner, KeyLoss.NONE)
+                .or(() -> Mismatches.of(owner, node).map(Mismatch::text).findFirst())
+                .or(() -> TakeoverChecks.alwaysReplicates(owner, node)
+                        ? Optional.empty()
+                        : Optional.of(
+                                "runs " + TakeoverChecks.version(node) + ", so update " + owner.name() + " first"));
     }
 
     private List<PrimarySpread.Failover> failovers(ClusterView view) {
@@ -158,7 +168,7 @@ public final class PlacementRepair {
                 && node.available()
                 && primary.reachable()
                 && TakeoverChecks.canReplicate(node, primary)
-                && Room.cannotServe(node, primary).isEmpty()
+                && obstacle(node, primary).isEmpty()
                 && Room.cannotFork(primary).isEmpty();
     }
 
@@ -169,6 +179,17 @@ public final class PlacementRepair {
                     one.replica().id(), Optional.of(one.primary().id()));
         }
         return new Change(attachments, after, risks(after));
+    }
+
+    /** Names a replica that is in the right place, but cannot take over. Moving a pod would not help then. */
+    private Optional<String> unfitReplica(ClusterView view) {
+        return atRisk(view).stream()
+                .flatMap(primary -> view.replicasOf(primary.id()).stream()
+                        .filter(replica -> !domain.of(replica).equals(domain.of(primary)))
+                        .flatMap(replica -> obstacle(replica, primary)
+                                .map(why -> "A failover has to wait, because the replica " + replica.name() + " " + why)
+                                .stream()))
+                .findFirst();
     }
 
     private String otherwise(ClusterView view) {
@@ -190,12 +211,20 @@ public final class PlacementRepair {
         if (!domain.equals(FailureDomain.WORKER)) {
             return spread;
         }
-        PodFacts pod = replica.get().pod().orElseThrow();
+        return spread + ". If no volume binds the replica " + replica.get().name()
+                + " to its worker, this moves it, and its shard lacks it meanwhile: " + move(replica.get());
+    }
+
+    /** A verdict can be minutes old, and nothing holds a deletion. So the command first asks whether the pod is still a replica. */
+    private static String move(Member replica) {
+        PodFacts pod = replica.pod().orElseThrow();
         String worker = ShellText.quote(pod.kubernetesNode().orElse(""));
-        return spread + ". If no volume binds the replica " + pod.name()
-                + " to its worker, this moves it, and its shard lacks it meanwhile: "
-                + "kubectl cordon " + worker + "; kubectl delete pod " + pod.name() + " -n "
-                + pod.reach().container().namespace()
-                + PAUSE + "kubectl uncordon " + worker;
+        String delete = "kubectl delete pod " + pod.name() + " -n "
+                + pod.reach().container().namespace();
+        String move = pod.nodeClosed()
+                ? delete
+                : "kubectl cordon " + worker + "; " + delete + PAUSE + "kubectl uncordon " + worker;
+        return "if " + CliCommand.on(List.of(replica), "INFO replication") + " | grep -q master_link_status:up; then "
+                + move + "; else echo 'The pod is no replica in sync, so wait for the next verdict'; fi";
     }
 }

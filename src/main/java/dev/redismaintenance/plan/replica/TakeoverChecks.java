@@ -3,6 +3,7 @@ package dev.redismaintenance.plan.replica;
 import dev.redismaintenance.cluster.node.DataFormat;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.Setting;
+import dev.redismaintenance.cluster.slots.KeyLoss;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Room;
 import java.util.Optional;
@@ -23,6 +24,17 @@ public final class TakeoverChecks {
     /** Returns whether promotion is disabled on the replica but not on its primary, as is usual for replicas at a second site. */
     public static boolean promotionDisabled(Member replica, Member primary) {
         return hasNoFailover(replica) && !hasNoFailover(primary);
+    }
+
+    /** Returns why the replica could not serve the primary's shard, as a clause that follows its name. */
+    static Optional<String> cannotBePromoted(Member replica, Member primary, KeyLoss allowed) {
+        if (promotionDisabled(replica, primary)) {
+            return Optional.of("must not be promoted (" + Setting.REPLICA_NO_FAILOVER + " is yes)");
+        }
+        return cannotWrite(replica)
+                .map(why -> why + ": " + replica.writeRepair())
+                .or(() -> Room.cannotServe(replica, primary, allowed))
+                .or(() -> Mismatches.obstacle(primary, replica));
     }
 
     private static boolean hasNoFailover(Member m) {

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a ProtectedCluster says about budgets and about the failures that the cluster survives. */
 class VerdictsTest {
@@ -144,6 +145,23 @@ class VerdictsTest {
                 Sample.of(Metric.CLUSTER_RESILIENT, 0, "cache", "cache", "MajorityOnOneWorker")));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"user", "module", "disk"})
+    void no_failover_is_advised_to_a_replica_that_could_not_serve_its_shard(String lack) {
+        create(SharedNamespace.pairs(0, 1, 0, 2, 1, 0));
+        namespace.kubernetes.managedBy(new ManagingOperator("ValkeyCluster cache", Optional.empty()));
+        switch (lack) {
+            case "user" -> cache.servers.createUser("shop", "cache-1");
+            case "module" -> cache.servers.loadModule("search", "cache-1");
+            default -> cache.servers.fillDisk("cache-4", true);
+        }
+
+        String message = await(RESILIENT, "False MajorityOnOneWorker");
+
+        assertEquals(List.of(), execs(message));
+        assertTrue(message.contains("A failover has to wait, because the replica cache-4 "), message);
+    }
+
     private static List<String> execs(String message) {
         return Pattern.compile("kubectl exec \\S+")
                 .matcher(message)
@@ -222,8 +240,19 @@ class VerdictsTest {
         String message = await(RESILIENT, "False ShardOnOneWorker");
 
         assertTrue(
-                message.contains("kubectl cordon worker-0; kubectl delete pod cache-3")
+                message.contains("master_link_status:up; then kubectl cordon worker-0; kubectl delete pod cache-3")
                         && !message.contains("REPLICATE"),
                 message);
+    }
+
+    @Test
+    void the_advice_to_move_a_replica_keeps_the_cordon_of_a_person() {
+        create(SharedNamespace.pairs(0, 0, 1, 2, 2, 1));
+        namespace.kubernetes.managedBy(new ManagingOperator("ValkeyCluster cache", Optional.empty()));
+        namespace.pods.cordon("worker-0");
+
+        String message = await(RESILIENT, "False ShardOnOneWorker");
+
+        assertTrue(message.contains("kubectl delete pod cache-3") && !message.contains("cordon"), message);
     }
 }

@@ -4,7 +4,6 @@ import dev.redismaintenance.api.ProtectedClusterStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -89,11 +88,48 @@ record AdviceSteps(HoldSteps steps) {
         steps.awaitNoMaintenance();
     }
 
-    void placement() {
+    private List<List<Pod>> createPodsByWorker() {
         cluster().apply(cluster().name, 6);
-        Collection<List<Pod>> byWorker = cluster().awaitPods(6).stream()
+        return List.copyOf(cluster().awaitPods(6).stream()
                 .collect(Collectors.groupingBy(pod -> pod.getSpec().getNodeName()))
-                .values();
+                .values());
+    }
+
+    /** The first message is outdated when it is followed: the pod that it names has become the primary. */
+    void movedReplica() {
+        List<List<Pod>> byWorker = createPodsByWorker();
+        List<Pod> replicas =
+                Stream.of(0, 2, 1).map(worker -> byWorker.get(worker).get(1)).toList();
+        cluster().form(byWorker.stream().map(pods -> pods.get(0)).toList(), replicas, SMALL);
+        Kube.in("label", "statefulset", cluster().name, "app.kubernetes.io/managed-by=another-operator");
+        cluster().protect();
+        String outdated = verdict("Resilient", "ShardOnOneWorker");
+        String pod = replicas.get(0).getMetadata().getName();
+        cluster().cli(pod, "cluster failover");
+        Polling.untilNothing(
+                "the failover",
+                TIMEOUT,
+                () -> Optional.of(pod).filter(name -> !cluster().isPrimary(name)));
+        Advice.follow(outdated);
+        Polling.require(
+                Kube.in("get", "pod", pod, "-o", "jsonpath={.metadata.uid}")
+                        .contains(replicas.get(0).getMetadata().getUid()),
+                "the advice has deleted the primary " + pod);
+        cluster().servers().settled();
+        Polling.untilNothing(
+                "the next verdict",
+                TIMEOUT,
+                () -> cluster()
+                        .verdict("Resilient")
+                        .map(ProtectedClusterStatus.ClusterCondition::message)
+                        .filter(outdated::equals));
+        Advice.follow(verdict("Resilient", "ShardOnOneWorker"));
+        verdict("Resilient", "SurvivesZone");
+        cluster().requireWhole();
+    }
+
+    void placement() {
+        List<List<Pod>> byWorker = createPodsByWorker();
         cluster()
                 .form(
                         byWorker.stream().map(pods -> pods.get(0)).toList(),

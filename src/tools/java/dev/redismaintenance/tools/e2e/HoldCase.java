@@ -22,6 +22,7 @@ enum HoldCase {
     NEW_AUTHORITY(steps -> new AdviceSteps(steps).newAuthority()),
     KEY_LOSS(steps -> new AdviceSteps(steps).keyLoss()),
     PLACEMENT(steps -> new AdviceSteps(steps).placement()),
+    MOVED_REPLICA(steps -> new AdviceSteps(steps).movedReplica()),
     BUDGETS(steps -> new AdviceSteps(steps).budgets()),
     SHORT_ATTEMPTS(HoldSteps::shortAttempts);
 
@@ -37,7 +38,7 @@ enum HoldCase {
 
     /** A cordon would keep the pods of other cases from their volumes. */
     boolean runsAlone() {
-        return this == SHORT_ATTEMPTS || this == BUDGETS;
+        return this == SHORT_ATTEMPTS || this == BUDGETS || this == MOVED_REPLICA;
     }
 
     /** Returns the name in {@code E2E_HOLD_CASES}, which is also that of its cluster. */
