@@ -70,7 +70,7 @@ spec:
           expr: max(increase(redis_maintenance_missed_handovers_total[30m])) > 0
           labels: { severity: warning }
           annotations:
-            summary: "A protected pod has stopped without a handover in the last half hour."
+            summary: "A protected primary or last copy has stopped without a handover in the last half hour."
             runbook: docs/troubleshooting.md#handovermissed
         - alert: ReconcileErrors
           # still failing: nobody has to be told of an outage that is over

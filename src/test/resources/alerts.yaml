@@ -197,6 +197,6 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: "A protected pod has stopped without a handover in the last half hour."
+              summary: "A protected primary or last copy has stopped without a handover in the last half hour."
               runbook: docs/troubleshooting.md#handovermissed
       - { eval_time: 40m, alertname: HandoverMissed, exp_alerts: [] }

@@ -35,7 +35,8 @@ import io.fabric8.kubernetes.model.annotation.Version;
 public class ProtectedCluster extends CustomResource<Void, ProtectedClusterStatus> implements Namespaced {
     static final String DESCRIPTION =
             "Says whether a cluster with the annotation redis-maintenance.dev/automatic is protected, "
-                    + "whether its workers could be drained now, and which failures it survives. The operator creates, updates and deletes it.";
+                    + "whether its workers could be drained now, and which failures it survives. "
+                    + "The operator creates, updates and deletes it.";
 
     @Override
     @JsonPropertyDescription("What the last check has observed.")

@@ -27,7 +27,8 @@ final class CommandsPermitted implements Gate {
                 .collect(Collectors.joining(", and "));
         boolean unknown = question.denied().values().stream().anyMatch(some -> some.contains(OptionalPermission.ACL_DRYRUN.right()));
         return Verdict.refused(CommandsPermitted, (unknown ? "slots move only with known permissions, and " : "") + "the Redis user lacks "
-                + lacking + ". Grant that where the user is defined, such as its ACL file, or name another user in the connection settings");
+                + lacking + ". Grant that where the user is defined, such as its ACL file, "
+                + "or name another user in the connection settings");
     }
 
     private static String rules(List<String> commands) {

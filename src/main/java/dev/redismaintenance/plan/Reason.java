@@ -182,7 +182,8 @@ public enum Reason {
                     + "not: bring back the other pods that the budget counts, or delete the pod yourself."),
     BudgetTooSmall(Hold.NOTHING,
             "A PodDisruptionBudget of yours would keep a drain from ending. Usually an evicted pod cannot start elsewhere, and uses it up.",
-            "Set maxUnavailable to the value in the message, or remove the budget. The operator still releases only what the cluster can spare."),
+            "Set maxUnavailable to the value in the message, or remove the budget. "
+                    + "The operator still releases only what the cluster can spare."),
     BudgetsOverlap(Hold.NOTHING, "Several PodDisruptionBudgets select one pod, so Kubernetes refuses each eviction of it.",
             "Keep one of the budgets."),
     NotReadyElsewhere(Hold.SHARD,

@@ -50,13 +50,13 @@ public final class WorkerLoss {
         return voters - (voters / 2 + 1);
     }
 
-    /** Returns the workers with too many primaries. */
     /** Returns the risks for the data before those for the majority. */
     public static List<Risk> worstFirst(Collection<Position> nodes, FailureDomain domain) {
         return Stream.concat(ofCopies(nodes, domain).stream(), ofMajority(nodes, domain).stream())
                 .toList();
     }
 
+    /** Returns the workers with too many primaries. */
     public static List<Risk> ofMajority(Collection<Position> nodes) {
         return ofMajority(nodes, FailureDomain.WORKER);
     }

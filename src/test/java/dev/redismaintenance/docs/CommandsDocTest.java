@@ -71,9 +71,12 @@ class CommandsDocTest {
                 "After an upgrade to one of the later versions the account lacks the last of these rights. The gate `CommandsPermitted` names it, and nothing",
                 "is begun or gone on with before it is granted: a failover amid somebody's migration that is not seen may lose its keys.",
                 "",
-                "A maintenance needs only the commands of its own steps. That of a replica needs no `cluster|failover`, and only a spare needs",
-                "`cluster|reset`. A user without `acl|dryrun` can still hand over: `status.gates` then says that its permissions were not checked,",
-                "and a refused command stalls the maintenance until it is granted. Such a user moves no slots and borrows no spare, and its refused",
+                "A maintenance needs only the commands of its own steps. "
+                        + "That of a replica needs no `cluster|failover`, and only a spare needs",
+                "`cluster|reset`. A user without `acl|dryrun` can still hand over: "
+                        + "`status.gates` then says that its permissions were not checked,",
+                "and a refused command stalls the maintenance until it is granted. "
+                        + "Such a user moves no slots and borrows no spare, and its refused",
                 "questions appear in the `ACL LOG`.",
                 "",
                 table(NeededCommand::always),

@@ -122,7 +122,8 @@ public final class Pods {
         boolean up = cluster(pod).up(pod);
         String machine = machines.get(pod);
         PodFacts facts = new PodFacts(pod, uid(pod), Optional.of(cluster(pod).ip(pod)),
-                Optional.of(machine), Optional.ofNullable(workerZones.getOrDefault(machine, zones.get(pod))), cordoned.contains(machine), up, up && !unready.contains(pod),
+                Optional.of(machine), Optional.ofNullable(workerZones.getOrDefault(machine, zones.get(pod))),
+                cordoned.contains(machine), up, up && !unready.contains(pod),
                 terminating.contains(pod), volumes(pod), markOf(pod),
                 cluster(pod).containerLimit(pod), Optional.empty(),
                 gated.contains(pod) ? gates.getOrDefault(pod, InServiceGate.NOT_SET) : InServiceGate.NOT_DECLARED,

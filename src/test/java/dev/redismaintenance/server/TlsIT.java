@@ -120,7 +120,8 @@ class TlsIT {
     void plain_text_to_a_tls_server_is_told_apart_from_a_server_that_is_down() throws Exception {
         try (LocalServer server = openToAll()) {
             for (int i = 0; i < 20; i++) {
-                Refused.as(Kind.TlsMismatch, () -> servers.report(server.endpoint()), server.address() + ":6379", "uses TLS", "set tls in the connection settings");
+                Refused.as(Kind.TlsMismatch, () -> servers.report(server.endpoint()), server.address() + ":6379", "uses TLS",
+                        "set tls in the connection settings");
             }
             ConnectionSettings password = new ConnectionSettings(Optional.empty(), Optional.of("s3cret"), Optional.empty());
             Refused.as(Kind.TlsMismatch, () -> servers.report(server.endpoint(password)), "uses TLS");

@@ -22,8 +22,8 @@ import java.util.Set;
  */
 public record Reach(List<String> ips, Optional<Controller> controller, Listening listening, boolean ofMachine,
                     Optional<Instant> started, Optional<String> astray, Optional<String> instance,
-                    Optional<String> standstill, boolean automatic, boolean ignored, List<PasswordSource> passwords, boolean restartsWithData,
-        ServerContainer container) {
+                    Optional<String> standstill, boolean automatic, boolean ignored, List<PasswordSource> passwords,
+        boolean restartsWithData, ServerContainer container) {
     public static final Reach UNKNOWN = new Reach(List.of(), Optional.empty(), Listening.UNSAID);
 
     public Reach {

@@ -133,7 +133,8 @@ final class ListeningReader {
                 .filter(p -> p <= BUS || !CLUSTER.matcher(ports.get(p)).matches()).toList() : named;
         if (possible.size() == 1) {
             int port = possible.get(0);
-            return plain(port, tls, (named.isEmpty() ? "the only client port " + port : "the port " + ports.get(port) + " (" + port + ")") + tlsBy.map(by -> " and " + by).orElse(""));
+            return plain(port, tls, (named.isEmpty() ? "the only client port " + port : "the port " + ports.get(port) + " (" + port + ")")
+                    + tlsBy.map(by -> " and " + by).orElse(""));
         }
         return unclear(tls, "container " + container.getName() + (possible.isEmpty() ? " declares no client port" : " declares the ports " + possible));
     }

@@ -90,8 +90,8 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
     }
 
     private static Said said(String bearer, String text) throws InvalidConnection {
-        return new Said(Optional.of(ConnectionText.read(bearer, text)), Optional.of("the annotation " + PodReader.CONNECTION + " of " + bearer), Optional.empty(),
-                Optional.of(bearer));
+        return new Said(Optional.of(ConnectionText.read(bearer, text)),
+                Optional.of("the annotation " + PodReader.CONNECTION + " of " + bearer), Optional.empty(), Optional.of(bearer));
     }
 
     private static ConnectionChoice complete(Said said, Listening plain, Optional<String> bearer) {

@@ -128,7 +128,8 @@ final class UpdateAdvice {
         return updated.map(newest -> servers(view, m -> BrokenLink.authoritiesDiffer(m, newest)))
                 .filter(outdated -> !outdated.isEmpty())
                 .map(outdated -> updated.get().name()
-                        + " has a new certificate authority. Once the kubelet has given the other pods the new files, let their servers load them. "
+                        + " has a new certificate authority. "
+                        + "Once the kubelet has given the other pods the new files, let their servers load them. "
                         + "Clients then need the new authority, and the cluster can pause for seconds: "
                         + CliCommand.script(
                                 outdated,

@@ -122,7 +122,8 @@ final class Transport implements AutoCloseable {
         try {
             return serverName.filter(name -> !IP.matcher(name).matches()).<List<SNIServerName>>map(name -> List.of(new SNIHostName(name))).orElse(List.of());
         } catch (IllegalArgumentException e) {
-            throw new ServerException(Kind.SettingsInvalid, "tls.serverName of the connection settings is not a DNS name: " + serverName.orElse(""), e);
+            throw new ServerException(Kind.SettingsInvalid,
+                    "tls.serverName of the connection settings is not a DNS name: " + serverName.orElse(""), e);
         }
     }
 

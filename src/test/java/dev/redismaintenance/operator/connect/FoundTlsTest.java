@@ -81,9 +81,12 @@ class FoundTlsTest {
                 BITNAMI,
                 "env: [{name: VALKEY_TLS_ENABLED, value: 'true'}, {name: VALKEY_TLS_CA_FILE, value: /tls/ca.crt}, "
                         + "{name: VALKEY_TLS_CERT_FILE, value: /tls/tls.crt}, {name: VALKEY_TLS_KEY_FILE, value: /tls/tls.key}]",
-                "env: [{name: TLS_MODE, value: 'true'}, {name: REDIS_TLS_CERT, value: /tls/tls.crt}, {name: REDIS_TLS_CERT_KEY, value: /tls/tls.key}]",
-                "args: [--port, '0', --tls-port, '6379', --tls-cert-file, /tls/tls.crt, --tls-key-file, /tls/tls.key, --tls-ca-cert-file, /tls/ca.crt]",
-                "env: [{name: DIR, value: /tls}], args: ['redis-server --port 0 --tls-port 6379 --tls-cert-file /other --tls-key-file /other "
+                "env: [{name: TLS_MODE, value: 'true'}, {name: REDIS_TLS_CERT, value: /tls/tls.crt}, "
+                        + "{name: REDIS_TLS_CERT_KEY, value: /tls/tls.key}]",
+                "args: [--port, '0', --tls-port, '6379', --tls-cert-file, /tls/tls.crt, "
+                        + "--tls-key-file, /tls/tls.key, --tls-ca-cert-file, /tls/ca.crt]",
+                "env: [{name: DIR, value: /tls}], "
+                        + "args: ['redis-server --port 0 --tls-port 6379 --tls-cert-file /other --tls-key-file /other "
                         + "--tls-client-cert-file $DIR/tls.crt --tls-client-key-file ${DIR}/tls.key --tls-ca-cert-file $DIR/ca.crt']"
             })
     void the_files_are_found_by_arguments_and_by_the_variables_of_known_charts(String container) throws Exception {

@@ -23,7 +23,8 @@ class RestrictedUserIT {
     /** The rules of valkey-operator 0.5. */
     private static final String RULES =
             "+@connection +info +role +config|get +config|set +acl|load +acl|getuser +acl|users +cluster|myid "
-                    + "+cluster|myshardid +cluster|info +cluster|nodes +cluster|meet +cluster|addslotsrange +cluster|replicate +cluster|forget "
+                    + "+cluster|myshardid +cluster|info +cluster|nodes +cluster|meet "
+                    + "+cluster|addslotsrange +cluster|replicate +cluster|forget "
                     + "+cluster|failover +cluster|getslotmigrations +cluster|migrateslots +cluster|set-config-epoch";
 
     private static Scene scene(int replicas, String changes) {
