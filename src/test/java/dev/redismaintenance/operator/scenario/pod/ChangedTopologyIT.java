@@ -185,7 +185,8 @@ class ChangedTopologyIT {
                 scene.cluster.nodeId(from), "--cluster-to", scene.cluster.nodeId(to), "--cluster-slots", String.valueOf(slots), "--cluster-pipeline", "1000", "--cluster-yes")
                 .redirectErrorStream(true).redirectOutput(log.toFile()).start();
         try {
-            assertTrue(tool.waitFor(60, TimeUnit.SECONDS) && tool.exitValue() == 0, () -> "the tool failed, see " + log);
+            // the tool moves about 70 slots a second beside other tests (measured)
+            assertTrue(tool.waitFor(180, TimeUnit.SECONDS) && tool.exitValue() == 0, () -> "the tool failed, see " + log);
         } finally {
             tool.destroyForcibly();
         }
