@@ -66,7 +66,7 @@ final class ProtectionScenario {
         locked.secret("wrong", "other");
         Stream.<Runnable>of(
                         () -> whole.create(0, 10),
-                        () -> locked.withPasswordFrom("right").create(0, 10),
+                        () -> locked.withPasswordFrom("right").create(3, 10),
                         () -> {
                             List.of("split-leader", "split-follower").forEach(set -> split.apply(set, 3));
                             List<Pod> pods = split.awaitPods(6);
@@ -183,7 +183,12 @@ final class ProtectionScenario {
 
     private void missedHandover() {
         Kube.in("delete", "pod", "split-follower-0");
-        awaitEvent("split-follower", "StoppedWithoutHandover", "split-follower-0");
+        split.requireWhole();
+        Kube.in("delete", "pod", "split-leader-1");
+        awaitEvent("split-leader", "StoppedWithoutHandover", "The primary split-leader-1");
+        Polling.require(
+                events("split-follower").map(Event::getReason).noneMatch("StoppedWithoutHandover"::equals),
+                "a false alarm for a replica");
     }
 
     /** The controller's pause is above a minute by then, and nothing but the operator shortens it. */
