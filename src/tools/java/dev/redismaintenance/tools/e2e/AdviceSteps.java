@@ -2,9 +2,13 @@ package dev.redismaintenance.tools.e2e;
 
 import dev.redismaintenance.api.ProtectedClusterStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -56,6 +60,41 @@ record AdviceSteps(HoldSteps steps) {
         cluster().withTls().create(0, SMALL);
         cluster().protect();
         verdict("Drainable", "AllWorkersDrainable");
+        Advice.follow(replaceAuthority());
+        steps.finishUpdate();
+    }
+
+    /** These servers refuse the command of the message, so the user takes the steps that follow it. */
+    void mutualTls() {
+        cluster().withMutualTls().create(0, SMALL);
+        cluster().protect();
+        verdict("Drainable", "AllWorkersDrainable");
+        Map<String, String> old = cluster().certificates();
+        String message = replaceAuthority();
+        Map<String, String> wanted = cluster().certificates();
+        Polling.require(
+                message.contains(
+                        "beside both authorities, delete pod " + cluster().pod(5)),
+                "the message names other steps: " + message);
+        cluster().certificates(withAuthorityOf(wanted, old));
+        Kube.in("delete", "pod", cluster().pod(5));
+        steps.finishUpdate();
+        cluster().certificates(withAuthorityOf(old, wanted));
+        Kube.in("rollout", "restart", "statefulset/" + cluster().name);
+        steps.finishUpdate();
+    }
+
+    private static Map<String, String> withAuthorityOf(Map<String, String> other, Map<String, String> data) {
+        String both = Stream.of(data, other)
+                .map(secret -> new String(Base64.getDecoder().decode(secret.get("ca.crt")), StandardCharsets.US_ASCII))
+                .collect(Collectors.joining("\n"));
+        Map<String, String> changed = new HashMap<>(data);
+        changed.put("ca.crt", Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.US_ASCII)));
+        return changed;
+    }
+
+    /** Starts an update with a new authority. Returns the message of its hold once all pods have the new files. */
+    private String replaceAuthority() {
         cluster().newCertificates();
         Kube.in("rollout", "restart", "statefulset/" + cluster().name);
         String message = held("has a new certificate authority");
@@ -68,8 +107,7 @@ record AdviceSteps(HoldSteps steps) {
                         .mapToObj(cluster()::pod)
                         .filter(pod -> !authority(pod).equals(authority(updated)))
                         .findFirst());
-        Advice.follow(message);
-        steps.finishUpdate();
+        return message;
     }
 
     private static String authority(String pod) {

@@ -20,6 +20,7 @@ enum HoldCase {
     FIRST_PASSWORD(steps -> new AdviceSteps(steps).firstPassword()),
     LOWER_LIMIT(steps -> new AdviceSteps(steps).lowerLimit()),
     NEW_AUTHORITY(steps -> new AdviceSteps(steps).newAuthority()),
+    MUTUAL_TLS(steps -> new AdviceSteps(steps).mutualTls()),
     KEY_LOSS(steps -> new AdviceSteps(steps).keyLoss()),
     PLACEMENT(steps -> new AdviceSteps(steps).placement()),
     MOVED_REPLICA(steps -> new AdviceSteps(steps).movedReplica()),

@@ -52,11 +52,21 @@ final class HoldCluster {
 
     /** Creates the Secret of the servers' certificates, or gives it a new authority. */
     void newCertificates() {
+        certificates(TestCertificates.forNames(name + ".test").secretData());
+    }
+
+    void certificates(Map<String, String> data) {
         Kube.apply("{apiVersion: v1, kind: Secret, metadata: {name: %1$s-tls, labels: {app: %1$s}}, data: %2$s}"
-                .formatted(
-                        name,
-                        Serialization.asJson(
-                                TestCertificates.forNames(name + ".test").secretData())));
+                .formatted(name, Serialization.asJson(data)));
+    }
+
+    /** Returns the data of the Secret, in Base64. */
+    Map<String, String> certificates() {
+        return client.secrets()
+                .inNamespace(Kube.NAMESPACE)
+                .withName(name + "-tls")
+                .require()
+                .getData();
     }
 
     /** The nodes show each other their certificates, and clients need none. */
@@ -67,6 +77,12 @@ final class HoldCluster {
                 "OPTIONS",
                 "--port 0 --tls-port 6379 --tls-cluster yes --tls-replication yes --tls-auth-clients no "
                         + "--tls-cert-file /tls/tls.crt --tls-key-file /tls/tls.key --tls-ca-cert-file /tls/ca.crt");
+    }
+
+    HoldCluster withMutualTls() {
+        withTls();
+        cliOptions += " --cert /tls/tls.crt --key /tls/tls.key";
+        return with("OPTIONS", values.get("OPTIONS") + " --tls-auth-clients yes");
     }
 
     void secret(String secret, String password) {
