@@ -22,6 +22,7 @@ public final class MortalOperator {
     static final int KILLED = 137;
     /** Short, since whoever comes next has to wait for it. */
     static final Duration LEASE = Duration.ofSeconds(2);
+    static final String STARTED = "the operator has started";
     private static final AtomicInteger CALLS = new AtomicInteger();
 
     private MortalOperator() {
@@ -31,6 +32,7 @@ public final class MortalOperator {
         int last = Integer.parseInt(args[2]);
         KubernetesClient client = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(new File(args[0]))).build();
         new RunningOperator(client, args[1], k -> mortal(Kubernetes.class, k, last), s -> mortal(Servers.class, s, last), Pace.DEFAULT, LEASE);
+        System.out.println(STARTED);
         Thread.currentThread().join();
     }
 

@@ -3,8 +3,12 @@ package dev.redismaintenance.operator.support;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 
 /** A {@link MortalOperator} that was started from a test. */
 public final class MortalProcess implements AutoCloseable {
@@ -20,6 +24,20 @@ public final class MortalProcess implements AutoCloseable {
                 "-Djava.util.logging.manager=org.jboss.logmanager.LogManager", "-cp", System.getProperty("java.class.path"),
                 MortalOperator.class.getName(), kubeconfig.toString(), namespace, String.valueOf(lastCall))
                 .redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        awaitStart();
+    }
+
+    /** The start must not count as the operator's work: it takes 54 s beside 20 busy processes on two cores (measured). */
+    private void awaitStart() throws IOException {
+        try {
+            Awaitility.await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(20))
+                    .failFast(() -> !alive() && !killed())
+                    .until(() -> killed() || output().contains(MortalOperator.STARTED));
+        } catch (ConditionTimeoutException | TerminalFailureException e) {
+            String output = output();
+            close();
+            throw new IOException("the operator did not start: " + output, e);
+        }
     }
 
     public boolean alive() {

@@ -37,15 +37,15 @@ class KilledAnywhereIT {
                 Traffic traffic = Traffic.on(cluster).opsPerSecond(500).start()) {
             String before = state(cluster, ground);
             int calls;
-            try (MortalProcess whole = new MortalProcess(ground.accountKubeconfig(), ground.namespace, 0)) {
-                enterAndLeave(new Maintenances(ground.client, ground.namespace), whole::alive);
-                calls = whole.calls().size();
+            try (Reviving whole = new Reviving(ground, 0)) {
+                enterAndLeave(new Maintenances(ground.client, ground.namespace), whole);
+                calls = whole.first.calls().size();
             }
             awaitState(before, cluster, ground, "the undisturbed run");
             for (int i = 0; i < KILLS; i++) {
                 int n = 1 + i * (calls - 1) / (KILLS - 1);
                 try (Reviving operator = new Reviving(ground, n)) {
-                    enterAndLeave(new Maintenances(ground.client, ground.namespace), operator::working);
+                    enterAndLeave(new Maintenances(ground.client, ground.namespace), operator);
                     operator.awaitEnd();
                     awaitState(before, cluster, ground, "killed at call " + n + " of " + calls + " (" + operator.lastCall() + ")");
                 }
@@ -80,6 +80,17 @@ class KilledAnywhereIT {
             }
         }
 
+        /** Each process has its own time, which begins when it has started. */
+        void await(String what, BooleanSupplier reached) throws java.io.IOException {
+            MortalProcess current;
+            do {
+                boolean working = working();
+                current = second == null ? first : second;
+                assertTrue(working, current.output());
+                awaitUnlessDead(current, what, reached);
+            } while (!current.alive());
+        }
+
         /** A run may need fewer calls than the one that was counted; then the first process is still there. */
         void awaitEnd() {
             assertTrue(working());
@@ -98,17 +109,18 @@ class KilledAnywhereIT {
         }
     }
 
-    private static void enterAndLeave(Maintenances maintenances, BooleanSupplier working) {
+    private static void enterAndLeave(Maintenances maintenances, Reviving operator) throws java.io.IOException {
         maintenances.on("patch", "cache-1");
-        await(working, "InMaintenance", () -> maintenances.get("patch").filter(m -> m.getStatus() != null && !m.getStatus().getConditions().isEmpty())
+        operator.await("InMaintenance", () -> maintenances.get("patch")
+                .filter(m -> m.getStatus() != null && !m.getStatus().getConditions().isEmpty())
                 .filter(m -> Maintenances.has(m, ConditionType.Ready, ConditionStatus.True, Reason.InMaintenance)).isPresent());
         maintenances.delete("patch");
-        await(working, "gone", () -> maintenances.get("patch").isEmpty());
+        operator.await("gone", () -> maintenances.get("patch").isEmpty());
     }
 
-    private static void await(BooleanSupplier working, String what, BooleanSupplier reached) {
+    private static void awaitUnlessDead(MortalProcess process, String what, BooleanSupplier reached) {
         Awaitility.await(what).atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(50))
-                .until(() -> working.getAsBoolean() && reached.getAsBoolean());
+                .untilAsserted(() -> assertTrue(!process.alive() || reached.getAsBoolean(), process.output()));
     }
 
     private static void awaitState(String expected, RedisCluster cluster, Ground ground, String when) {
