@@ -251,7 +251,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>${test.jvm} ${test.jit}</argLine>
+          <!-- The optimizing compiler took over a quarter of these processes' CPU time (measured). The image runs without it too. -->
+          <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
           <groups>${it.groups}</groups>
           <!-- Scenarios wait much of their time. Each process has servers, addresses and an API server of its own. -->
           <forkCount>${it.forks}</forkCount>
