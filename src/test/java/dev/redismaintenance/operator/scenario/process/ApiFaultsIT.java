@@ -163,7 +163,7 @@ class ApiFaultsIT {
     void out_of_reach_for_longer_than_the_lease_while_slots_move_the_process_stops_by_itself_and_another_goes_on() throws Exception {
         try (RedisCluster slots = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("slots").image("redis:7.0").primaries(3)
                 .replicasPerPrimary(0).args("--cluster-node-timeout", "5000", "--save", "").create(); Wire wire = wire(); KubernetesClient cutOff = client(wire)) {
-            slots.loadData(300_000_000);
+            slots.loadDataForLongMove();
             Placement whole = slots.placement();
             Duration lease = Duration.ofSeconds(1);
             try (RunningOperator first = new RunningOperator(cutOff, ground.namespace, k -> k, s -> s, Scene.QUICK, lease);
@@ -173,7 +173,8 @@ class ApiFaultsIT {
                 wire.down();
                 String left = awaitStill(slots);
                 assertNotEquals("[]", left, "it had moved all slots before it could notice");
-                try (RunningOperator second = new RunningOperator(ground.account(), ground.namespace, k -> k, s -> s, Scene.QUICK, lease)) {
+                // The successor has the usual Lease. One of a second lapses on a busy machine, and each lapse stops the move (measured).
+                try (RunningOperator second = new RunningOperator(ground.account(), ground.namespace, k -> k, s -> s, Scene.QUICK)) {
                     maintenances.awaitReady("patch", Reason.InMaintenance);
                     wire.up();
                     maintenances.delete("patch");
