@@ -12,12 +12,16 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** What a person does with NodeMaintenances in one namespace, and what they see. */
 public final class Maintenances {
@@ -25,6 +29,8 @@ public final class Maintenances {
     private static final Duration POLL = Duration.ofMillis(200);
     /** For states that may pass. */
     private static final Duration QUICK_POLL = Duration.ofMillis(50);
+    private static final Duration WITHOUT_PROGRESS = Duration.ofSeconds(90);
+    private static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
 
     private final KubernetesClient client;
     private final String namespace;
@@ -96,22 +102,34 @@ public final class Maintenances {
     }
 
     private NodeMaintenance await(String name, String what, Duration interval, Predicate<NodeMaintenance> seen) {
-        Awaitility.await(name + ": " + what + "; seen: " + get(name).map(NodeMaintenance::getStatus)).atMost(Duration.ofSeconds(90))
-                .pollDelay(Duration.ZERO).pollInterval(interval).untilAsserted(() -> {
-                    NodeMaintenance m = get(name).orElseThrow(() -> new AssertionError(name + " does not exist"));
-                    if (m.getStatus() == null || !Objects.equals(m.getStatus().getObservedGeneration(), m.getMetadata().getGeneration()) || !seen.test(m)) {
-                        throw new AssertionError("not yet " + what + ": " + m.getStatus());
-                    }
-                });
+        awaitState(name, what, Duration.ZERO, interval, found -> found.filter(m -> m.getStatus() != null)
+                .filter(m -> Objects.equals(m.getStatus().getObservedGeneration(), m.getMetadata().getGeneration()))
+                .filter(seen).isPresent());
         return get(name).orElseThrow();
     }
 
     public void awaitGone(String name) {
-        Awaitility.await(name + " gone").atMost(Duration.ofSeconds(90)).pollInterval(POLL).untilAsserted(() -> {
-            Optional<NodeMaintenance> m = get(name);
-            if (m.isPresent()) {
-                throw new AssertionError("still there: " + m.get().getStatus());
+        awaitState(name, "gone", POLL, POLL, Optional::isEmpty);
+    }
+
+    /** The limit counts from the last slot that moved: key by key, a move can take over 90 s on a busy machine (measured). */
+    private void awaitState(String name, String what, Duration delay, Duration interval, Predicate<Optional<NodeMaintenance>> reached) {
+        Set<Integer> slotsLeft = new HashSet<>();
+        AtomicLong progressed = new AtomicLong(System.nanoTime());
+        Awaitility.await(name + ": " + what).atMost(LONGEST_MOVE).pollDelay(delay).pollInterval(interval).untilAsserted(() -> {
+            Optional<NodeMaintenance> found = get(name);
+            if (reached.test(found)) {
+                return;
             }
+            Optional<Integer> left = found.map(NodeMaintenance::getStatus).map(s -> s.getMove()).map(move -> move.getSlotsLeft());
+            if (left.isPresent() && slotsLeft.add(left.get())) {
+                progressed.set(System.nanoTime());
+            }
+            String state = name + " is not yet " + what + ": " + found.map(m -> String.valueOf(m.getStatus())).orElse("it does not exist");
+            if (System.nanoTime() - progressed.get() > WITHOUT_PROGRESS.toNanos()) {
+                throw new ConditionTimeoutException("after " + WITHOUT_PROGRESS.toSeconds() + " s without progress, " + state);
+            }
+            throw new AssertionError(state);
         });
     }
 
