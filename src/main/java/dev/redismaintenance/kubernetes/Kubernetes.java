@@ -40,6 +40,11 @@ public interface Kubernetes extends Machines {
     default void refresh(String namespace) {
     }
 
+    /** Returns whether the watch, or the answer to a write, has shown a later spec or a deletion request. It sends no request. */
+    default boolean hasLaterGeneration(NodeMaintenance resource) {
+        return false;
+    }
+
     /** Has what another operator pod writes read anew: NodeMaintenances and snapshots. Returns whether they were cached. */
     default boolean refreshMaintenances(String namespace) {
         return false;

@@ -162,6 +162,11 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     }
 
     @Override
+    public boolean hasLaterGeneration(NodeMaintenance resource) {
+        return informers.filter(all -> all.maintenances().hasLaterGeneration(resource)).isPresent();
+    }
+
+    @Override
     public boolean refreshMaintenances(String namespace) {
         reads.forget(namespace, Set.of(Informers.Kind.SNAPSHOTS));
         informers.ifPresent(all -> all.maintenances().outdate(namespace));

@@ -2,10 +2,12 @@ package dev.redismaintenance.kubernetes.watch;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -42,6 +44,16 @@ public final class MaintenanceCache {
             complete.replace(namespace, attempt, true);
             return cached(namespace);
         }
+    }
+
+    /** Returns whether the spec has changed, or the deletion has begun, since this copy was read. Both raise the generation. */
+    public synchronized boolean hasLaterGeneration(NodeMaintenance resource) {
+        ObjectMeta read = resource.getMetadata();
+        return Optional.ofNullable(namespaces.get(read.getNamespace()))
+                .map(named -> named.get(read.getName()))
+                .filter(known -> uid(known).equals(read.getUid()))
+                .filter(known -> known.getMetadata().getGeneration() > read.getGeneration())
+                .isPresent();
     }
 
     /** Has the next reader list the namespace. */

@@ -92,6 +92,12 @@ record PodLoop(
         }
         // the status names a step before it runs, because the next process learns of a requested failover only from it
         boolean written = reporter.publish(r, report);
+        if (decision instanceof Decision.Act && kubernetes.hasLaterGeneration(r.resource())) {
+            // the request has changed since the pass read it; the answer to a status write shows that even if the watch
+            // lags
+            return ReconcileResult.after(pace.afterStep());
+        }
+        listener.decided(r.resource(), decision);
         if (decision instanceof Decision.Act) {
             return act(r, plan, phase);
         }

@@ -60,7 +60,6 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         boolean written = !report.skipped()
                 && writer.write(r.resource(), report.status(), r.memory().errors());
         listener.seen(r.resource(), report.status());
-        listener.decided(r.resource(), plan.decision());
         MoveEvents.publish(kubernetes, r);
         return written;
     }

@@ -142,6 +142,9 @@ record WorkerLoop(
         if (!(admission.decision() instanceof Decision.Act)) {
             return report(r, seen, admission.decision());
         }
+        if (kubernetes.hasLaterGeneration(r.resource())) {
+            return ReconcileResult.after(pace.afterStep());
+        }
         Consumer<Decision> count = step -> listener.decided(r.resource(), step);
         List<Decision> outcomes = runner.run(r, acts, seen, count);
         if (outcomes.isEmpty()) {

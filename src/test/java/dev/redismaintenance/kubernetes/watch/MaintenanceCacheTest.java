@@ -1,6 +1,8 @@
 package dev.redismaintenance.kubernetes.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.KubernetesException;
@@ -42,6 +44,24 @@ class MaintenanceCacheTest {
         cache.outdate("cache");
         assertEquals(List.of(), versions());
         assertEquals(2, lists.get());
+    }
+
+    @Test
+    void a_new_spec_is_a_later_generation_but_a_new_status_or_a_successor_is_not() {
+        NodeMaintenance read = ofGeneration("a", 1, 1);
+        assertFalse(cache.hasLaterGeneration(read));
+        cache.put(ofGeneration("a", 2, 1));
+        assertFalse(cache.hasLaterGeneration(read));
+        cache.put(ofGeneration("a", 3, 2));
+        assertTrue(cache.hasLaterGeneration(read));
+        cache.put(ofGeneration("b", 4, 2));
+        assertFalse(cache.hasLaterGeneration(read));
+    }
+
+    private static NodeMaintenance ofGeneration(String uid, int version, long generation) {
+        NodeMaintenance m = resource(uid, version);
+        m.getMetadata().setGeneration(generation);
+        return m;
     }
 
     @Test

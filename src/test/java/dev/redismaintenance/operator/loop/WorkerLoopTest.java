@@ -57,6 +57,22 @@ class WorkerLoopTest {
     }
 
     @Test
+    void a_request_that_is_withdrawn_while_the_worker_is_observed_cordons_nothing() {
+        apply(world, spec -> spec.setMode(Mode.On));
+        List<String> calls = new ArrayList<>();
+        MaintenanceLoop loop = world.operator(new CallCounter(0), FaultyKubernetes.of(world.kubernetes, call -> {
+            if (call.equals("cordon") && !calls.contains(call)) {
+                apply(world, spec -> spec.setMode(Mode.Off));
+            }
+            calls.add(call);
+            return FaultyKubernetes.Fault.NONE;
+        }));
+        turns(world, loop, 5);
+        assertTrue(calls.contains("cordon"), calls::toString);
+        assertTrue(Collections.disjoint(calls, Set.of("changeCordon", "createMaintenance")), calls::toString);
+    }
+
+    @Test
     void everything_is_put_back_and_it_is_uncordoned() {
         enter(world, operator);
         leave(world, operator);

@@ -36,7 +36,7 @@ class TwoOperatorsTest {
     private static final int CASES = 40;
     private static final String POD = "cache-1";
     /** First words of the calls that only look; leases are how it is found out who may do more. */
-    private static final Set<String> LOOKS = Set.of("selectsPods",
+    private static final Set<String> LOOKS = Set.of("selectsPods", "hasLaterGeneration",
             "report", "denied", "keysInSlot", "count", "pods", "pod", "maintenances", "snapshots", "snapshot", "secret",
             "lease", "writeLease", "ends", "updateOf");
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two operator processes on one namespace, as when two replicas run without leader election: does one act at a time? */
 class LeaseIT {
-    private static final Set<String> LOOKS = Set.of("selectsPods",
+    private static final Set<String> LOOKS = Set.of("selectsPods", "hasLaterGeneration",
             "report", "denied", "keysInSlot", "pods", "pod", "maintenances", "snapshots", "snapshot", "secret", "lease",
             "writeLease", "refresh", "refreshMaintenances", "version", "glance", "keeper", "hints", "tryWrite", "quotas");
     private static final String POD = "cache-1";

@@ -7,6 +7,7 @@ import dev.redismaintenance.operator.support.Maintenances;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import java.util.Collections;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,6 +91,29 @@ class ChangeOfMindIT {
         scene.assertRestored();
         maintenances.delete("patch");
         maintenances.awaitGone("patch");
+    }
+
+    /** The pass has read the resource before it calls {@code refresh}, so it has the old spec, as with a watch that lags. */
+    @Test
+    void on_again_during_the_pass_that_would_delete_the_snapshot_keeps_it() {
+        maintenances.on("patch", "cache-1");
+        maintenances.awaitReady("patch", Reason.InMaintenance);
+        String first = snapshot().getMetadata().getUid();
+        scene.brake.hold("unmark");
+        scene.mode("patch", Mode.Off);
+        scene.brake.awaitHeld("unmark");
+        scene.brake.hold("refresh");
+        scene.brake.release("unmark");
+        scene.brake.awaitHeld("refresh");
+        int counted = Collections.frequency(scene.steps(), "DeleteSnapshot");
+        scene.mode("patch", Mode.On);
+        scene.brake.release("refresh");
+        maintenances.awaitReady("patch", Reason.InMaintenance);
+        assertEquals(first, snapshot().getMetadata().getUid());
+        assertEquals(counted, Collections.frequency(scene.steps(), "DeleteSnapshot"));
+        maintenances.delete("patch");
+        maintenances.awaitGone("patch");
+        scene.assertRestored();
     }
 
     private ConfigMap snapshot() {

@@ -506,6 +506,13 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
+    public synchronized boolean hasLaterGeneration(NodeMaintenance resource) {
+        return get(resource.getMetadata().getName()).map(NodeMaintenance::getMetadata)
+                .filter(now -> now.getUid().equals(resource.getMetadata().getUid()))
+                .filter(now -> now.getGeneration() > resource.getMetadata().getGeneration()).isPresent();
+    }
+
+    @Override
     public synchronized void writeStatus(NodeMaintenance resource, NodeMaintenanceStatus status) {
         Kstatus.check(status);
         writes++;

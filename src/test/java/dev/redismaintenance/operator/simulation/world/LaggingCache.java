@@ -8,6 +8,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.kubernetes.PodQuery;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -100,6 +101,7 @@ final class LaggingCache implements DrainInput {
                 listed = listed.isPresent() ? listed : Optional.of(api.maintenances(NAMESPACE));
                 yield listed.orElseThrow();
             }
+            case "hasLaterGeneration" -> hasLaterGeneration(((NodeMaintenance) arguments[0]).getMetadata());
             case "refreshMaintenances" -> {
                 listed = Optional.empty();
                 yield true;
@@ -122,6 +124,13 @@ final class LaggingCache implements DrainInput {
             }
             default -> method.invoke(api, arguments);
         };
+    }
+
+    private boolean hasLaterGeneration(ObjectMeta planned) {
+        return listed.orElse(List.of()).stream()
+                .map(NodeMaintenance::getMetadata)
+                .anyMatch(known ->
+                        known.getUid().equals(planned.getUid()) && known.getGeneration() > planned.getGeneration());
     }
 
     private void readAgain(String pod) {
