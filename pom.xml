@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.redismaintenance</groupId>
   <artifactId>redis-maintenance-operator</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <name>redis-maintenance-operator</name>
   <description>Maintenance mode for Redis and Valkey clusters on Kubernetes</description>
   <licenses>
