@@ -20,9 +20,9 @@
     <quarkus-operator-sdk.version>7.7.3</quarkus-operator-sdk.version>
     <fabric8.version>7.5.2</fabric8.version>
     <jedis.version>8.0.2</jedis.version>
-    <archunit.version>1.4.1</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <helm-java.version>0.0.21</helm-java.version>
-    <surefire.version>3.5.4</surefire.version>
+    <surefire.version>3.5.6</surefire.version>
     <test.jvm>-Xmx1g -XX:+UseSerialGC</test.jvm>
     <test.jit/>
     <tests.tier>all</tests.tier>
@@ -180,7 +180,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-path</arg>
