@@ -34,6 +34,16 @@ debian_usable() {
   command -v apt-get >/dev/null && command -v dpkg >/dev/null && debian_key >/dev/null && [ -n "$(debian_mirror)" ]
 }
 
+# debian_suite_of PRODUCT:MAJOR.MINOR : prints the Debian release that has this server. False if none has it.
+# Only stable releases belong here, because testing and backports replace their versions.
+debian_suite_of() {
+  case $1 in
+    redis:7.0) echo bookworm ;;
+    redis:8.0 | valkey:8.1) echo trixie ;;
+    *) return 1 ;;
+  esac
+}
+
 # debian_unpack SUITE DIR PACKAGE... : the packages and all they depend on, without their scripts being run. With DEBIAN_UPDATES=true those of the
 # security archive, where apt knows it; and what was unpacked stands in var/lib/dpkg/status.d, where scanners of images look for it.
 # False where it cannot be done.

@@ -21,15 +21,6 @@ out=${given:-$cache/servers}
 # The functions take a server as PRODUCT:MAJOR.MINOR. They are asked whether they worked, and in a question bash goes on after an error.
 name_of() { echo "${1//[:.]/}"; }
 
-suite_of() {
-  case $1 in
-    redis:7.0) echo bookworm ;;
-    valkey:8.1) echo trixie ;;
-    redis:8.0 | valkey:9.1) echo forky ;;
-    *) return 1 ;;
-  esac
-}
-
 identify() { # PROGRAM : prints which server it is, or nothing
   [ -x "$1" ] || return 0
   "$1" --version | sed -nE 's/^(Redis|Valkey) server v=([0-9]+\.[0-9]+)\..*/\1:\2/p' | tr RV rv
@@ -57,7 +48,7 @@ from_path() {
 # A package of the wrong version stays unpacked, so that the next run does not download it again.
 from_debian() {
   local suite root program
-  suite=$(suite_of "$1") && debian_usable || return 1
+  suite=$(debian_suite_of "$1") && debian_usable || return 1
   root=debian-$(name_of "$1")
   if [ ! -d "$out/$root" ]; then
     say "servers: unpacking ${1%:*} of Debian $suite ..."
@@ -92,7 +83,7 @@ advice() {
   fi
   ways="put ${1%:*}-server and ${1%:*}-cli of that version on the PATH"
   case $1 in redis:7.0 | redis:8.8 | valkey:9.1) ways="$(conda_advice), or $ways" ;; esac
-  if suite_of "$1" >/dev/null && ! debian_usable; then ways+=", or use the development container"; fi
+  if debian_suite_of "$1" >/dev/null && ! debian_usable; then ways+=", or use the development container"; fi
   echo "$ways."
 }
 

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Builds image tars from Debian's server packages, without a registry, and prints their paths:
+# Builds image tars from the packages of Debian and conda-forge, without a registry, and prints their paths:
 #   images.sh NAME...    such as valkey/valkey:9.1, localhost/curl:1, and localhost/pause:1, which every Node needs
 . "$(dirname "${BASH_SOURCE[0]}")/settings.sh"
 . "$here/../debian-packages.sh"
+. "$here/../conda-packages.sh"
 images=$cache/cluster/images
 mkdir -p "$images"
 
@@ -37,29 +38,43 @@ pack() { # DIR TAR NAME COMMAND...
   mv "$tar.part" "$tar"
 }
 
+add_debian() { # DIR SUITE PACKAGE...
+  debian_unpack "$2" "$1.debian" "${@:3}" || die "the image needs these packages of Debian $2: ${*:3}"
+  tar -C "$1.debian" --exclude=./usr/share -c . | tar -C "$1" -x --keep-directory-symlink
+}
+
+add_server() { # DIR PRODUCT:MAJOR.MINOR
+  local product=${2%:*} suite version
+  if suite=$(debian_suite_of "$2"); then
+    add_debian "$1" "$suite" "$product-server" "$product-tools"
+  else
+    # The programs of conda-forge bring all their libraries but the C library.
+    add_debian "$1" trixie libc6
+    conda_unpack "$1.conda" "$product-server=${2#*:}" || die "the image needs $2 from conda-forge: $(conda_advice)"
+    cp -a "$1.conda/bin/$product"-* "$1/usr/bin"
+    cp -a "$1.conda"/lib/*.so.* "$1/usr/lib"
+  fi
+  version=$(chroot "$1" "/usr/bin/$product-server" --version)
+  [[ $version == *" v=${2#*:}."* ]] || die "the image needs $2, but the package has ${version%% sha*}"
+}
+
 make_image() { # NAME TAR
-  local work suite version
+  local short=${1##*/}
   work=$(mktemp -d "$images/work.XXXXXX")
+  trap 'rm -rf "$work"' EXIT
   root_of "$work/root"
-  case $1 in
-    localhost/pause:1) set -- "$@" sleep infinity ;;
-    valkey/valkey:8.1 | */valkey:8.1) suite=trixie; set -- "$@" valkey-server --protected-mode no ;;
-    valkey/valkey:9.1 | */valkey:9.1) suite=forky; set -- "$@" valkey-server --protected-mode no ;;
-    redis:7.0 | */redis:7.0) suite=bookworm; set -- "$@" redis-server --protected-mode no ;;
-    redis:8.0 | */redis:8.0) suite=forky; set -- "$@" redis-server --protected-mode no ;;
-    localhost/curl:1)
-      debian_unpack trixie "$work/packages" curl || { rm -rf "$work"; die "the image $1 needs Debian's curl"; }
-      tar -C "$work/packages" --exclude=./usr/share -c . | tar -C "$work/root" -x --keep-directory-symlink
+  case $short in
+    pause:1) set -- "$@" sleep infinity ;;
+    curl:1)
+      add_debian "$work/root" trixie curl
       set -- "$@" sleep infinity
       ;;
-    *) rm -rf "$work"; die "no image $1 can be made here: valkey/valkey:8.1, valkey/valkey:9.1, redis:7.0, redis:8.0" ;;
+    valkey:8.1 | valkey:9.1 | redis:7.0 | redis:8.0)
+      add_server "$work/root" "$short"
+      set -- "$@" "${short%:*}-server" --protected-mode no
+      ;;
+    *) die "no image $1 can be made here: valkey/valkey:8.1, valkey/valkey:9.1, redis:7.0, redis:8.0" ;;
   esac
-  if [ -n "${suite:-}" ]; then
-    debian_unpack "$suite" "$work/packages" "$3" "${3%-server}-tools" || { rm -rf "$work"; die "the image $1 needs Debian's $3"; }
-    tar -C "$work/packages" --exclude=./usr/share -c . | tar -C "$work/root" -x --keep-directory-symlink
-    version=$(chroot "$work/root" "/usr/bin/$3" --version)
-    [[ $version == *" v=${1##*:}."* ]] || { rm -rf "$work"; die "the image $1 cannot be made: Debian $suite has ${version%% sha*}"; }
-  fi
   tools_of "$work/root"
   pack "$work/root" "$2" "$1" "${@:3}"
   rm -rf "$work"
