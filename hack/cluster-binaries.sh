@@ -33,7 +33,7 @@ fi
 if [ ! -x "$out/runc" ]; then
   debian_usable || die "containerd and runc come from Debian's packages: use a Debian machine, or a cluster of yours with KUBECONFIG=FILE"
   rm -rf "$out/packages"*
-  debian_unpack "${CLUSTER_SUITE:-forky}" "$out/packages" containerd containernetworking-plugins busybox-static
+  debian_unpack "${CLUSTER_SUITE:-trixie}" "$out/packages" containerd containernetworking-plugins busybox-static
   cp "$out"/packages/usr/bin/{containerd,containerd-shim-runc-v2,ctr,busybox} "$out"
   mkdir -p "$out/cni"
   cp "$out"/packages/usr/lib/cni/* "$out/cni"

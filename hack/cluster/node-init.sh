@@ -64,23 +64,24 @@ cat >"$disk/cni/10-pods.conflist" <<C
      "routes": [{"dst": "0.0.0.0/0"}]}},
   {"type": "portmap", "capabilities": {"portMappings": true}}]}
 C
+# Version 2 of this file suits both containerd 1.7 and containerd 2.
 cat >"$disk/containerd.toml" <<C
-version = 3
+version = 2
 root = "$disk/containerd"
 disabled_plugins = [
   "io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.zfs", "io.containerd.snapshotter.v1.devmapper",
-  "io.containerd.nri.v1.nri"]
-[plugins."io.containerd.cri.v1.images".pinned_images]
-sandbox = "localhost/pause:1"
-[plugins."io.containerd.cri.v1.runtime"]
+  "io.containerd.snapshotter.v1.aufs", "io.containerd.nri.v1.nri"]
+[plugins."io.containerd.grpc.v1.cri"]
+sandbox_image = "localhost/pause:1"
+enable_unprivileged_ports = true
 # Lets containerd run without CAP_SYS_RESOURCE.
 restrict_oom_score_adj = true
-[plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc]
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
 runtime_type = "io.containerd.runc.v2"
-[plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc.options]
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
 BinaryName = "$CLUSTER_BIN/runc"
-[plugins."io.containerd.cri.v1.runtime".cni]
-bin_dirs = ["$CLUSTER_BIN/cni"]
+[plugins."io.containerd.grpc.v1.cri".cni]
+bin_dir = "$CLUSTER_BIN/cni"
 conf_dir = "$disk/cni"
 C
 echo "nameserver $control_plane" >"$disk/resolv.conf"
