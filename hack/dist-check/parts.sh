@@ -36,8 +36,10 @@ end_maintenance() {
 
 drain() { typed kubectl drain "$1" --ignore-daemonsets --delete-emptydir-data --timeout=5m; }
 
+protect() { typed kubectl annotate statefulset cache -n cache redis-maintenance.dev/automatic=true --overwrite; }
+
 begin_automatic() { # WORKER
-  typed kubectl annotate statefulset cache -n cache redis-maintenance.dev/automatic=true
+  protect
   drain "$1"
   typed kubectl wait -n cache rnm --all --for=condition=Ready --timeout=5m
   servers_changed
@@ -101,11 +103,46 @@ install_earlier() { # COMMIT VALUES
   operator_runs "$1"
 }
 
-upgrade() {
-  typed helm upgrade "${release[@]}" "$chart" --reset-then-reuse-values --set "image.tag=$version"
+upgrade() { upgrade_with helm upgrade "${release[@]}" "$chart" --reset-then-reuse-values --set "image.tag=$version"; }
+
+upgrade_with() { # COMMAND...
+  typed "$@"
   operator_runs "$version"
   typed kubectl wait -n cache rnm --all --for=condition=Ready --timeout=5m
   servers_changed
+}
+
+verdict() { await "the cluster is $1" kubectl wait -n cache protectedcluster/cache --for="condition=$1" --timeout=5s; }
+
+# Version 0.1.0 begins the maintenance of a drain. This version ends it, and then holds a drain itself.
+upgrade_during_drain() { # COMMAND...
+  operator_runs 0.1.0
+  start_traffic
+  protect
+  verdict Protected
+  begin_automatic worker-2
+  upgrade_with "$@"
+  typed kubectl get validatingwebhookconfiguration $operator-webhook-held
+  end_automatic worker-2
+  # Version 0.1.0 lacks the condition Resilient, so the verdict after it is this version's.
+  verdict Resilient
+  verdict Protected
+  begin_automatic worker-3
+  end_automatic worker-3
+  stop_traffic
+}
+
+manifest-from-76956e47() {
+  typed kubectl apply -f dist-76956e47/install.yaml
+  upgrade_during_drain kubectl apply -f dist/install.yaml
+  uninstall manifest
+}
+
+chart-from-76956e47() {
+  typed helm install "${release[@]}" dist-76956e47/$operator-0.1.0.tgz --create-namespace \
+    --set automatic.enabled=true,automatic.webhook.enabled=true
+  upgrade_during_drain helm upgrade "${release[@]}" "$chart" --reset-then-reuse-values
+  uninstall chart
 }
 
 # This version maintains a drained worker, and then a primary that has given its slots away.

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Tries a release as a new user would: it clones the last commit by a file:// address, runs make dist there, and installs those files
 # in a real cluster (hack/cluster, root). It works in a directory outside the checkout.
-#   DIST_CHECK_PARTS   some of: manifest chart upgrade-6dd4899 upgrade-498532b (default: all)
+#   DIST_CHECK_PARTS   some of: manifest chart manifest-from-76956e47 chart-from-76956e47 upgrade-6dd4899 upgrade-498532b (default: all)
 #   DIST_CHECK_DIR     a directory that stays; a later run uses the release in it again (default: a temporary one)
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/../common.sh"
 checkout=$(realpath "$here/../..")
-all="manifest chart upgrade-6dd4899 upgrade-498532b"
+all="manifest chart manifest-from-76956e47 chart-from-76956e47 upgrade-6dd4899 upgrade-498532b"
 read -ra parts <<<"${DIST_CHECK_PARTS:-$all}"
 for part in "${parts[@]}"; do [[ " $all " == *" $part "* ]] || die "DIST_CHECK_PARTS has '$part', which is none of: $all"; done
 export CLUSTER_NAME=${CLUSTER_NAME:-dist}
@@ -45,11 +45,28 @@ build_earlier() { # COMMIT
   CLUSTER_IMAGES+=" $tar"
 }
 
+# The earlier release keeps its own version as the image's tag, so the upgrade has to change the image without any help.
+build_earlier_release() { # COMMIT
+  local kept=$cache/dist-check/dist-$1
+  if [ ! -d "$kept" ]; then
+    rm -rf "$1" "$kept.part"
+    git clone -q "file://$checkout" "$1"
+    git -C "$1" checkout -q "$1"
+    make -C "$1" dist IMAGE_NAME=localhost/redis-maintenance-operator DIST_IMAGE=true
+    mkdir -p "${kept%/*}"
+    mv "$1/target/dist" "$kept.part"
+    mv "$kept.part" "$kept"
+  fi
+  ln -sfn "$kept" "dist-$1"
+  CLUSTER_IMAGES+=" $kept/image.tar"
+}
+
 [ -d dist ] || build_release
 (cd dist && sha256sum --check SHA256SUMS)
 CLUSTER_IMAGES="$PWD/dist/image.tar $("$checkout/hack/cluster/images.sh" localhost/pause:1 localhost/curl:1 valkey/valkey:9.1 | xargs)"
 for part in "${parts[@]}"; do
   if [[ $part == upgrade-* ]]; then build_earlier "${part#upgrade-}"; fi
 done
+if [[ ${parts[*]} == *-from-76956e47* ]]; then build_earlier_release 76956e47; fi
 export CLUSTER_IMAGES
 "$checkout/hack/cluster/cluster.sh" run "$here/parts.sh" "${parts[@]}"
