@@ -95,7 +95,7 @@ image-index: ## Combine the images of several architectures
 	  $${IMAGE_TAR:-target/image-index.tar} $${IMAGE_NAME:-redis-maintenance-operator:latest} $(TARS)
 
 ##@ Release
-.PHONY: dist dist-test dist-check push
+.PHONY: dist dist-test dist-check dist-quickstart push
 
 dist: ## Build the files of a release in target/dist
 	@MVN="$(MVN)" hack/dist.sh
@@ -105,6 +105,10 @@ dist-test: ## Check those files, in seconds
 
 dist-check: ## Install, upgrade and remove a release in a cluster (root)
 	@MVN="$(MVN)" hack/dist-check/run.sh
+
+dist-quickstart: ## Run the quickstart on kind with target/dist (Docker)
+	@test -f target/dist/image.tar || { echo "there is no target/dist/image.tar: make dist" >&2; exit 2; }
+	@$(RUN_JAVA) dev.redismaintenance.tools.e2e.KindQuickstart
 
 push: dist ## Build a release, and push its image
 	@hack/push.sh

@@ -13,8 +13,8 @@ import java.util.Optional;
 final class TutorialScenario {
     static final Path QUICKSTART = Path.of("docs", "quickstart.md");
     static final Path SPARE_NODE = Path.of("docs", "spare-node.md");
-    private static final Path OUTPUTS = Path.of("target", "e2e-tutorial");
-    private static final Duration LIMIT = Duration.ofMinutes(25);
+    static final Path OUTPUTS = Path.of("target", "e2e-tutorial");
+    static final Duration LIMIT = Duration.ofMinutes(25);
 
     private TutorialScenario() {}
 
