@@ -72,5 +72,9 @@ if [ -f $dist/image.tar ]; then
     "$(tar -xOf $dist/image.tar index.json | jq -r '.manifests[].annotations["org.opencontainers.image.ref.name"]')"
 fi
 
+notes=$(hack/release/notes.sh https://localhost/files)
+expect "the release notes have no section of another version" 0 "$(grep -c '^## ' <<<"$notes")"
+expect "the release notes have no relative link" 0 "$(grep -cE '\]\([^):]+\)' <<<"$notes")"
+
 echo "dist-test: $passed passed, $failed failed"
 [ "$failed" = 0 ]
