@@ -6,6 +6,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
   workflow_call:
 
 permissions:
@@ -14,7 +16,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: ${{ github.event_name == 'schedule' && 180 || 60 }}
     # The tests take some of their servers from Debian's packages.
     container:
       image: debian:trixie
@@ -29,13 +31,19 @@ jobs:
           apt-get install -y --no-install-recommends binutils bzip2 ca-certificates curl default-jdk-headless gcc git jq libc6-dev make \
             maven openssl procps python3-venv
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+          # make test-all builds earlier operators from the history.
+          fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: make test
+        if: github.event_name != 'schedule'
+      # The run's ID is new each night, and stays the same when a failed run is repeated.
+      - run: make test-all SEED="$GITHUB_RUN_ID"
+        if: github.event_name == 'schedule'
       - run: make lint
       - run: make dist dist-test
