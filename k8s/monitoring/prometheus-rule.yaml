@@ -29,11 +29,14 @@ spec:
             summary: "Gate {{ $labels.gate }} has refused NodeMaintenance {{ $labels.namespace }}/{{ $labels.name }} for half an hour."
             runbook: docs/troubleshooting.md#gaterefusing
         - alert: SlotMoveWithoutProgress
-          expr: (max by (namespace, name) (changes(redis_maintenance_progress_percent[15m])) == 0) and on (namespace, name) redis_maintenance_phase{reason=~"MovingSlots|TakingSlotsBack"}
-          for: 15m
+          # The offset skips a move that has just begun. A "for" would add its time to the 15 minutes of the range.
+          expr: >-
+            (max by (namespace, name) (changes(redis_maintenance_progress_percent[15m])) == 0)
+            and on (namespace, name) redis_maintenance_phase{reason=~"MovingSlots|TakingSlotsBack"}
+            and on (namespace, name) (redis_maintenance_phase{reason=~"MovingSlots|TakingSlotsBack"} offset 15m)
           labels: { severity: warning }
           annotations:
-            summary: "Slots of NodeMaintenance {{ $labels.namespace }}/{{ $labels.name }} have been moving for a quarter of an hour and none has arrived."
+            summary: "Slots of NodeMaintenance {{ $labels.namespace }}/{{ $labels.name }} are moving, but less than one percent of the data has arrived in the last 15 minutes."
             runbook: docs/troubleshooting.md#slotmovewithoutprogress
         - alert: DrainWaiting
           # EKS gives a drain 15 minutes, the others more (docs/drain-tools.md)

@@ -94,7 +94,41 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, namespace: cache, name: hung }
             exp_annotations:
-              summary: "Slots of NodeMaintenance cache/hung have been moving for a quarter of an hour and none has arrived."
+              summary: "Slots of NodeMaintenance cache/hung are moving, but less than one percent of the data has arrived in the last 15 minutes."
+              runbook: docs/troubleshooting.md#slotmovewithoutprogress
+
+  - name: a move that stops halfway fires 15 minutes later and until it continues, also if the operator pod is replaced
+    interval: 1m
+    input_series:
+      - { series: 'redis_maintenance_progress_percent{namespace="cache", name="patch", pod="a"}', values: '0+5x10 50x6 stale' }
+      - { series: 'redis_maintenance_phase{namespace="cache", name="patch", reason="MovingSlots", pod="a"}', values: '1x17 stale' }
+      - { series: 'redis_maintenance_progress_percent{namespace="cache", name="patch", pod="b"}', values: '_x18 50x12 55+5x5' }
+      - { series: 'redis_maintenance_phase{namespace="cache", name="patch", reason="MovingSlots", pod="b"}', values: '_x18 1x18' }
+    alert_rule_test:
+      - { eval_time: 23m, alertname: SlotMoveWithoutProgress, exp_alerts: [] }
+      - eval_time: 25m
+        alertname: SlotMoveWithoutProgress
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: cache, name: patch }
+            exp_annotations:
+              summary: "Slots of NodeMaintenance cache/patch are moving, but less than one percent of the data has arrived in the last 15 minutes."
+              runbook: docs/troubleshooting.md#slotmovewithoutprogress
+      - { eval_time: 31m, alertname: SlotMoveWithoutProgress, exp_alerts: [] }
+
+  - name: the wait before a move does not count towards its 15 minutes
+    interval: 1m
+    input_series:
+      - { series: 'redis_maintenance_progress_percent{namespace="cache", name="patch"}', values: '0x40' }
+      - { series: 'redis_maintenance_phase{namespace="cache", name="patch", reason="WaitingForTurn"}', values: '1x19 stale' }
+      - { series: 'redis_maintenance_phase{namespace="cache", name="patch", reason="MovingSlots"}', values: '_x20 1x20' }
+    alert_rule_test:
+      - { eval_time: 34m, alertname: SlotMoveWithoutProgress, exp_alerts: [] }
+      - eval_time: 35m
+        alertname: SlotMoveWithoutProgress
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: cache, name: patch }
+            exp_annotations:
+              summary: "Slots of NodeMaintenance cache/patch are moving, but less than one percent of the data has arrived in the last 15 minutes."
               runbook: docs/troubleshooting.md#slotmovewithoutprogress
 
   - name: a call that failed once is nothing; when they go on failing it is told
