@@ -29,7 +29,7 @@ class ReasonsDocTest {
         GeneratedDocs.check(PAGE, String.join("\n",
                 "# Safety checks, conditions, reasons, events and steps",
                 "",
-                "Generated from the code. The sentences are those of the status. A *worker* is a worker.",
+                "Generated from the code. The sentences are those of the status. A *worker* is a Kubernetes Node.",
                 "[Troubleshooting](../troubleshooting.md) says where to start.",
                 "",
                 "## Gates",

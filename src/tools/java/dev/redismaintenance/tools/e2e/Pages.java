@@ -36,11 +36,11 @@ public final class Pages {
         }
     }
 
-    /** Each case has a place of its own, which only a run with all protections fills. A missed bar is written too. */
+    /** Each case has a place of its own, which only a run with all protections fills, even if it misses a bar. */
     static void write(String where, List<Comparison> comparisons) throws IOException {
         List<Comparison> complete = comparisons.stream().filter(Comparison::complete).toList();
         for (Comparison comparison : complete) {
-            put(PAGE, COMPARISON.formatted(comparison.disruption().text()), where + comparison.text());
+            put(PAGE, COMPARISON.formatted(comparison.disruption().text()), where + DisruptionResult.table(comparison.results()));
             put(PAGE, OVERVIEW, DrainOverview.of(Files.readString(PAGE)));
         }
         // The picture comes last, so that a machine without fonts keeps the tables.
@@ -58,11 +58,11 @@ public final class Pages {
         }
     }
 
-    /** Each case has a place of its own, which only a run of all its trials fills. Failed trials and missed bars are written too. */
+    /** Each case has a place of its own, which only a run of all its trials fills. Failed trials are written too. */
     static void writeScale(String where, List<ScaleReport> reports) throws IOException {
         for (ScaleReport report : reports) {
             if (report.complete()) {
-                put(SCALE, SCALE_CASE.formatted(report.scaleCase().text()), where + report.text());
+                put(SCALE, SCALE_CASE.formatted(report.scaleCase().text()), where + report.page());
             }
         }
     }

@@ -63,7 +63,23 @@ record ScaleReport(ScaleCase scaleCase, Map<ScaleTrial, ScaleResult> results, Li
                 + lines(bars().stream()
                         .map(bar -> Table.cells(
                                 bar.text(), bar.limit(), bar.measured(), bar.held() ? "held" : "**missed**")))
-                + "\nPeak memory of the operator's pods in the whole run: "
+                + footer();
+    }
+
+    /** Returns the text for the manual. It leaves out the bars, the warm-up, and the trials that an earlier case shows. */
+    String page() {
+        return TRIALS + lines(ran().filter(this::isShown).map(trial -> line(trial, results.get(trial)))) + footer();
+    }
+
+    private boolean isShown(ScaleTrial trial) {
+        return trial != ScaleTrial.WARM_UP
+                && Stream.of(ScaleCase.values())
+                        .takeWhile(earlier -> earlier != scaleCase)
+                        .noneMatch(earlier -> earlier.trials().contains(trial));
+    }
+
+    private String footer() {
+        return "\nPeak memory of the operator's pods in the whole run: "
                 + operator.stream().map(OperatorUsage::text).collect(Collectors.joining(", and "))
                 + ".\n"
                 + lines(failures().map(failure -> "\nFailed: " + failure));

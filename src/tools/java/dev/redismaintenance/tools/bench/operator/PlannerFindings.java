@@ -26,8 +26,8 @@ record PlannerFindings(Size small, Size large, Duration took) {
             its own, with `%s %s`.
             Times are CPU time: the median of %d calls after a warm-up, or of as many as fit into %d s.
 
-            Each of N servers answers `CLUSTER NODES` with N lines. The bar is that no planner's time grows faster than these answers.
-            Reading the answers has no bar, because it cannot grow more slowly than they do.
+            Each of N servers answers `CLUSTER NODES` with N lines. The factors compare each task's growth with theirs.
+            Reading the answers cannot grow more slowly than they do.
 
             | | %,d nodes | %,d nodes | factor |
             |---|---|---|---|

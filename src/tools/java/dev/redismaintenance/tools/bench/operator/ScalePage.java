@@ -27,8 +27,8 @@ final class ScalePage {
             of each namespace is created through the API, and the others are copies of it in etcd. Each second, up to %d workers report
             their status, and up to %d pods get a new label or annotation, restart or are replaced.
 
-            Java is told the chart's limit of %d MiB and sizes its heap by it. No cgroup enforces the limit here. The bar is that the
-            peak of resident memory leaves a third of it free. The run fails if the process ends, runs out of heap, or fails its liveness
+            Java is told the chart's limit of %d MiB and sizes its heap by it. No cgroup enforces the limit here.
+            The run fails if the process ends, runs out of heap, or fails its liveness
             probe after a start or after the maintenances.
             """;
     private static final String STARTS = """

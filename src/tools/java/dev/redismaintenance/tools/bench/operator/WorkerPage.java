@@ -32,10 +32,9 @@ final class WorkerPage {
             | servers | pods on the worker | in, s | back, s | requests | per pod | connections | peak resident, MiB | load |
             |---|---|---|---|---|---|---|---|---|
             %s
-            With %d servers, a pod needs %.2f times the requests that it needs with %d. The bar is %.1f.
+            With %d servers, a pod needs %.2f times the requests that it needs with %d. `BENCH_CHECK=true` fails above %.1f.
 
             %s
-            The bar is that the peak of resident memory leaves a third of the limit free.
 
             | requests | %s |
             |---|---|---|---|
