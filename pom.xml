@@ -252,7 +252,11 @@
         <version>${surefire.version}</version>
         <configuration>
           <!-- The optimizing compiler took over a quarter of these processes' CPU time (measured). The image runs without it too. -->
-          <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
+          <argLine>${test.jvm} -Xms512m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</argLine>
+          <environmentVariables>
+            <!-- With the default, kube-apiserver spent a third of its CPU time on collecting garbage (measured). -->
+            <GOGC>400</GOGC>
+          </environmentVariables>
           <groups>${it.groups}</groups>
           <!-- Scenarios wait much of their time. Each process has servers, addresses and an API server of its own. -->
           <forkCount>${it.forks}</forkCount>

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.ground.Definitions;
 import dev.redismaintenance.ground.Kubectl;
@@ -25,7 +26,6 @@ import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBuilder;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRuleBuilder;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -257,7 +257,7 @@ class ChartIT {
     }
 
     private static KubernetesClient user(String name) {
-        return new KubernetesClientBuilder().withConfig(new ConfigBuilder(api.config()).withImpersonateUsername(name).build()).build();
+        return ApiClients.builder().withConfig(new ConfigBuilder(api.config()).withImpersonateUsername(name).build()).build();
     }
 
     private static void bind(String user, String role) {

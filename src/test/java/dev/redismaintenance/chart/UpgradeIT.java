@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.ground.Definitions;
 import dev.redismaintenance.operator.support.Accounts;
@@ -18,7 +19,6 @@ import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ class UpgradeIT {
                             .withName(DEFINITION)
                             .get()));
             String kubeconfig = accountKubeconfig(api, client);
-            try (KubernetesClient account = new KubernetesClientBuilder()
+            try (KubernetesClient account = ApiClients.builder()
                     .withConfig(Config.fromKubeconfig(kubeconfig))
                     .build()) {
                 Awaitility.await("a new permission")

@@ -3,6 +3,7 @@ package dev.redismaintenance.chart;
 import static dev.redismaintenance.chart.WebhookValuesTest.HOME;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.ControlPlane;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -14,7 +15,6 @@ import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBindingBuilder;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBuilder;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.List;
@@ -238,7 +238,7 @@ class WebhookMatchIT {
                 .withRequestRetryBackoffLimit(0)
                 .build();
         try (KubernetesClient theirs =
-                new KubernetesClientBuilder().withConfig(config).build()) {
+                ApiClients.builder().withConfig(config).build()) {
             request.accept(theirs);
             return false;
         } catch (KubernetesClientException e) {

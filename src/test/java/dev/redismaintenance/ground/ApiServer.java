@@ -2,7 +2,6 @@ package dev.redismaintenance.ground;
 
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 
 /** How does one reach the Kubernetes API that a test runs against, whichever kind it is? */
 public interface ApiServer extends AutoCloseable {
@@ -18,7 +17,7 @@ public interface ApiServer extends AutoCloseable {
 
     /** A new administrator's client; the caller closes it. */
     default KubernetesClient client() {
-        return new KubernetesClientBuilder().withConfig(config()).build();
+        return ApiClients.builder().withConfig(config()).build();
     }
 
     @Override

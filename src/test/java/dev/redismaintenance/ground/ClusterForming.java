@@ -14,7 +14,6 @@ import redis.clients.jedis.exceptions.JedisException;
 /** How do empty servers become one cluster? With the protocol alone, in the order that the servers' own tool uses. */
 final class ClusterForming {
 
-    private static final int SLOTS = 16384;
     private static final Duration BOUND = Duration.ofSeconds(40);
 
     // Members are asked how they are after half the node timeout, and a first copy otherwise waits five seconds for
@@ -71,7 +70,7 @@ final class ClusterForming {
             try (Jedis jedis = cluster.jedis(pods.get(i))) {
                 ids.add(jedis.clusterMyId());
                 if (i < spec.primaries()) {
-                    jedis.clusterAddSlotsRange(i * SLOTS / spec.primaries(), (i + 1) * SLOTS / spec.primaries() - 1);
+                    jedis.clusterAddSlotsRange(spec.firstSlot(i), spec.firstSlot(i + 1) - 1);
                 }
                 // Different epochs from the start: else the servers have to sort out collisions first.
                 jedis.clusterSetConfigEpoch(i + 1);

@@ -41,6 +41,7 @@ public final class ClusterSpec {
     private int primaries = 3;
     private int replicasPerPrimary = 1;
     private int spares;
+    private boolean smallSecondShard;
     private boolean volumes = true;
     private int port = ReadinessProbe.PORT;
     private int busPort = 16379;
@@ -82,6 +83,12 @@ public final class ClusterSpec {
     /** Empty primaries that have joined. */
     public ClusterSpec spares(int value) {
         spares = value;
+        return this;
+    }
+
+    /** Gives the second shard 512 slots, and the first one the rest of its share. Key by key, each slot of a move takes its time. */
+    public ClusterSpec smallSecondShard() {
+        smallSecondShard = true;
         return this;
     }
 
@@ -180,6 +187,11 @@ public final class ClusterSpec {
 
     int primaries() {
         return primaries;
+    }
+
+    /** Returns the first slot of a shard. The shard after the last one begins after the last slot. */
+    int firstSlot(int shard) {
+        return smallSecondShard && shard == 1 ? firstSlot(2) - 512 : shard * SlotMap.SLOTS / primaries;
     }
 
     int size() {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +21,7 @@ class ControlPlaneIT extends ApiServerContract {
     @Test
     void whoHasNoRoleMayDoNothing() {
         Config nobody = new ConfigBuilder(server().config()).withImpersonateUsername("system:serviceaccount:default:nobody").build();
-        try (KubernetesClient client = new KubernetesClientBuilder().withConfig(nobody).build()) {
+        try (KubernetesClient client = ApiClients.builder().withConfig(nobody).build()) {
             KubernetesClientException refused = assertThrows(KubernetesClientException.class, () -> client.pods().inNamespace("default").list());
             assertEquals(403, refused.getCode());
         }

@@ -37,6 +37,11 @@ final class PodRunner {
     private int tick;
     private String run = "";
     private Instant runBegin = begin;
+    private Optional<Reported> reported = Optional.empty();
+
+    /** This version of the pod already has this status, so a tick need not build it again. */
+    private record Reported(PodStatusReport report, String resourceVersion) {
+    }
 
     /** @param before the runner of an earlier pod with the same name: two servers must not share a volume */
     PodRunner(KubernetesClient client, Sandbox sandbox, Pod pod, String address, String hostAddress, Optional<PodRunner> before) {
@@ -181,7 +186,9 @@ final class PodRunner {
     private void report(Optional<String> waiting) {
         PodStatusReport report = new PodStatusReport(address, hostAddress, run, ready, server.restarts(), waiting, begin, runBegin);
         Pod seen = current();
-        if (report.applyTo(seen).equals(seen.getStatus())) {
+        Optional<Reported> now = Optional.of(new Reported(report, seen.getMetadata().getResourceVersion()));
+        if (now.equals(reported) || report.applyTo(seen).equals(seen.getStatus())) {
+            reported = now;
             return;
         }
         try {

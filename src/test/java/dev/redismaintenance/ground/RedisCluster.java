@@ -100,9 +100,14 @@ public final class RedisCluster implements AutoCloseable {
         return new HostAndPort(ip(pod), port(pod));
     }
 
+    /** Returns its pods as the kubelet's watch shows them. This is for loops: requests are the largest cost of a scenario (measured). */
+    public List<Pod> watchedPods() {
+        return pods().stream().flatMap(pod -> spec.kubelet().watched(namespace(), pod).stream()).toList();
+    }
+
     /** Of the pods that have one now. */
     List<HostAndPort> addresses() {
-        return pods().stream().flatMap(pod -> pod(pod).stream())
+        return watchedPods().stream()
                 .filter(p -> !Optional.ofNullable(p.getStatus().getPodIP()).orElse("").isEmpty())
                 .map(p -> new HostAndPort(p.getStatus().getPodIP(), port(p.getMetadata().getName()))).toList();
     }
@@ -259,7 +264,11 @@ public final class RedisCluster implements AutoCloseable {
     }
 
     private boolean running(String pod) {
-        return pod(pod).filter(p -> p.getMetadata().getDeletionTimestamp() == null)
+        return hasReadyServer(pod(pod));
+    }
+
+    private static boolean hasReadyServer(Optional<Pod> pod) {
+        return pod.filter(p -> p.getMetadata().getDeletionTimestamp() == null)
                 .map(p -> p.getStatus().getContainerStatuses().stream()
                         .anyMatch(c -> Servers.program(c.getImage()).isPresent() && Boolean.TRUE.equals(c.getReady())))
                 .orElse(false);
@@ -267,7 +276,7 @@ public final class RedisCluster implements AutoCloseable {
 
     private void awaitAnswer(String pod) {
         try {
-            Waiting.until(pod + " to answer", BOUND, () -> running(pod));
+            Waiting.until(pod + " to answer", BOUND, () -> hasReadyServer(spec.kubelet().watched(namespace(), pod)) && running(pod));
         } catch (IllegalStateException e) {
             throw new IllegalStateException(e.getMessage() + "\n" + spec.kubelet().log(namespace() + "/" + pod), e);
         }

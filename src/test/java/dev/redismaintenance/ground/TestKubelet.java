@@ -97,6 +97,11 @@ public final class TestKubelet implements AutoCloseable {
         return Optional.ofNullable(runners.get(namespace + "/" + podName)).flatMap(PodRunner::reportedAddress);
     }
 
+    /** Returns a pod as its watch last showed it, which may be some milliseconds behind. It needs no request either. */
+    Optional<Pod> watched(String namespace, String podName) {
+        return Optional.ofNullable(pods.getStore().getByKey(namespace + "/" + podName));
+    }
+
     /** The last lines of what the pod's server wrote, also before it was recreated. */
     public String log(String podName) {
         return Sandbox.tail(runner(podName).log(), 60);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Traffic;
@@ -20,7 +21,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -236,7 +236,7 @@ class DrainAndUpdateIT {
 
     /** @param user null for the administrator */
     private static KubernetesClient as(Ground ground, String user) {
-        return new KubernetesClientBuilder()
+        return ApiClients.builder()
                 .withConfig(new ConfigBuilder(ground.api.config())
                         .withImpersonateUsername(user)
                         .withRequestRetryBackoffLimit(0)

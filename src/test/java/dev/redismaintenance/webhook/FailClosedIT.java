@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.EmbeddedApiServer;
 import dev.redismaintenance.ground.Kubectl;
 import dev.redismaintenance.kubernetes.ApiCalls;
@@ -35,7 +36,6 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.WebhookClientConfig;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -187,7 +187,7 @@ class FailClosedIT {
         assertTrue(installed.evict("cache-1", false).getMessage().contains(FAILED));
         assertEquals(EvictionProbe.Answer.WEBHOOK_FAILED, probe("cache-1"));
         List.of("queue-0", "cache-web-0").forEach(pod -> awaitEviction(pod, "no error"));
-        try (KubernetesClient controller = new KubernetesClientBuilder()
+        try (KubernetesClient controller = ApiClients.builder()
                 .withConfig(new ConfigBuilder(ground.api.config())
                         .withImpersonateUsername(Reviews.CONTROLLER)
                         .withRequestRetryBackoffLimit(0)

@@ -1,6 +1,7 @@
 package dev.redismaintenance.webhook;
 
 import dev.redismaintenance.chart.Chart;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.ApiServer;
 import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.operator.drains.Disruption;
@@ -22,7 +23,6 @@ import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.io.IOException;
@@ -70,7 +70,7 @@ public final class InstalledWebhook implements AutoCloseable {
     public InstalledWebhook(ApiServer api, String namespace, String failurePolicy) {
         this.namespace = namespace;
         this.home = namespace + "-operator";
-        this.admin = new KubernetesClientBuilder()
+        this.admin = ApiClients.builder()
                 .withConfig(new ConfigBuilder(api.config())
                         .withRequestRetryBackoffLimit(0)
                         .withRequestTimeout((int) PATIENCE.toMillis())

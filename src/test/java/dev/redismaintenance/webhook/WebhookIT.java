@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.metrics.Outcome;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.support.Ground;
@@ -21,7 +22,6 @@ import io.fabric8.kubernetes.api.model.admissionregistration.v1.ValidatingWebhoo
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.WebhookClientConfig;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,7 +120,7 @@ class WebhookIT {
         assertTrue(refusal.getStatus().getMessage().endsWith(CAUSE), refusal::getMessage);
         assertNull(refusal.getStatus().getDetails(), "with retryAfterSeconds, kubectl would not show the cause");
         assertEquals(429, installed.evict(POD, true).getCode());
-        try (KubernetesClient controller = new KubernetesClientBuilder()
+        try (KubernetesClient controller = ApiClients.builder()
                 .withConfig(new ConfigBuilder(ground.api.config())
                         .withImpersonateUsername("system:serviceaccount:kube-system:statefulset-controller")
                         .withRequestRetryBackoffLimit(0)

@@ -3,6 +3,7 @@ package dev.redismaintenance.kubernetes.watch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.kubernetes.watch.InformerState.Phase;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.LogTape;
@@ -14,7 +15,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import io.vertx.core.Vertx;
@@ -52,7 +52,7 @@ class RetryingInformerIT {
     @BeforeEach
     void connect() throws IOException {
         wire = new Wire(URI.create(ground.api.config().getMasterUrl()).getPort());
-        client = new KubernetesClientBuilder()
+        client = ApiClients.builder()
                 .withConfig(new ConfigBuilder(ground.api.config())
                         .withMasterUrl("https://127.0.0.1:" + wire.port())
                         .withRequestRetryBackoffLimit(0)

@@ -9,6 +9,7 @@ import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.chart.Chart;
 import dev.redismaintenance.cluster.pod.DisruptionBudget;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.kubernetes.EvictionProbe;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
@@ -40,7 +41,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -121,7 +121,7 @@ class ProtectionApiIT {
     }
 
     private KubernetesClient clientOf(String serviceAccount) {
-        return new KubernetesClientBuilder()
+        return ApiClients.builder()
                 .withConfig(new ConfigBuilder(server.config())
                         .withImpersonateUsername("system:serviceaccount:" + HOME + ":" + serviceAccount)
                         .build())

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.chart.Chart;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.tools.demo.OperatorProcess;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -16,7 +17,6 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentSpec;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.Watch;
 import io.fabric8.kubernetes.client.Watcher;
@@ -76,7 +76,7 @@ public final class ChartRelease implements AutoCloseable {
         objects.forEach(
                 object -> ground.client.resource(object).forceConflicts().serverSideApply());
         String kubeconfig = ground.kubeconfig(home);
-        try (KubernetesClient account = new KubernetesClientBuilder()
+        try (KubernetesClient account = ApiClients.builder()
                 .withConfig(Config.fromKubeconfig(kubeconfig))
                 .build()) {
             Awaitility.await("the permissions")

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.support;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.chart.Chart;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.ApiServer;
 import dev.redismaintenance.ground.ControlPlane;
 import dev.redismaintenance.ground.Definitions;
@@ -17,7 +18,6 @@ import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.io.FileInputStream;
@@ -65,7 +65,7 @@ public final class Ground implements AutoCloseable {
     /** A client of the operator's own ServiceAccount, with the rights that the chart gives it for this namespace and no others. */
     public synchronized KubernetesClient account() {
         if (account.isEmpty()) {
-            account = Optional.of(new KubernetesClientBuilder().withConfig(accountConfig()).build());
+            account = Optional.of(ApiClients.builder().withConfig(accountConfig()).build());
         }
         return account.get();
     }
@@ -103,7 +103,7 @@ public final class Ground implements AutoCloseable {
         }
         rights().forEach(right -> client.resource(right).serverSideApply());
         granted = true;
-        try (KubernetesClient same = new KubernetesClientBuilder().withConfig(impersonating()).build()) {
+        try (KubernetesClient same = ApiClients.builder().withConfig(impersonating()).build()) {
             Awaitility.await("the rights of the operator's account").atMost(Duration.ofSeconds(20))
                     .until(() -> may(same, "list", "pods", Optional.of(namespace)) && may(same, "list", "nodes", Optional.empty()));
         }
@@ -128,7 +128,7 @@ public final class Ground implements AutoCloseable {
         client.resource(new RoleBindingBuilder().withNewMetadata().withNamespace(namespace).withName(name).endMetadata()
                 .withNewRoleRef("rbac.authorization.k8s.io", "Role", name)
                 .addNewSubject().withKind("User").withName(name).withApiGroup("rbac.authorization.k8s.io").endSubject().build()).create();
-        return new KubernetesClientBuilder().withConfig(new ConfigBuilder(api.config()).withImpersonateUsername(name).build()).build();
+        return ApiClients.builder().withConfig(new ConfigBuilder(api.config()).withImpersonateUsername(name).build()).build();
     }
 
     /** Applies the checked-in resource definition and waits until it is served. */

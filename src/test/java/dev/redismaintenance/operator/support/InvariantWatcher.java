@@ -10,6 +10,8 @@ import dev.redismaintenance.ground.Testimony;
 import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.HashMap;
@@ -83,7 +85,20 @@ public final class InvariantWatcher implements AutoCloseable {
         }
     }
 
+    /** The watch decides whether anything is suspicious. Only then are the marks read from the API server, which costs two lists. */
     private void once() {
+        Set<String> marked = cluster.watchedPods().stream().map(Pod::getMetadata).filter(m -> m.getLabels().containsKey(MarkText.LABEL))
+                .map(ObjectMeta::getName).collect(Collectors.toSet());
+        Testimony testimony = Testimony.of(cluster);
+        broken.addAll(testimony.broken(Set.of()));
+        boolean ownerInMaintenance = testimony.agreed().stream().flatMap(owners -> owners.values().stream())
+                .anyMatch(owner -> marked.contains(owner.pod()) && calm.getOrDefault(owner.pod(), 0) > 0);
+        if (ownerInMaintenance || !sightings.isEmpty() || !testimony.broken(marked).isEmpty()) {
+            confirm();
+        }
+    }
+
+    private void confirm() {
         Map<String, Integer> before = Map.copyOf(calm);
         Set<String> closed = closed();
         Testimony testimony = Testimony.of(cluster);

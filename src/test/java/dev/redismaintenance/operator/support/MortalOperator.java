@@ -1,12 +1,12 @@
 package dev.redismaintenance.operator.support;
 
 import dev.redismaintenance.app.RunningOperator;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.operator.loop.Pace;
 import dev.redismaintenance.server.Servers;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -29,8 +29,13 @@ public final class MortalOperator {
     }
 
     public static void main(String[] args) throws Exception {
+        // Threads of a half-started operator would keep the process alive, and the test waiting.
+        Thread.currentThread().setUncaughtExceptionHandler((main, failure) -> {
+            failure.printStackTrace();
+            Runtime.getRuntime().halt(1);
+        });
         int last = Integer.parseInt(args[2]);
-        KubernetesClient client = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(new File(args[0]))).build();
+        KubernetesClient client = ApiClients.builder().withConfig(Config.fromKubeconfig(new File(args[0]))).build();
         new RunningOperator(client, args[1], k -> mortal(Kubernetes.class, k, last), s -> mortal(Servers.class, s, last), Pace.DEFAULT, LEASE);
         System.out.println(STARTED);
         Thread.currentThread().join();

@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.support;
 
+import dev.redismaintenance.ground.ApiClients;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.Interceptor;
@@ -22,7 +22,7 @@ public final class RightsUsed implements Interceptor {
     private final Set<String> used = new ConcurrentSkipListSet<>();
 
     public KubernetesClient client(Config config) {
-        return new KubernetesClientBuilder().withConfig(config)
+        return ApiClients.builder().withConfig(config)
                 .withHttpClientBuilderConsumer(b -> b.addOrReplaceInterceptor("rights-used", this)).build();
     }
 

@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.support;
 
+import dev.redismaintenance.ground.ApiClients;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.Interceptor;
@@ -16,7 +16,7 @@ public final class WriteCounter implements Interceptor {
 
     /** A client of its own, all of whose requests are counted. */
     public KubernetesClient client(Config config) {
-        return new KubernetesClientBuilder().withConfig(config).withHttpClientBuilderConsumer(b -> b.addOrReplaceInterceptor("write-counter", this)).build();
+        return ApiClients.builder().withConfig(config).withHttpClientBuilderConsumer(b -> b.addOrReplaceInterceptor("write-counter", this)).build();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.PodController;
 import dev.redismaintenance.ground.RedisCluster;
@@ -20,7 +21,6 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.io.IOException;
@@ -246,7 +246,7 @@ class AutomaticDrainIT {
 
     /** The usual client would repeat a refused eviction for many seconds. */
     private static boolean evict(Ground ground, String pod) {
-        try (KubernetesClient once = new KubernetesClientBuilder()
+        try (KubernetesClient once = ApiClients.builder()
                 .withConfig(new ConfigBuilder(ground.api.config())
                         .withRequestRetryBackoffLimit(0)
                         .build())

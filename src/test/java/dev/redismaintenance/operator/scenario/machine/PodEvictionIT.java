@@ -10,6 +10,7 @@ import dev.redismaintenance.chart.Chart;
 import dev.redismaintenance.cluster.pod.EvictionResult;
 import dev.redismaintenance.cluster.pod.EvictionResult.Answer;
 import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
@@ -22,7 +23,6 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.Interceptor;
@@ -163,7 +163,7 @@ class PodEvictionIT {
                 requests.incrementAndGet();
             }
         };
-        try (KubernetesClient counted = new KubernetesClientBuilder()
+        try (KubernetesClient counted = ApiClients.builder()
                 .withConfig(ground.accountConfig())
                 .withHttpClientBuilderConsumer(b -> b.addOrReplaceInterceptor("counter", counter))
                 .build()) {

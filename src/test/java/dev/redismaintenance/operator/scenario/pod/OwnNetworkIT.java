@@ -70,6 +70,7 @@ class OwnNetworkIT {
         Path hosts = Files.createTempFile("own-network-", ".hosts");
         List<String> within = List.of("sh", "-c", SETUP, "sh",
                 System.getProperty("java.home") + "/bin/java", "-Dground.ipv6=" + PREFIX, "-Djava.util.logging.manager=org.jboss.logmanager.LogManager",
+                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
                 "-cp", System.getProperty("java.class.path"), Story.class.getName(), story, image);
         ProcessBuilder builder = new ProcessBuilder(Stream.concat(OwnNetwork.COMMAND.stream(), within.stream()).toList())
                 .redirectErrorStream(true).redirectOutput(told.toFile());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.app.RunningOperator;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.Traffic;
@@ -21,7 +22,6 @@ import dev.redismaintenance.operator.support.Wire;
 import dev.redismaintenance.plan.Reason;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -208,12 +208,12 @@ class ApiFaultsIT {
 
     /** The client's own retries would hide the faults from the operator. */
     private KubernetesClient client(FaultyAnswers answers) {
-        return new KubernetesClientBuilder().withConfig(new ConfigBuilder(ground.accountConfig()).withRequestRetryBackoffLimit(0).build())
+        return ApiClients.builder().withConfig(new ConfigBuilder(ground.accountConfig()).withRequestRetryBackoffLimit(0).build())
                 .withHttpClientBuilderConsumer(b -> b.addOrReplaceInterceptor("faults", answers)).build();
     }
 
     private KubernetesClient client(Wire wire) {
-        return new KubernetesClientBuilder().withConfig(new ConfigBuilder(ground.accountConfig()).withMasterUrl("https://127.0.0.1:" + wire.port())
+        return ApiClients.builder().withConfig(new ConfigBuilder(ground.accountConfig()).withMasterUrl("https://127.0.0.1:" + wire.port())
                 .withRequestRetryBackoffLimit(1).withRequestTimeout(3000).build()).build();
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.AuthSpec;
 import dev.redismaintenance.api.ConnectionSpec;
 import dev.redismaintenance.chart.Chart;
+import dev.redismaintenance.ground.ApiClients;
 import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.operator.support.Ground;
@@ -25,7 +26,6 @@ import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -157,7 +157,7 @@ class DeployedIT {
 
     /** Its own namespace is one that it does not serve, unless it serves all. */
     private static void reads(String kubeconfig, String served, boolean everywhere, String home) throws Exception {
-        try (KubernetesClient account = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build()) {
+        try (KubernetesClient account = ApiClients.builder().withConfig(Config.fromKubeconfig(kubeconfig)).build()) {
             for (String namespace : List.of(served, home, "kube-system")) {
                 boolean may = everywhere || namespace.equals(served);
                 assertEquals(may, allowed(() -> account.pods().inNamespace(namespace).list()), "pods of " + namespace);
