@@ -86,7 +86,7 @@ public final class ClusterSpec {
         return this;
     }
 
-    /** Gives the second shard 512 slots, and the first one the rest of its share. Key by key, each slot of a move takes its time. */
+    /** Gives the second shard 512 slots, and its neighbours the rest of its share. Key by key, each slot of a move takes its time. */
     public ClusterSpec smallSecondShard() {
         smallSecondShard = true;
         return this;
@@ -191,7 +191,11 @@ public final class ClusterSpec {
 
     /** Returns the first slot of a shard. The shard after the last one begins after the last slot. */
     int firstSlot(int shard) {
-        return smallSecondShard && shard == 1 ? firstSlot(2) - 512 : shard * SlotMap.SLOTS / primaries;
+        if (smallSecondShard && (shard == 1 || shard == 2)) {
+            int middle = 3 * SlotMap.SLOTS / (2 * primaries);
+            return shard == 1 ? middle - 256 : middle + 256;
+        }
+        return shard * SlotMap.SLOTS / primaries;
     }
 
     int size() {

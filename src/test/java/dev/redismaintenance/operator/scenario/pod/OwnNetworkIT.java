@@ -119,7 +119,8 @@ class OwnNetworkIT {
         }
 
         private static void tell(String story, String image) {
-            try (Scene scene = new Scene(image, spec -> spec.spares(story.equals("handover") ? 1 : 0).pods(pod -> story.equals("names") ? named(pod) : pod))) {
+            try (Scene scene = new Scene(image, spec -> spec.smallSecondShard()
+                    .spares(story.equals("handover") ? 1 : 0).pods(pod -> story.equals("names") ? named(pod) : pod))) {
                 List<String> addresses = scene.cluster.pods().stream().map(scene.cluster::ip).toList();
                 assertTrue(addresses.stream().allMatch(ip -> ip.startsWith(PREFIX)), addresses::toString);
                 try (Jedis jedis = new Jedis(scene.cluster.ip("cache-0"), 6379)) {

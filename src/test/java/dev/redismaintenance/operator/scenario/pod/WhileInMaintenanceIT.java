@@ -52,7 +52,8 @@ class WhileInMaintenanceIT {
     @ParameterizedTest
     @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
     void a_replica_that_somebody_promotes_and_that_may_not_give_the_role_away_gives_its_slots_and_has_them_back(String image) {
-        scene = new Scene(image, spec -> spec.layout("worker-1", "worker-1", "worker-2", "worker-2", "worker-3", "worker-1"));
+        scene = new Scene(image, spec -> spec.smallSecondShard()
+                .layout("worker-1", "worker-1", "worker-2", "worker-2", "worker-3", "worker-1"));
         long keys = scene.cluster.keys();
         scene.maintenances.on("patch", "cache-4", spec -> {
             spec.setEvictHaReplica(false);

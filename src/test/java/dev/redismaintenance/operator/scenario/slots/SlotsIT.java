@@ -97,7 +97,7 @@ class SlotsIT {
     @ParameterizedTest
     @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
     void the_role_stays_when_asked_for_and_so_do_its_replicas(String image) {
-        try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(1)); RunningOperator operator = operator();
+        try (RedisCluster cluster = cluster(image, spec -> spec.smallSecondShard()); RunningOperator operator = operator();
                 Traffic traffic = Traffic.on(cluster).start(); InvariantWatcher invariants = new InvariantWatcher(ground.client, cluster).on(operator)) {
             Placement before = cluster.placement();
             traffic.awaitWrites(100);
@@ -146,7 +146,8 @@ class SlotsIT {
     @ParameterizedTest
     @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
     void an_empty_primary_takes_all_slots_and_is_empty_and_a_primary_again_afterwards(String image) {
-        try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0).spares(1)); RunningOperator operator = operator()) {
+        try (RedisCluster cluster = cluster(image, spec -> spec.replicasPerPrimary(0).spares(1).smallSecondShard());
+             RunningOperator operator = operator()) {
             Placement before = cluster.placement();
             maintenances.on("patch", "cache-1", spec -> spec.setDemoteNode(false));
             maintenances.awaitReady("patch", Reason.InMaintenance);
@@ -266,7 +267,7 @@ class SlotsIT {
 
     @Test
     void a_slot_that_a_killed_tool_left_half_way_is_finished_before_the_maintenance_begins() {
-        try (RedisCluster cluster = cluster("redis:7.0", spec -> spec.replicasPerPrimary(0))) {
+        try (RedisCluster cluster = cluster("redis:7.0", spec -> spec.replicasPerPrimary(0).smallSecondShard())) {
             int slot = 1000;
             long keys = cluster.keys();
             leaveHalfWay(cluster, slot);

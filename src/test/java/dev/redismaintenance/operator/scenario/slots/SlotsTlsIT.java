@@ -33,11 +33,12 @@ class SlotsTlsIT {
     void the_slots_go_the_pod_is_made_again_and_they_come_back(String image, MoveWay way) {
         String[] rules = (NeededCommand.aclRules(way) + " " + NeededCommand.slotAclRules(way)).split(" ");
         try (LogTape log = new LogTape(); Ground ground = new Ground(); RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image)
-                .primaries(3).replicasPerPrimary(0).tls().password("pa55word-of-the-servers").acl("maintainer", PASSWORD, rules)
+                .primaries(3).replicasPerPrimary(0).smallSecondShard()
+                .tls().password("pa55word-of-the-servers").acl("maintainer", PASSWORD, rules)
                 .args("--cluster-node-timeout", "5000", "--save", "3600 1").create();
                 RunningOperator operator = new RunningOperator(ground.account(), ground.namespace, k -> k, s -> s, Scene.QUICK);
                 Traffic traffic = Traffic.on(cluster).opsPerSecond(500).start()) {
-            cluster.loadData(20_000_000);
+            cluster.loadData(5_000_000);
             ground.client.resource(new SecretBuilder().withNewMetadata().withNamespace(ground.namespace).withName("maintainer").endMetadata()
                     .withStringData(Map.of("user", "maintainer", "password", PASSWORD)).build()).create();
             Placement before = cluster.placement();

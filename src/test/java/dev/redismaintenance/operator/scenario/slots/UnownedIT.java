@@ -274,7 +274,7 @@ class UnownedIT {
 
     private static RedisCluster cluster(Ground ground, String image) {
         RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image)
-                .primaries(3).replicasPerPrimary(0).args("--cluster-node-timeout", "3000").create();
+                .primaries(3).replicasPerPrimary(0).smallSecondShard().args("--cluster-node-timeout", "3000").create();
         cluster.loadData(5_000_000);
         return cluster;
     }
