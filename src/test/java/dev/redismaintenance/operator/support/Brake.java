@@ -75,6 +75,10 @@ public final class Brake {
                 .until(() -> arrived.contains(method));
     }
 
+    public void releaseAll() {
+        held.keySet().forEach(this::release);
+    }
+
     public void release(String method) {
         CountDownLatch latch = held.remove(method);
         if (latch != null) {

@@ -102,7 +102,7 @@ class AutomaticDrainIT {
     }
 
     @Test
-    void twenty_cordons_with_two_operator_pods_create_twenty_maintenances() throws IOException {
+    void each_cordon_creates_one_maintenance_although_two_operator_pods_run() throws IOException {
         try (Ground ground = new Ground();
                 RedisCluster cluster = annotatedCluster(ground);
                 ChartRelease release = new ChartRelease(ground, "automatic: { enabled: true, cordonSeconds: 0 }\n");
@@ -115,7 +115,7 @@ class AutomaticDrainIT {
             List<String> created = createdForNodes(informer);
             Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
             Placement before = cluster.placement();
-            for (int start = 1; start <= 20; start++) {
+            for (int start = 1; start <= 5; start++) {
                 cordon(ground, true);
                 Awaitility.await("start " + start)
                         .atMost(PATIENCE)

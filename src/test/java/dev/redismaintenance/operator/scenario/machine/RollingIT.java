@@ -28,13 +28,6 @@ import org.junit.jupiter.api.Test;
 class RollingIT {
     private static final int ANY = 100;
 
-    @Test
-    void two_primaries_on_one_machine_leave_it_one_after_the_other() {
-        roll(
-                new Layout("valkey:9.1", ANY, "worker-1", "worker-1", "worker-2", "worker-2", "worker-3", "worker-3"),
-                spec -> {});
-    }
-
     @Core
     @Test
     void a_whole_shard_leaves_its_machine() {

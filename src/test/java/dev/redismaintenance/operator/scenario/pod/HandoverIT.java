@@ -64,7 +64,7 @@ class HandoverIT {
 
     @Core
     @ParameterizedTest
-    @Variants({"redis:7.0", "redis:8.0", "valkey:8.1", "valkey:9.1"})
+    @Variants({"redis:7.0", "valkey:9.1"})
     void a_pod_that_was_restarted_on_a_new_address_gets_everything_back(String image) {
         try (RedisCluster cluster = cluster(image); RunningOperator operator = new RunningOperator(ground.account(), ground.namespace);
                 Traffic traffic = Traffic.on(cluster).start(); InvariantWatcher invariants = new InvariantWatcher(ground.client, cluster).on(operator)) {

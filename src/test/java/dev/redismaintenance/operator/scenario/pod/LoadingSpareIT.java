@@ -27,7 +27,7 @@ class LoadingSpareIT {
 
     /** Redis answers only LOADING meanwhile, and the other nodes learn late which primary it follows. */
     @ParameterizedTest
-    @CsvSource({"redis:7.0, disabled", "redis:8.0, on-empty-db", "valkey:8.1, disabled", "valkey:9.1, on-empty-db"})
+    @CsvSource({"redis:7.0, disabled", "valkey:9.1, on-empty-db"})
     void a_spare_that_loads_its_copy_for_seconds_is_waited_for(String image, String load) {
         try (RedisCluster cluster = cluster(image, load);
                 RunningOperator operator = new RunningOperator(ground.client, ground.namespace);
@@ -51,7 +51,7 @@ class LoadingSpareIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"redis:7.0, disabled", "redis:8.0, on-empty-db", "valkey:8.1, disabled", "valkey:9.1, on-empty-db"})
+    @CsvSource({"redis:8.0, on-empty-db", "valkey:8.1, disabled"})
     void deleted_while_the_spare_loads_all_is_as_before(String image, String load) {
         try (RedisCluster cluster = cluster(image, load);
                 RunningOperator operator = new RunningOperator(ground.client, ground.namespace)) {

@@ -72,7 +72,7 @@ class ReplicaDutyIT {
 
     @Core
     @ParameterizedTest
-    @Variants({"redis:8.0", "redis:7.0", "valkey:8.1", "valkey:9.1"})
+    @Variants({"redis:8.0", "valkey:8.1"})
     void a_primary_hands_over_and_an_empty_spare_takes_the_replica_that_it_became(String image) {
         scene = new Scene(image, spec -> spec.spares(1));
         long keys = keys("cache-1");

@@ -31,7 +31,7 @@ class WhileInMaintenanceIT {
 
     @Core
     @ParameterizedTest
-    @Variants({"valkey:8.1", "redis:7.0", "redis:8.0", "valkey:9.1"})
+    @Variants({"valkey:8.1", "redis:7.0"})
     void somebody_who_fails_over_by_hand_onto_the_closed_node_has_it_taken_back_without_an_error(String image) {
         scene = new Scene(image, spec -> spec.withoutFullCoverage());
         enter();

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -60,6 +61,17 @@ class ApiFaultsIT {
                 .args("--cluster-node-timeout", "5000").create();
         cluster.loadData(500_000);
         before = cluster.placement();
+    }
+
+    /** A case that fails must not make the next ones fail. */
+    @AfterEach
+    void endMaintenance() {
+        if (maintenances.get("patch").isPresent()) {
+            try (RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {
+                maintenances.delete("patch");
+                maintenances.awaitGone("patch");
+            }
+        }
     }
 
     @AfterAll

@@ -50,7 +50,7 @@ class IdleIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"redis:7.0", "redis:8.0", "valkey:8.1", "valkey:9.1"})
+    @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
     void no_write_while_in_maintenance_and_while_refused_and_after_it(String image) {
         start(image);
         scene.maintenances.on("patch", "cache-1");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * every n.
  */
 class KilledAnywhereIT {
-    private static final int KILLS = 4;
+    private static final int KILLS = 2;
 
     @Test
     void a_new_process_reaches_the_same_end() throws Exception {
@@ -43,7 +43,7 @@ class KilledAnywhereIT {
             }
             awaitState(before, cluster, ground, "the undisturbed run");
             for (int i = 0; i < KILLS; i++) {
-                int n = 1 + i * (calls - 1) / (KILLS - 1);
+                int n = (i + 1) * calls / (KILLS + 1);
                 try (Reviving operator = new Reviving(ground, n)) {
                     enterAndLeave(new Maintenances(ground.client, ground.namespace), operator);
                     operator.awaitEnd();

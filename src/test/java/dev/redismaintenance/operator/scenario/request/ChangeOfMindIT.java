@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.util.Collections;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -26,6 +27,14 @@ class ChangeOfMindIT {
     void start() {
         scene = new Scene("valkey:8.1").withLedger();
         maintenances = scene.maintenances;
+    }
+
+    /** A case that fails must not make the next ones fail. */
+    @AfterEach
+    void endMaintenance() {
+        scene.brake.releaseAll();
+        maintenances.delete("patch");
+        maintenances.awaitGone("patch");
     }
 
     @AfterAll

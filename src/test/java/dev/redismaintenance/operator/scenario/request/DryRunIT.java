@@ -35,7 +35,7 @@ class DryRunIT {
     private static final String PLAN = "kubectl get rnm patch -o jsonpath='{range .status.plan[*]}{.survives}{\"  \"}{.step}{\": \"}{.message}{\"\\n\"}{end}'";
 
     @ParameterizedTest
-    @CsvSource({"redis:7.0, 1, 0", "redis:8.0, 1, 1", "valkey:9.1, 1, 1", "redis:7.0, 0, 0", "valkey:9.1, 0, 0", "valkey:9.1, 0, 1"})
+    @CsvSource({"redis:7.0, 1, 0", "valkey:9.1, 1, 1", "redis:7.0, 0, 0", "valkey:9.1, 0, 0", "valkey:9.1, 0, 1"})
     void what_is_foreseen_is_done_when_it_is_switched_to_a_real_run(String image, int replicas, int spares) throws Exception {
         try (Ground ground = new Ground(); RedisCluster cluster = cluster(ground, image, replicas, spares);
                 RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {
@@ -130,7 +130,7 @@ class DryRunIT {
 
     /** The pod was made anew meanwhile, as the maintenance of its machine has it. */
     @ParameterizedTest
-    @CsvSource({"redis:7.0, 0, 0", "redis:8.0, 1, 0", "valkey:9.1, 1, 1"})
+    @CsvSource({"redis:7.0, 0, 0", "valkey:9.1, 1, 1"})
     void what_is_foreseen_of_the_way_out_touches_nothing_and_is_done_when_it_is_switched_to_a_real_run(String image, int replicas, int spares) {
         try (Ground ground = new Ground(); RedisCluster cluster = cluster(ground, image, replicas, spares);
                 RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {

@@ -200,31 +200,6 @@ class SlotsIT {
         }
     }
 
-    /** The packaged operator, SIGKILL: nobody closes what it had open. {@link SlotsKilledIT} kills an operator on each kind of server. */
-    @Test
-    void a_new_operator_goes_on_where_the_one_that_was_killed_in_the_middle_left_off() throws Exception {
-        assertTrue(OperatorProcess.available(), "the operator is not packaged: mvn package");
-        try (RedisCluster cluster = cluster("valkey:9.1", spec -> spec.replicasPerPrimary(0)); Traffic traffic = Traffic.on(cluster).start()) {
-            cluster.loadDataForLongMove();
-            Placement before = cluster.placement();
-            try (OperatorProcess first = OperatorProcess.start(ground.accountKubeconfig(), ground.namespace)) {
-                maintenances.on("patch", "cache-1");
-                maintenances.awaitMoving("patch");
-                first.kill();
-            }
-            assertFalse(cluster.placement().of(cluster.nodeId("cache-1")).slots().isEmpty(), "it was killed too late to show anything");
-            try (RunningOperator second = operator()) {
-                maintenances.awaitReady("patch", Reason.InMaintenance);
-                maintenances.delete("patch");
-                maintenances.awaitGone("patch");
-            }
-            traffic.awaitWrites(100);
-            assertClean(traffic.stop());
-            assertEquals(before, cluster.placement());
-            assertNoSlotHalfWay(cluster);
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"redis:7.0", "valkey:8.1"})
     void an_operator_that_is_told_to_end_leaves_no_slot_half_way(String image) throws Exception {

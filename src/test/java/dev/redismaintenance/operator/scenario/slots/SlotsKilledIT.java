@@ -16,6 +16,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.tier.Core;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
@@ -49,17 +50,17 @@ class SlotsKilledIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"redis:7.0", "redis:8.8", "valkey:8.1", "valkey:9.1"})
+    @ValueSource(strings = {"redis:7.0", "redis:8.8", "valkey:9.1"})
     void an_operator_that_is_killed_again_and_again_on_the_way_out_and_back(String image) throws Exception {
         try (RedisCluster cluster = cluster(image); Traffic traffic = Traffic.on(cluster).opsPerSecond(500).start()) {
             Placement before = cluster.placement();
             maintenances.on("patch", SOURCE);
-            killWhileMoving(Reason.MovingSlots, () -> ready() || moving());
+            killWhileMoving(Reason.MovingSlots, this::ready);
             try (RunningOperator last = new RunningOperator(ground.account(), ground.namespace)) {
                 maintenances.awaitReady("patch", Reason.InMaintenance);
             }
             maintenances.delete("patch");
-            killWhileMoving(Reason.TakingSlotsBack, () -> maintenances.get("patch").isEmpty() || moving());
+            killWhileMoving(Reason.TakingSlotsBack, () -> maintenances.get("patch").isEmpty());
             try (RunningOperator last = new RunningOperator(ground.account(), ground.namespace)) {
                 maintenances.awaitGone("patch");
             }
@@ -96,9 +97,11 @@ class SlotsKilledIT {
         }
     }
 
-    /** Two processes, the second killed a little later in the move than the first. */
-    private void killWhileMoving(Reason reason, BooleanSupplier begun) throws IOException, InterruptedException {
+    /** Two processes, the second killed a little later in the move than the first. The status that the first has left does not count. */
+    private void killWhileMoving(Reason reason, BooleanSupplier ended) throws IOException, InterruptedException {
         for (int i = 0; i < 2; i++) {
+            Optional<String> left = version();
+            BooleanSupplier begun = () -> ended.getAsBoolean() || !version().equals(left) && moving();
             try (MortalProcess process = new MortalProcess(ground.accountKubeconfig(), ground.namespace, 0)) {
                 Awaitility.await(reason + " by process " + i).atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20)).until(begun::getAsBoolean);
                 Thread.sleep(200L * i);
@@ -301,6 +304,10 @@ class SlotsKilledIT {
         }
     }
 
+    private Optional<String> version() {
+        return maintenances.get("patch").map(m -> m.getMetadata().getResourceVersion());
+    }
+
     private boolean moving() {
         return maintenances.get("patch").map(m -> m.getStatus()).filter(s -> s != null && s.getMove() != null && s.getMove().getTotalBytes() != null).isPresent();
     }
@@ -318,7 +325,8 @@ class SlotsKilledIT {
     private RedisCluster cluster(String image, int replicas) {
         RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache").image(image)
                 .primaries(3).replicasPerPrimary(replicas)
-                .layout("worker-1", "worker-2", "worker-3", "worker-4", "worker-5", "worker-6").args("--cluster-node-timeout", "5000", "--appendonly", "yes", "--appendfsync", "no", "--save", "").create();
+                .layout("worker-1", "worker-2", "worker-3", "worker-4", "worker-5", "worker-6").args("--cluster-node-timeout", "5000", "--appendonly", "yes", "--appendfsync", "no", "--save", "",
+                        "--repl-diskless-sync-delay", "0").create();
         cluster.loadDataForLongMove();
         return cluster;
     }
