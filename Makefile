@@ -33,10 +33,11 @@ test-fast: ## Run the tests that need no server
 test: test-tools ## Run those, and the core scenarios on real servers
 	@MVN="$(MVN)" hack/test.sh -Pshort verify
 
-test-all: ## Run the tests with every seed and on every server
+test-all: ## Run every test on every server; SEEDS=all takes every seed
+	@test -z "$(filter-out all,$(SEEDS))" || { echo 'SEEDS can only be "all". SEED=NUMBER sets the first seed.' >&2; exit 2; }
 	@MVN="$(MVN)" hack/tools.sh $(TEST_TOOLS) argocd earlier-operators
 	@echo "test-all: property tests start at $(if $(SEED),seed $(SEED),their fixed seeds)"
-	@MVN="$(MVN)" hack/test.sh $(if $(SEED),-Dproperties.first=$(SEED)) verify
+	@MVN="$(MVN)" hack/test.sh $(if $(SEEDS),,-Plong) $(if $(SEED),-Dproperties.first=$(SEED)) verify
 
 format: ## Format the Java files added since the first release
 	@MVN="$(MVN)" hack/format.sh apply

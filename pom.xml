@@ -25,6 +25,8 @@
     <surefire.version>3.5.6</surefire.version>
     <test.jvm>-Xmx1g -XX:+UseSerialGC</test.jvm>
     <test.jit/>
+    <!-- Vert.x encrypts each private key for a key store in memory. The default of 10,000 rounds took half a second per server (measured). -->
+    <test.keyIterations>1</test.keyIterations>
     <tests.tier>all</tests.tier>
     <it.groups/>
     <format.files>none</format.files>
@@ -244,6 +246,7 @@
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <tests.tier>${tests.tier}</tests.tier>
+            <keystore.pkcs12.keyPbeIterationCount>${test.keyIterations}</keystore.pkcs12.keyPbeIterationCount>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -266,6 +269,7 @@
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <tests.tier>${tests.tier}</tests.tier>
+            <keystore.pkcs12.keyPbeIterationCount>${test.keyIterations}</keystore.pkcs12.keyPbeIterationCount>
             <operator.jar>${project.build.directory}/quarkus-app/quarkus-run.jar</operator.jar>
           </systemPropertyVariables>
         </configuration>
@@ -290,7 +294,14 @@
         <it.groups>core</it.groups>
         <unit.forks>2</unit.forks>
         <!-- The optimizing compiler costs more CPU than it saves in a run of a few minutes (measured on two cores). -->
-        <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+        <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
+      </properties>
+    </profile>
+    <profile>
+      <!-- make test-all -->
+      <id>long</id>
+      <properties>
+        <tests.tier>long</tests.tier>
       </properties>
     </profile>
     <profile>

@@ -43,7 +43,7 @@ jobs:
       - run: make test
         if: github.event_name != 'schedule'
       # The run's ID is new each night, and stays the same when a failed run is repeated.
-      - run: make test-all SEED="$GITHUB_RUN_ID"
+      - run: make test-all SEEDS=all SEED="$GITHUB_RUN_ID"
         if: github.event_name == 'schedule'
       - run: make lint
       - run: make dist dist-test

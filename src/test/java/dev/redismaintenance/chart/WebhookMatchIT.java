@@ -237,8 +237,7 @@ class WebhookMatchIT {
                 .withImpersonateUsername(user)
                 .withRequestRetryBackoffLimit(0)
                 .build();
-        try (KubernetesClient theirs =
-                ApiClients.builder().withConfig(config).build()) {
+        try (KubernetesClient theirs = ApiClients.builder().withConfig(config).build()) {
             request.accept(theirs);
             return false;
         } catch (KubernetesClientException e) {

@@ -12,13 +12,12 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The seeds of a property test. The short tier takes a twentieth of them. System properties change the choice: {@code properties.seed} runs
+ * The seeds of a property test. Each {@link Tier} takes its share of them. System properties change the choice: {@code properties.seed} runs
  * one case, {@code properties.first} starts at another seed, and {@code properties.cases} sets the number.
  *
- * @param failedOnce seeds that have found a bug; every tier runs them
+ * @param failedOnce seeds that have found a bug; {@code make test-all} always runs them
  */
 public record Seeds(long first, int cases, List<Long> failedOnce) {
-    private static final int SHORT_TIER_DIVISOR = 20;
     /** In a smaller sample, the share of cases that reach a state is too random to check. */
     private static final int SAMPLE = 60;
 
@@ -70,10 +69,10 @@ public record Seeds(long first, int cases, List<Long> failedOnce) {
             return List.of(one.get());
         }
         long start = number(properties, "properties.first").orElse(first);
-        long usual = tier == Tier.ALL ? cases : Math.max(1, cases / SHORT_TIER_DIVISOR);
+        long usual = tier.share(cases);
         long count = number(properties, "properties.cases").orElse(usual);
         return Stream.concat(
-                        failedOnce.stream(),
+                        tier.select(failedOnce, 0).stream(),
                         LongStream.range(start, start + count).boxed())
                 .distinct()
                 .toList();

@@ -3,6 +3,7 @@ package dev.redismaintenance.tier;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,9 @@ class SeedsTest {
     private final Seeds seeds = Seeds.from(100, 40, 7L);
 
     @Test
-    void the_short_tier_takes_a_twentieth_and_every_seed_that_once_failed() {
-        assertEquals(List.of(7L, 100L, 101L), seeds.selected(Tier.SHORT, name -> null));
+    void each_tier_takes_its_share_and_the_longer_ones_every_seed_that_once_failed() {
+        assertEquals(List.of(100L), seeds.selected(Tier.SHORT, name -> null));
+        assertEquals(List.of(7L, 100L, 101L, 102L, 103L), seeds.selected(Tier.LONG, name -> null));
         assertEquals(41, seeds.selected(Tier.ALL, name -> null).size());
     }
 
@@ -27,12 +29,12 @@ class SeedsTest {
 
     @Test
     void a_failure_names_its_seed() {
-        AssertionError failure = assertThrows(AssertionError.class, () -> seeds.forAll(seed -> assertTrue(seed != 7)));
-        assertTrue(failure.getMessage().contains("-Dproperties.seed=7"), failure::getMessage);
+        AssertionError failure = assertThrows(AssertionError.class, () -> seeds.forAll(seed -> fail("case " + seed)));
+        assertTrue(failure.getMessage().matches("-Dproperties.seed=(\\d+): case \\1"), failure::getMessage);
     }
 
     @Test
     void a_property_that_no_case_reaches_fails() {
-        assertThrows(AssertionError.class, () -> Seeds.from(0, 2000).forAllReaching(0.2, seed -> false));
+        assertThrows(AssertionError.class, () -> Seeds.from(0, 6000).forAllReaching(0.2, seed -> false));
     }
 }

@@ -3,12 +3,22 @@ package dev.redismaintenance.tier;
 import java.util.List;
 import java.util.Locale;
 
-/** The extent of a test run. The Maven profile {@code short} selects {@link #SHORT}. */
+/** The extent of a test run. The Maven profiles {@code short} and {@code long} select one. */
 public enum Tier {
     /** {@code make test-fast} and {@code make test}. */
-    SHORT,
-    /** {@code make test-all}, and Maven without the profile. */
-    ALL;
+    SHORT(60, 17),
+    /** {@code make test-all}. */
+    LONG(10, 5),
+    /** {@code make test-all SEEDS=all}, and Maven without a profile. */
+    ALL(1, 1);
+
+    private final int seedDivisor;
+    private final int interruptionStride;
+
+    Tier(int seedDivisor, int interruptionStride) {
+        this.seedDivisor = seedDivisor;
+        this.interruptionStride = interruptionStride;
+    }
 
     public static Tier current() {
         return valueOf(System.getProperty("tests.tier", "all").toUpperCase(Locale.ROOT));
@@ -16,11 +26,16 @@ public enum Tier {
 
     /** Returns the distance between the calls at which a replayed maintenance is interrupted. The cost of a replay at each is quadratic. */
     public int interruptionStride() {
-        return this == ALL ? 1 : 7;
+        return interruptionStride;
+    }
+
+    /** Returns how many of a property's random cases this tier runs. */
+    public int share(int cases) {
+        return Math.max(1, cases / seedDivisor);
     }
 
     /** Returns the variants of a test that this tier runs: the first {@code inShortTier}, or all. */
     public <T> List<T> select(List<T> variants, int inShortTier) {
-        return this == ALL ? variants : variants.stream().limit(inShortTier).toList();
+        return this == SHORT ? variants.stream().limit(inShortTier).toList() : variants;
     }
 }

@@ -48,7 +48,7 @@ class OperatorMemoryTest {
     @Test
     void a_thousand_maintenances_leave_nothing_in_memory() {
         Map<String, Integer> unused = retained();
-        int count = Tier.current() == Tier.ALL ? 1000 : 50;
+        int count = Math.max(50, Tier.current().share(1000));
         for (int i = 0; i < count; i++) {
             runAndEnd("patch-" + i, i);
             NamespaceMemory namespace = operator.memory().of(NAMESPACE);

@@ -8,12 +8,12 @@ import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.tier.Variants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The calls that a drain costs the operator pods. */
 class DrainCostTest {
@@ -40,7 +40,7 @@ class DrainCostTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 24})
+    @Variants({"3", "24"})
     void a_pod_that_leaves_and_returns_costs_a_dozen_statuses_in_a_cluster_of_any_size(int shards) {
         start(shards);
         int pods = namespace.on("worker-0").size();

@@ -79,7 +79,9 @@ class FoundPasswordIT {
         List<RecordingListener> strangers = new ArrayList<>();
         try (Ground ground = new Ground();
                 RedisCluster cluster = spec(ground)
-                        .replicasPerPrimary(0).smallSecondShard().pods(pod -> announcing(
+                        .replicasPerPrimary(0)
+                        .smallSecondShard()
+                        .pods(pod -> announcing(
                                 withFile(pod), announced.apply(pod.getMetadata().getName())))
                         .create();
                 RunningOperator operator =

@@ -55,7 +55,14 @@ class SideBySideIT {
     }
 
     @ParameterizedTest(name = "{0}: {1} begins, both run, {2} ends")
-    @CsvSource({"498532b, EARLIER, CURRENT", "498532b, CURRENT, EARLIER", "498532b, BOTH, BOTH", "e41ebef5, EARLIER, CURRENT", "76956e47, EARLIER, CURRENT", "76956e47, CURRENT, EARLIER"})
+    @CsvSource({
+        "498532b, EARLIER, CURRENT",
+        "498532b, CURRENT, EARLIER",
+        "498532b, BOTH, BOTH",
+        "e41ebef5, EARLIER, CURRENT",
+        "76956e47, EARLIER, CURRENT",
+        "76956e47, CURRENT, EARLIER"
+    })
     void a_maintenance_leaves_no_setting_label_or_snapshot_behind(String commit, Version begins, Version ends)
             throws Exception {
         Path earlier = ToolCache.directory().resolve(Path.of("earlier-operators", commit, "quarkus-run.jar"));
