@@ -15,7 +15,9 @@ enum LoopCase {
     NONE_0(Optional.of(Variation.NO_VOLUMES), 0),
     NONE_15(Optional.of(Variation.NO_VOLUMES), 15),
     /** The same drains without the operator. */
-    CONTROL(Optional.empty(), 0);
+    CONTROL(Optional.empty(), 0),
+    /** The same drains with the best alternative. */
+    TUNED_HOOK(Optional.empty(), 0);
 
     @SuppressWarnings("ImmutableEnumChecker") // An Optional of an enum is immutable.
     private final Optional<Variation> volumes;
@@ -37,7 +39,11 @@ enum LoopCase {
     }
 
     Protection protection() {
-        return this == CONTROL ? Protection.PLAIN : Protection.WEBHOOK;
+        return switch (this) {
+            case CONTROL -> Protection.PLAIN;
+            case TUNED_HOOK -> Protection.TUNED_HOOK;
+            default -> Protection.WEBHOOK;
+        };
     }
 
     String volumes() {

@@ -22,8 +22,9 @@ record LoopResult(
         boolean samePlaces) {
     private static final int MOST_TIMES_THE_FIRST = 4;
     private static final String HEAD = """
-            | volumes | pause | protection | seconds of the drains | at rest after | slots moved | writes | lost | as before |
-            | --- | --- | --- | --- | --- | --- | --- | --- | --- |
+            | volumes | pause | protection | longest time without a write | seconds of the drains | at rest after | \
+            slots moved | writes | lost | as before |
+            | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |
             """;
 
     static String table(List<LoopResult> results) {
@@ -38,10 +39,11 @@ record LoopResult(
                 loopCase.volumes(),
                 loopCase.pause().toSeconds() + " s",
                 loopCase.protection().text(),
+                Table.text(client.gap()) + (client.lost() + lostKeys > 0 ? ", **data lost**" : ""),
                 drains.stream()
                         .map(time -> String.valueOf(Math.round(time.toMillis() / 1000.0)))
                         .collect(Collectors.joining(", ")),
-                loopCase == LoopCase.CONTROL ? "" : Table.text(rest),
+                loopCase.protection().annotated() ? Table.text(rest) : "",
                 Table.yes(slotsMoved),
                 client.acknowledged(),
                 client.lost(),
@@ -61,8 +63,8 @@ record LoopResult(
         if (slowest.compareTo(drains.get(0).multipliedBy(MOST_TIMES_THE_FIRST)) > 0) {
             found.add("a drain took " + Table.text(slowest) + ", and the first " + Table.text(drains.get(0)));
         }
-        return loopCase == LoopCase.CONTROL
-                ? List.of()
-                : found.stream().map(text -> loopCase + ": " + text).toList();
+        return loopCase.protection().annotated()
+                ? found.stream().map(text -> loopCase + ": " + text).toList()
+                : List.of();
     }
 }

@@ -86,8 +86,7 @@ final class Population implements AutoCloseable {
     static String state(int resources) {
         return switch (resources) {
             case 1 -> "one pod of a cluster of six servers is in maintenance";
-            case 100 -> "each of " + CLUSTERS + " such clusters has ten resources for one pod. "
-                    + "The operator reconciles each resource by itself, so they cost as much as 100 pods would";
+            case 100 -> "each of " + CLUSTERS + " such clusters has ten resources for one pod";
             default -> "the same 100 remain. Another " + REFUSED + " name a pod that does not exist, and " + OFF + " in "
                     + OFF / OFF_IN_A_NAMESPACE + " more namespaces have `mode: Off`";
         };
