@@ -13,7 +13,6 @@ import dev.redismaintenance.app.RunningOperator;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -32,7 +31,6 @@ class ClusterReportIT {
     @TempDir
     private Path files;
 
-    @Core
     @Test
     void the_role_view_sees_roles_and_slots_and_never_those_from_before_a_maintenance() throws Exception {
         try (Scene scene = new Scene("valkey:9.1", spec -> spec.pods(Scene::gated))) {

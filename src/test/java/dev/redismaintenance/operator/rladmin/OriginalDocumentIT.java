@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.redismaintenance.operator.support.RunningRestApi;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.rest.Curl;
-import dev.redismaintenance.tier.Core;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,6 @@ class OriginalDocumentIT {
     private Scene scene;
     private Rladmin rladmin;
 
-    @Core
     @Test
     void every_command_and_call_of_the_original_document_works(@TempDir Path files) throws Exception {
         try (Scene started = new Scene("valkey:9.1").withLedger();

@@ -19,7 +19,6 @@ import dev.redismaintenance.operator.support.RedirectedClient;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.server.LocalServer;
-import dev.redismaintenance.tier.Core;
 import dev.redismaintenance.tier.Variants;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
@@ -93,7 +92,6 @@ class StaleClientsIT {
                         .build());
     }
 
-    @Core
     @ParameterizedTest
     @Variants({"valkey:9.1", "valkey:8.1", "redis:7.0", "redis:8.0", "redis:8.8"})
     void a_client_with_an_old_slot_map_is_named_and_one_that_follows_is_not(String image) {

@@ -16,7 +16,6 @@ import dev.redismaintenance.operator.support.MortalProcess;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.tier.Core;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import java.io.IOException;
 import java.time.Duration;
@@ -66,7 +65,6 @@ class LeaseIT {
         }
     }
 
-    @Core
     @Test
     void a_process_that_ends_gives_the_lease_back_at_once() {
         try (Ground ground = new Ground(); RedisCluster cluster = cluster(ground, "valkey:9.1")) {

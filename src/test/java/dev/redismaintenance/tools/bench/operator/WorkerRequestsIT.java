@@ -3,7 +3,6 @@ package dev.redismaintenance.tools.bench.operator;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.ground.ControlPlane;
-import dev.redismaintenance.tier.Core;
 import dev.redismaintenance.tools.bench.operator.WorkerMaintenance.Cost;
 import dev.redismaintenance.tools.image.OperatorRun;
 import java.io.IOException;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The small version of {@link WorkerBench}: it counts the packaged operator's requests to the API server. */
-@Core
 class WorkerRequestsIT {
     /** The worker has a twelfth of the servers, as in the benchmark. More pods would share the cost of reading the cluster, and hide it. */
     private static final WorkerLayout LARGER = new WorkerLayout(1, 24, 2);
