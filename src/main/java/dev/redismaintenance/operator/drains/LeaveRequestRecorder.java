@@ -1,5 +1,6 @@
 package dev.redismaintenance.operator.drains;
 
+import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
@@ -57,9 +58,32 @@ public final class LeaveRequestRecorder {
         }
     }
 
+    /**
+     * kubectl evicts milliseconds after its cordon, which the watch may not show yet (measured). Such a pod would get a maintenance of its
+     * own beside that of its worker.
+     */
+    private LeaveRequest withPresentCordon(PodFacts pod, LeaveRequest request) {
+        if (request.kind() != LeaveRequest.Kind.Eviction || pod.kubernetesNode().isEmpty()) {
+            return request;
+        }
+        try {
+            return kubernetes
+                    .cordon(pod.kubernetesNode().get())
+                    .filter(Cordon::unschedulable)
+                    .map(cordon -> new LeaveRequest(LeaveRequest.Kind.Drain, request.at()))
+                    .orElse(request);
+        } catch (KubernetesException e) {
+            LOG.warn(
+                    "the eviction of pod {} does not count as a drain, because its worker cannot be read: {}",
+                    pod.name(),
+                    e.getMessage());
+            return request;
+        }
+    }
+
     private void write(String namespace, PodFacts pod, LeaveRequest request) {
         try {
-            kubernetes.recordLeaveRequest(namespace, pod, Optional.of(request));
+            kubernetes.recordLeaveRequest(namespace, pod, Optional.of(withPresentCordon(pod, request)));
             if (pod.leave().request().isEmpty()) {
                 onFirstRequest.run();
             }

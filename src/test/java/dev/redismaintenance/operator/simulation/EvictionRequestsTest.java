@@ -39,6 +39,19 @@ class EvictionRequestsTest {
     }
 
     @Test
+    void an_eviction_that_arrives_before_the_watch_shows_the_cordon_belongs_to_the_drain() {
+        k.namespace.operators.get(0).lag(2);
+        world.pods.cordon("worker-0");
+
+        assertTrue(k.evict("cache-0").isPresent());
+        k.seconds(10);
+
+        assertEquals(
+                List.of("worker-0", "worker-0-cache-0", "worker-0-cache-4"),
+                world.kubernetes.names().stream().sorted().toList());
+    }
+
+    @Test
     void cordons_without_a_drain_change_nothing() {
         MACHINES.forEach(world.pods::cordon);
         int writes = world.kubernetes.writes();
