@@ -176,11 +176,12 @@ final class OperatorBeans {
     @Produces
     @Singleton
     DisruptionPolicy disruptionPolicy(Kubernetes kubernetes, Informers informers, MaintenanceLoop loop, OperatorConfig config,
-            DrainCheckSchedule schedule) {
+            DrainCheckSchedule schedule, KubernetesClient client) {
         Clock clock = Clock.systemUTC();
-        LeaveRequestRecorder requests = new LeaveRequestRecorder(kubernetes,
+        DrainSource source = drainSource(informers, config);
+        LeaveRequestRecorder requests = new LeaveRequestRecorder(kubernetes, source.freshWorkers(client),
                 Executors.newSingleThreadExecutor(DaemonThreads.named("leave-request")), schedule::checkSoon, clock);
-        return new PodProtection(drainSource(informers, config), kubernetes, loop.memory(), requests,
+        return new PodProtection(source, kubernetes, loop.memory(), requests,
                 loop.releases()::objection,
                 new AdmissionChecks(Executors.newFixedThreadPool(RELEASE_CHECKS, DaemonThreads.named("release-check")), clock), clock);
     }

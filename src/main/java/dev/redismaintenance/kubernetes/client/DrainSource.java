@@ -2,7 +2,9 @@ package dev.redismaintenance.kubernetes.client;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
+import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.DrainInput;
+import dev.redismaintenance.kubernetes.FreshWorkers;
 import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.kubernetes.Machines;
 import dev.redismaintenance.kubernetes.OptedInWorkload;
@@ -12,6 +14,7 @@ import dev.redismaintenance.kubernetes.pod.StatefulSetFacts;
 import dev.redismaintenance.kubernetes.watch.Informers;
 import dev.redismaintenance.kubernetes.watch.OptIns;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads the input of automatic maintenance from the informers alone: the opt-in annotations and the Kubernetes Nodes. */
+/** Reads the input of automatic maintenance from the informers: the opt-in annotations and the Kubernetes Nodes. */
 public record DrainSource(Informers informers, Set<String> removalTaints) implements DrainInput {
     public DrainSource(Informers informers) {
         this(informers, Set.of());
@@ -164,6 +167,14 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
     @Override
     public Optional<List<Machine>> machines() {
         return informers.nodes().map(nodes -> nodes.stream().map(this::machine).toList());
+    }
+
+    /** Returns a reader that judges a worker like {@link #isLeaving}, but asks the API server. */
+    public FreshWorkers freshWorkers(KubernetesClient client) {
+        return name -> ApiCalls.get("nodes", client.nodes().withName(name))
+                .map(this::machine)
+                .filter(Machine::isLeaving)
+                .isPresent();
     }
 
     private Machine machine(Node node) {

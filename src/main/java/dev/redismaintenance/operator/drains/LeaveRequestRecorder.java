@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.drains;
 
-import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.kubernetes.FreshWorkers;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import java.time.Clock;
@@ -25,6 +25,7 @@ public final class LeaveRequestRecorder {
     private static final Duration REFRESH = Duration.ofSeconds(4);
 
     private final Kubernetes kubernetes;
+    private final FreshWorkers workers;
     private final Executor writer;
     private final Runnable onFirstRequest;
     private final Clock clock;
@@ -33,8 +34,10 @@ public final class LeaveRequestRecorder {
     private final Set<String> queued = ConcurrentHashMap.newKeySet();
 
     /** @param onFirstRequest runs when a request is recorded on a pod that had none */
-    public LeaveRequestRecorder(Kubernetes kubernetes, Executor writer, Runnable onFirstRequest, Clock clock) {
+    public LeaveRequestRecorder(
+            Kubernetes kubernetes, FreshWorkers workers, Executor writer, Runnable onFirstRequest, Clock clock) {
         this.kubernetes = kubernetes;
+        this.workers = workers;
         this.writer = writer;
         this.onFirstRequest = onFirstRequest;
         this.clock = clock;
@@ -62,16 +65,14 @@ public final class LeaveRequestRecorder {
      * kubectl evicts milliseconds after its cordon, which the watch may not show yet (measured). Such a pod would get a maintenance of its
      * own beside that of its worker.
      */
-    private LeaveRequest withPresentCordon(PodFacts pod, LeaveRequest request) {
+    private LeaveRequest withFreshWorker(PodFacts pod, LeaveRequest request) {
         if (request.kind() != LeaveRequest.Kind.Eviction || pod.kubernetesNode().isEmpty()) {
             return request;
         }
         try {
-            return kubernetes
-                    .cordon(pod.kubernetesNode().get())
-                    .filter(Cordon::unschedulable)
-                    .map(cordon -> new LeaveRequest(LeaveRequest.Kind.Drain, request.at()))
-                    .orElse(request);
+            return workers.isLeaving(pod.kubernetesNode().get())
+                    ? new LeaveRequest(LeaveRequest.Kind.Drain, request.at())
+                    : request;
         } catch (KubernetesException e) {
             LOG.warn(
                     "the eviction of pod {} does not count as a drain, because its worker cannot be read: {}",
@@ -83,7 +84,7 @@ public final class LeaveRequestRecorder {
 
     private void write(String namespace, PodFacts pod, LeaveRequest request) {
         try {
-            kubernetes.recordLeaveRequest(namespace, pod, Optional.of(withPresentCordon(pod, request)));
+            kubernetes.recordLeaveRequest(namespace, pod, Optional.of(withFreshWorker(pod, request)));
             if (pod.leave().request().isEmpty()) {
                 onFirstRequest.run();
             }

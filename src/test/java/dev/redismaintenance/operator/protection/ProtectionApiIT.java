@@ -264,7 +264,8 @@ class ProtectionApiIT {
                 new DrainSource(informers),
                 kubernetes,
                 new OperatorMemory(name -> null, clock),
-                new LeaveRequestRecorder(kubernetes, Runnable::run, () -> {}, clock),
+                new LeaveRequestRecorder(
+                        kubernetes, new DrainSource(informers).freshWorkers(account), Runnable::run, () -> {}, clock),
                 (inNamespace, pod, kind, deadline) -> Optional.of("no server runs"),
                 new AdmissionChecks(Runnable::run, clock),
                 clock);

@@ -38,10 +38,15 @@ class EvictionRequestsTest {
         assertEquals(before, world.state());
     }
 
-    @Test
-    void an_eviction_that_arrives_before_the_watch_shows_the_cordon_belongs_to_the_drain() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_eviction_that_arrives_before_the_watch_shows_the_cordon_or_taint_belongs_to_the_drain(boolean tainted) {
         k.namespace.operators.get(0).lag(2);
-        world.pods.cordon("worker-0");
+        if (tainted) {
+            k.namespace.taint("worker-0");
+        } else {
+            world.pods.cordon("worker-0");
+        }
 
         assertTrue(k.evict("cache-0").isPresent());
         k.seconds(10);

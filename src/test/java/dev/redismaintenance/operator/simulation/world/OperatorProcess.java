@@ -5,6 +5,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.FreshOptIns;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.kubernetes.Machine;
 import dev.redismaintenance.memory.CallCounter;
 import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.operator.drains.AdmissionChecks;
@@ -63,7 +64,12 @@ public final class OperatorProcess {
                 cache,
                 api,
                 loop.memory(),
-                new LeaveRequestRecorder(api, Runnable::run, () -> firstRequests++, clock),
+                new LeaveRequestRecorder(
+                        api,
+                        worker -> Machine.leaving(namespace.workers()).contains(worker),
+                        Runnable::run,
+                        () -> firstRequests++,
+                        clock),
                 loop.releases()::objection,
                 new AdmissionChecks(Runnable::run, clock),
                 clock);
