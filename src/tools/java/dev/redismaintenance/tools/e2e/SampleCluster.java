@@ -83,12 +83,11 @@ final class SampleCluster {
         }
         if (protection.annotated()) {
             Kube.typed("--namespace", Kube.NAMESPACE, "annotate", STATEFUL_SET, "redis-maintenance.dev/automatic=true");
-            int pods = variations.contains(Variation.NO_REPLICAS) ? 3 : 6;
             Polling.untilNothing(
                     "the verdict",
                     Duration.ofSeconds(90),
                     () -> Optional.of(Kube.in("get", "protectedclusters", "--no-headers"))
-                            .filter(table -> !table.matches("(?s)\\S+ +3 +" + pods + " +True .*")));
+                            .filter(table -> !table.matches("(?s)\\S+ +3 +" + servers.count() + " +True .*")));
         }
     }
 
