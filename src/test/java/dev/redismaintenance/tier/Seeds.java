@@ -12,8 +12,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The seeds of a property test. Each {@link Tier} takes its share of them. System properties change the choice: {@code properties.seed} runs
- * one case, {@code properties.first} starts at another seed, and {@code properties.cases} sets the number.
+ * The seeds of a property test. Each {@link Tier} takes its share of them. System properties change the choice: {@code properties.seed}
+ * runs one case, {@code properties.first} starts at another seed, and {@code properties.cases} sets the number.
  *
  * @param failedOnce seeds that have found a bug; {@code make test-all} always runs them
  */
