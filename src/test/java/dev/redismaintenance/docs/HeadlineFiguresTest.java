@@ -8,28 +8,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the table in the README is an excerpt of the one that the benchmark writes. */
+/** Checks that the table in the README is an excerpt of those that the benchmarks write. */
 class HeadlineFiguresTest {
+    private static final String LOOP = "a loop over all workers";
 
     @Test
     void each_figure_of_the_readme_is_the_measured_one_of_its_case_and_protection() throws IOException {
-        List<List<String>> measured = table("docs/benchmarks/drain.md");
-        List<List<String>> shown = table("README.md");
-        List<List<String>> cases = shown.subList(2, shown.size());
-        assertFalse(cases.isEmpty());
-        for (List<String> row : cases) {
-            List<String> source = measured.stream()
-                    .filter(one -> one.get(0).endsWith(": " + row.get(0)))
-                    .findFirst()
-                    .orElseThrow(() -> new AssertionError("not measured: " + row.get(0)));
-            List<String> expected = shown.get(0).stream()
-                    .skip(1)
-                    .map(protection -> source.get(measured.get(0).indexOf(protection)))
-                    .toList();
-            assertEquals(expected, row.subList(1, row.size()), row.get(0));
+        List<Map<String, String>> shown = table("README.md", "case");
+        assertFalse(shown.isEmpty());
+        for (Map<String, String> row : shown) {
+            String name = row.get("case");
+            Map<String, String> measured = name.contains(LOOP) ? pausesOfTheLoop() : pausesOf(name);
+            row.keySet().stream()
+                    .filter(column -> !column.equals("case"))
+                    .forEach(protection -> assertEquals(measured.get(protection), row.get(protection), name));
         }
     }
 
@@ -48,14 +45,34 @@ class HeadlineFiguresTest {
                 .orElseThrow();
     }
 
-    /** Returns the cells of the first table of cases. */
-    private static List<List<String>> table(String page) throws IOException {
-        return Files.readAllLines(Path.of(page)).stream()
-                .dropWhile(line -> !line.startsWith("| case |"))
+    private static Map<String, String> pausesOf(String name) throws IOException {
+        return table("docs/benchmarks/drain.md", "case").stream()
+                .filter(row -> row.get("case").endsWith(": " + name))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("not measured: " + name));
+    }
+
+    private static Map<String, String> pausesOfTheLoop() throws IOException {
+        return table("docs/benchmarks/scale.md", "volumes").stream()
+                .filter(row -> row.get("volumes").equals("movable"))
+                .filter(row -> row.get("pause").equals("0 s"))
+                .collect(
+                        Collectors.toMap(row -> row.get("protection"), row -> row.get("longest time without a write")));
+    }
+
+    /** Returns the rows of the first table that begins with this column. A row maps each heading to its cell. */
+    private static List<Map<String, String>> table(String page, String firstColumn) throws IOException {
+        List<String[]> lines = Files.readAllLines(Path.of(page)).stream()
+                .dropWhile(line -> !line.startsWith("| " + firstColumn + " |"))
                 .takeWhile(line -> line.startsWith("|"))
-                .map(line -> Stream.of(line.substring(1).split("\\|"))
-                        .map(String::strip)
-                        .toList())
+                .map(line -> line.substring(1).split("\\|"))
                 .toList();
+        return lines.stream().skip(2).map(cells -> row(lines.get(0), cells)).toList();
+    }
+
+    private static Map<String, String> row(String[] headings, String[] cells) {
+        return IntStream.range(0, headings.length)
+                .boxed()
+                .collect(Collectors.toMap(i -> headings[i].strip(), i -> cells[i].strip()));
     }
 }
