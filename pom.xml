@@ -241,6 +241,10 @@
         <configuration>
           <!-- Property tests make much garbage. They take a sixth less time in a heap that starts at its full size (measured). -->
           <argLine>${test.jvm} -Xms1g ${test.jit}</argLine>
+          <environmentVariables>
+            <!-- Java passes only ASCII to another program if the user has no locale (measured). -->
+            <LC_ALL>C.UTF-8</LC_ALL>
+          </environmentVariables>
           <forkCount>${unit.forks}</forkCount>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
@@ -259,6 +263,7 @@
           <environmentVariables>
             <!-- With the default, kube-apiserver spent a third of its CPU time on collecting garbage (measured). -->
             <GOGC>400</GOGC>
+            <LC_ALL>C.UTF-8</LC_ALL>
           </environmentVariables>
           <groups>${it.groups}</groups>
           <!-- Scenarios wait much of their time. Each process has servers, addresses and an API server of its own. -->
