@@ -64,7 +64,9 @@ class SlotsKilledIT {
             try (RunningOperator last = new RunningOperator(ground.account(), ground.namespace)) {
                 maintenances.awaitGone("patch");
             }
-            assertNothingLost(traffic.stop());
+            Traffic.Report report = traffic.stop();
+            assertNothingLost(report);
+            assertEquals(0, report.failed(), report::toString);
             assertEquals(before, cluster.placement());
             assertNoSlotHalfWay(cluster);
         }
