@@ -102,7 +102,15 @@ final class Restoration {
 
     private boolean differs(String pod, Position was, Placement placement) {
         SlotRanges guests = guests(placement);
-        return cluster.role(pod) != was.role() || !cluster.slots(pod).minus(guests).equals(was.slots().minus(guests)) || !cluster.primaryOf(pod).map(cluster::id).equals(was.primary());
+        return cluster.role(pod) != was.role() || !cluster.slots(pod).minus(guests).equals(was.slots().minus(guests))
+                || !hasRecordedPrimary(pod, was, placement);
+    }
+
+    /** A primary that has lost its disk has a new ID in the same pod. That is no difference for its replicas. */
+    private boolean hasRecordedPrimary(String pod, Position was, Placement placement) {
+        Optional<String> primary = cluster.primaryOf(pod);
+        Optional<String> recordedPod = was.primary().map(placement.positions()::get).map(Position::podName);
+        return primary.map(cluster::id).equals(was.primary()) || (primary.isPresent() && primary.equals(recordedPod));
     }
 
     private boolean awayForOthers(Placement placement, NodeId node) {
