@@ -131,15 +131,16 @@ class CredentialPlannerTest {
 
     @Test
     void certificates_and_tokens_are_renewed_without_a_gap_and_with_few_writes() {
-        Seeds.from(1, 40).forAll(seed -> {
+        Seeds.from(1, 40, 77002L).forAll(seed -> {
             Cluster cluster = new Cluster(seed);
             assertEquals(1, cluster.issued);
 
             cluster.pass(Duration.ofMinutes(45), true);
 
             assertEquals(3, cluster.issued);
-            // The start takes two writes, a renewal eight, and a token one.
-            assertTrue(cluster.writes <= 2 + 2 * 8 + 5, cluster.writes + " writes");
+            // The start takes two writes, a renewal eight, and each of the four new periods one.
+            // Each new key may take one more: a pod with a slow clock writes its token for the period before.
+            assertTrue(cluster.writes <= 2 + 2 * 8 + 4 + cluster.issued, cluster.writes + " writes");
         });
     }
 
