@@ -60,7 +60,7 @@ final class Leftovers {
         if (Answers.nodes(target).stream().filter(NodeRow::myself).anyMatch(own -> own.slots().contains(slot))) {
             throw new ServerException(Kind.Refused, target.server() + " owns slot " + slot + " now: someone else has moved it");
         }
-        List<Object> answers = target.askAll(orders);
+        List<Object> answers = askAll(slot, orders);
         target.requireOk("CLUSTER SETSLOT " + slot + " IMPORTING", answers.get(0));
         for (int i = 1; i < answers.size(); i++) {
             if (orders.get(i)[0] == SlotCommands.UNLINK) {
@@ -69,5 +69,18 @@ final class Leftovers {
                 target.requireOk(new String(orders.get(i)[0], StandardCharsets.UTF_8), answers.get(i));
             }
         }
+    }
+
+    /**
+     * Valkey 9.1.0 stops within a pipeline whose end arrives while SETSLOT waits for the replicas (measured; valkey-io/valkey#4531).
+     * Any further command makes it go on, so one follows the answer to SETSLOT.
+     */
+    private List<Object> askAll(int slot, List<byte[][]> orders) throws ServerException {
+        target.send(orders);
+        List<Object> answers = new ArrayList<>(target.receive(1));
+        target.send(List.<byte[][]>of(SlotCommands.count(slot)));
+        answers.addAll(target.receive(orders.size() - 1));
+        Answers.number(target, SlotCommands.COUNT, target.receive(1).get(0));
+        return answers;
     }
 }

@@ -301,13 +301,14 @@ class AtomicMoveIT {
         CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> {
             byte[] value = new byte[500];
             try (Line line = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(20)).open((keys(x) > 0 ? x : a).endpoint())) {
-                for (int i = 0; !ended.get(); i = (i + 20) % 60_000) {
+                // Ten commands fit into one write. Valkey 9.1.0 can stall a pipeline that its pause divides (valkey-io/valkey#4531).
+                for (int i = 0; !ended.get(); i = (i + 10) % 60_000) {
                     List<byte[][]> commands = new ArrayList<>();
-                    for (int k = i; k < i + 20; k++) {
+                    for (int k = i; k < i + 10; k++) {
                         commands.add(new byte[][] {Line.bytes("SET"), Line.bytes("p:" + k), value, Line.bytes("XX")});
                     }
                     line.askAll(commands);
-                    LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
+                    LockSupport.parkNanos(Duration.ofMillis(5).dividedBy(2).toNanos());
                 }
             } catch (ServerException e) {
                 throw new IllegalStateException(e);
