@@ -8,20 +8,24 @@ import dev.redismaintenance.server.wire.Exchange;
 import dev.redismaintenance.server.wire.Line;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Many {@code SETSLOT} at once to one server. A pipeline costs one flush of nodes.conf for all of them (servers' code: it is written
  * before the answers are sent). But a Valkey that has replicas holds the connection at each {@code SETSLOT} until they have
  * confirmed it: measured for 64 in one pipeline 33 to 100 ms (valkey 8.1 and 9.1, one replica), and 2 to 3 ms for one on each of 32
  * connections. So there the commands go over several connections; elsewhere (64 in one pipeline take 0.3 to 1.8 ms) over one.
- *
- * <p>A connection that is held carries one command at a time. Valkey 9.1.0 does not run a command whose second half arrives meanwhile,
- * until the client sends more (measured; valkey-io/valkey#4531).
  */
 final class Fan implements AutoCloseable {
     private static final int WIDTH = 8;
+    /**
+     * Ten commands of at most 103 bytes fit into one TCP segment, so they arrive together. Valkey 9.1.0 stops within a pipeline whose
+     * end arrives while it holds the connection (measured; valkey-io/valkey#4531). One command at a time halves the speed of a move.
+     */
+    private static final int PER_WRITE = 10;
 
     private final List<Line> lines = new ArrayList<>();
     private boolean valkey;
@@ -78,17 +82,31 @@ final class Fan implements AutoCloseable {
         if (lines.size() == 1) {
             return first().askAll(commands);
         }
+        int atOnce = lines.size() * PER_WRITE;
         List<Object> answers = new ArrayList<>();
-        for (int from = 0; from < commands.size(); from += lines.size()) {
-            int width = Math.min(lines.size(), commands.size() - from);
-            for (int line = 0; line < width; line++) {
-                lines.get(line).send(Collections.singletonList(commands.get(from + line)));
-            }
-            for (int line = 0; line < width; line++) {
-                answers.addAll(lines.get(line).receive(1));
-            }
+        for (int from = 0; from < commands.size(); from += atOnce) {
+            answers.addAll(askInParallel(commands.subList(from, Math.min(commands.size(), from + atOnce))));
         }
         return Collections.unmodifiableList(answers);
+    }
+
+    private List<Object> askInParallel(List<byte[][]> commands) throws ServerException {
+        int width = Math.min(lines.size(), commands.size());
+        for (int line = 0; line < width; line++) {
+            lines.get(line).send(share(commands, line, width));
+        }
+        Object[] answers = new Object[commands.size()];
+        for (int line = 0; line < width; line++) {
+            List<Object> some = lines.get(line).receive(share(commands, line, width).size());
+            for (int i = 0; i < some.size(); i++) {
+                answers[line + i * width] = some.get(i);
+            }
+        }
+        return Arrays.asList(answers);
+    }
+
+    private static List<byte[][]> share(List<byte[][]> commands, int line, int width) {
+        return IntStream.iterate(line, i -> i < commands.size(), i -> i + width).mapToObj(commands::get).toList();
     }
 
     @Override
