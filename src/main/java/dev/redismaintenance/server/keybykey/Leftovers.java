@@ -20,7 +20,7 @@ import java.util.List;
  * <ol>
  * <li>the target lets itself be asked for such a slot only while it is IMPORTING; so that state and the deletions go in one write, and a
  * worker that is killed cannot leave the one without the other. Keys of a slot that was found IMPORTING are not left over: they may be
- * the only copy;</li>
+ * the only copy. Valkey 9.1.0 can hold back the end of a long write for a round trip (see askAll), and a kill then leaves keys;</li>
  * <li>key by key, each after ASKING.</li>
  * </ol>
  */
