@@ -19,11 +19,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes an exception into the status. Otherwise only the log would show it, while {@code Ready} kept an outdated value. */
-record ErrorReporter(Kubernetes kubernetes, Clock clock) {
+record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stopping) {
     private static final Logger LOG = LoggerFactory.getLogger(ErrorReporter.class);
     /** API outages shorter than this leave Ready unchanged. */
     private static final Duration SHORT_OUTAGE = Duration.ofSeconds(10);
@@ -47,7 +48,7 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock) {
             return failing;
         }
         try {
-            if (r.lease().otherOperator().isEmpty()) {
+            if (!stopping.getAsBoolean() && r.lease().otherOperator().isEmpty()) {
                 new StatusWriter(kubernetes)
                         .write(
                                 r.resource(),

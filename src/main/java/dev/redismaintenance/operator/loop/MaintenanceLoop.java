@@ -59,6 +59,7 @@ public final class MaintenanceLoop {
     private final ErrorReporter errors;
     private final LoopListener listener;
     private final Clock clock;
+    private volatile boolean stopping;
 
     /**
      * @param executor runs the questions to the servers of one cluster side by side
@@ -85,7 +86,7 @@ public final class MaintenanceLoop {
         SlotCounts counts = new SlotCounts(slotWork, executor, clock, COUNT_PATIENCE);
         this.preview = new DrainPreview(new DrainSurvey.Sources(kubernetes, servers, discovery, counts, settings.evictions()), emptyMemory,
                 clock);
-        this.errors = new ErrorReporter(kubernetes, clock);
+        this.errors = new ErrorReporter(kubernetes, clock, () -> stopping);
         PodLoop pods = new PodLoop(kubernetes, runner, new StaleClientFinder(kubernetes, servers, clock, settings.waitForClients()),
                 new SubscriberCloser(kubernetes, servers), leases, readyMonitor, listener, pace);
         this.clusters = new ClusterPass(new WishReader(kubernetes, observer, pace), new PlanCheck(kubernetes), pods, settings);
@@ -188,6 +189,14 @@ public final class MaintenanceLoop {
     public void gone(String namespace, String name) {
         listener.gone(namespace, name);
         memory.of(namespace).forget(name::equals);
+    }
+
+    /**
+     * Keeps further exceptions out of the status; the log still has them. The SDK closes the Kubernetes client under the passes that still
+     * run ({@code Operator.stop}), and the next operator pod would take their maintenances for stalled.
+     */
+    public void beginShutdown() {
+        stopping = true;
     }
 
     /** Prepares the end of the process: slots that are on their way arrive, no others are sent, and the Leases are released. */

@@ -59,6 +59,7 @@ public final class PassRunner {
     }
 
     void stop() {
+        loop.beginShutdown();
         queue.stop();
     }
 

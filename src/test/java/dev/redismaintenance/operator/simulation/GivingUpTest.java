@@ -85,6 +85,24 @@ class GivingUpTest {
     }
 
     @Test
+    void an_operator_that_shuts_down_leaves_a_failing_maintenance_to_the_next_one() {
+        world.tryingAgain();
+        MaintenanceLoop stopping = world.operator(
+                new CallCounter(0),
+                FaultyKubernetes.of(
+                        world.kubernetes,
+                        name -> name.equals("createSnapshot")
+                                ? FaultyKubernetes.Fault.REFUSED
+                                : FaultyKubernetes.Fault.NONE));
+        world.kubernetes.apply("patch", "cache-1", spec -> spec.setGiveUpWhenRefused(true));
+
+        stopping.beginShutdown();
+        MachineScene.turns(world, stopping, 200);
+
+        world.untilReady(world.operator(), "patch", Reason.InMaintenance);
+    }
+
+    @Test
     void a_machine_whose_pod_waits_for_too_long_is_stalled_or_given_up() {
         for (boolean giveUp : List.of(false, true)) {
             World lone = new World(Topology.of(3, 1, 0));
