@@ -23,13 +23,14 @@ import java.util.function.Predicate;
  * <li>Of the open ones, those whose owner is not the source in the target's eyes: <em>unheard</em>. A Redis that has a slot IMPORTING takes no
  * news of its owner (servers' code), so that after a failover of the source the slot belongs to nobody there; and a server that
  * wants all slots covered then refuses every key with CLUSTERDOWN, for ever (measured, 7.0).</li>
+ * <li>Of the open ones, those that the source does not have open: <em>only importing</em>.</li>
  * <li>The source owns it and nobody has it open: <em>fresh</em>.</li>
  * </ol>
  * A slot that the source gives counts as one between the two also when the other end is named by the id that it had before a failover: one that is now
  * a replica, has failed, or is not known any more. One that it gives to another living primary is somebody else's move, and refused. From whom the target
  * believes to take a slot does not matter: the source owns it, and nobody else can give it.
  */
-record HalfWay(SlotRanges untold, SlotRanges open, SlotRanges unheard, SlotRanges fresh) {
+record HalfWay(SlotRanges untold, SlotRanges open, SlotRanges unheard, SlotRanges onlyImporting, SlotRanges fresh) {
 
     /** @throws ServerException when the slots are not these two nodes' to move; nothing has been touched then */
     static HalfWay between(Transfer transfer, Line source, Line target) throws ServerException {
@@ -55,7 +56,7 @@ record HalfWay(SlotRanges untold, SlotRanges open, SlotRanges unheard, SlotRange
         SlotRanges untold = from.role() == Role.PRIMARY ? done.common(from.slots().plus(open(source, from, done, false, other -> true))) : SlotRanges.NONE;
         SlotRanges open = giving.plus(taking);
         SlotRanges heard = Owners.slotsOf(seenByTarget, transfer.from());
-        return new HalfWay(untold, open, open.minus(heard), leftToMove.minus(open));
+        return new HalfWay(untold, open, open.minus(heard), taking.minus(giving), leftToMove.minus(open));
     }
 
     private static NodeRow own(Line line, List<NodeRow> rows, NodeId expected) throws ServerException {

@@ -99,6 +99,8 @@ public final class KeyByKeyMove {
             states.tellSource(start.untold());
             states.tellTarget(start.unheard());
             ended(new SlotGroup(start.untold(), 0, 0));
+            Leftovers leftovers = new Leftovers(target.first(), order.transfer().from(), start.fresh());
+            leftovers.completeInterrupted(start.onlyImporting());
 
             Optional<Inventory> inventory = order.inventory().filter(Inventory::exact);
             Databases databases = Databases.of(source.first());
@@ -116,7 +118,6 @@ public final class KeyByKeyMove {
             long atOnce = source.successorForgetsOpenSlots() || target.successorForgetsOpenSlots() ? SlotGroup.BYTES_AT_RISK : SlotGroup.BYTES;
             List<SlotGroup> groups = new ArrayList<>(SlotGroup.of(start.open(), atOnce, keys, slot -> bytes.of(slot, keys.get(slot))));
             groups.addAll(SlotGroup.of(start.fresh(), atOnce, keys, slot -> bytes.of(slot, keys.get(slot))));
-            Leftovers leftovers = new Leftovers(target.first(), order.transfer().from(), start.fresh());
             TargetMemory memory = new TargetMemory(target.first(), order.allowed());
             Optional<ServerException> lacking = start.fresh().isEmpty() ? Optional.empty()
                     : Libraries.lacking(source.first(), target.first(), order.witnesses(), exchange);

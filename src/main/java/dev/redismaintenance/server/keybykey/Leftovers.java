@@ -9,25 +9,24 @@ import dev.redismaintenance.server.slots.Databases;
 import dev.redismaintenance.server.slots.SlotCommands;
 import dev.redismaintenance.server.wire.Answers;
 import dev.redismaintenance.server.wire.Line;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * Keys that lie on the target in slots that it does not own and that nobody has open: left by a move that was broken off and closed
  * backwards. No client reaches them, but once the slot is open they would stand in for keys that were deleted since. They are deleted
  * before the source sends anybody here:
  * <ol>
- * <li>the target lets itself be asked for such a slot only while it is IMPORTING; so that state and the deletions go in one write, and a
- * worker that is killed cannot leave the one without the other. Keys of a slot that was found IMPORTING are not left over: they may be
- * the only copy. Valkey 9.1.0 can hold back the end of a long write for a round trip (see askAll), and a kill then leaves keys;</li>
- * <li>key by key, each after ASKING.</li>
+ * <li>the target lets itself be asked for such a slot only while it is IMPORTING. Keys of a slot that is found IMPORTING may be the only
+ * copy, so a {@link DeletionMarker} is stored in the same small write that sets this state;</li>
+ * <li>key by key, each after ASKING;</li>
+ * <li>the marker goes last. A move that finds it completes the deletion.</li>
  * </ol>
  */
 final class Leftovers {
     private final Line target;
     private final Databases databases;
-    private final ForeignKeys keys;
     private final NodeId from;
     private final SlotRanges found;
 
@@ -36,51 +35,61 @@ final class Leftovers {
         this.target = target;
         this.databases = Databases.of(target);
         this.from = from;
-        this.keys = ForeignKeys.at(target);
-        this.found = SlotRanges.of(keys.count(fresh).keySet());
+        this.found = SlotRanges.of(ForeignKeys.at(target).count(fresh).keySet());
     }
 
     /** Leaves those of the slots that had some IMPORTING. */
     void clear(SlotRanges slots) throws ServerException {
         for (int slot : slots.common(found).stream().toArray()) {
-            clear(slot);
+            DeletionMarker marker = DeletionMarker.of(slot, from);
+            open(slot, marker);
+            delete(slot, marker);
         }
     }
 
-    private void clear(int slot) throws ServerException {
-        List<byte[][]> orders = new ArrayList<>(List.<byte[][]>of(SlotCommands.setSlot(slot, "IMPORTING", from)));
-        databases.each(database -> {
-            orders.addAll(databases.selection(database));
-            for (byte[] key : keys.keys(slot)) {
-                orders.addAll(SlotCommands.unlink(key));
+    /** @param importing slots that only the target has open */
+    void completeInterrupted(SlotRanges importing) throws ServerException {
+        for (int slot : SlotCommands.count(target, importing).keySet()) {
+            DeletionMarker marker = DeletionMarker.of(slot, from);
+            if (SlotCommands.keys(target, slot).stream().anyMatch(marker::is)) {
+                delete(slot, marker);
             }
-        });
-        orders.addAll(databases.selection(0));
-        // asked last: a server that owns the slot refuses IMPORTING, but not the deletions behind it
+        }
+    }
+
+    private void open(int slot, DeletionMarker marker) throws ServerException {
+        List<byte[][]> orders = new ArrayList<>(List.<byte[][]>of(SlotCommands.setSlot(slot, "IMPORTING", from)));
+        orders.addAll(marker.store());
+        requireForeign(slot);
+        List<Object> answers = target.askAll(orders);
+        target.requireOk("CLUSTER SETSLOT " + slot + " IMPORTING", answers.get(0));
+        Object stored = answers.get(orders.size() - 1);
+        // a full server stores no marker, but the deletions make room
+        if (stored instanceof JedisDataException refusal && !String.valueOf(refusal.getMessage()).startsWith("OOM")) {
+            target.requireOk("CLUSTER SETSLOT " + slot + " STABLE", target.ask(SlotCommands.stable(slot)));
+            target.requireOk("RESTORE", stored);
+        }
+    }
+
+    private void delete(int slot, DeletionMarker marker) throws ServerException {
+        databases.each(database -> unlink(slot, SlotCommands.keys(target, slot).stream().filter(key -> !marker.is(key)).toList()));
+        unlink(slot, List.of(marker.key()));
+    }
+
+    private void unlink(int slot, List<byte[]> keys) throws ServerException {
+        List<byte[][]> orders = keys.stream().flatMap(key -> SlotCommands.unlink(key).stream()).toList();
+        requireForeign(slot);
+        List<Object> answers = target.askAll(orders);
+        for (int i = 0; i < answers.size(); i += 2) {
+            target.requireOk("ASKING", answers.get(i));
+            Answers.number(target, "UNLINK", answers.get(i + 1));
+        }
+    }
+
+    /** Asked last before each write: a server that owns the slot refuses IMPORTING, but no command on its keys. */
+    private void requireForeign(int slot) throws ServerException {
         if (Answers.nodes(target).stream().filter(NodeRow::myself).anyMatch(own -> own.slots().contains(slot))) {
             throw new ServerException(Kind.Refused, target.server() + " owns slot " + slot + " now: someone else has moved it");
         }
-        List<Object> answers = askAll(slot, orders);
-        target.requireOk("CLUSTER SETSLOT " + slot + " IMPORTING", answers.get(0));
-        for (int i = 1; i < answers.size(); i++) {
-            if (orders.get(i)[0] == SlotCommands.UNLINK) {
-                Answers.number(target, "UNLINK", answers.get(i));
-            } else {
-                target.requireOk(new String(orders.get(i)[0], StandardCharsets.UTF_8), answers.get(i));
-            }
-        }
-    }
-
-    /**
-     * Valkey 9.1.0 stops within a pipeline whose end arrives while SETSLOT waits for the replicas (measured; valkey-io/valkey#4531).
-     * Any further command makes it go on, so one follows the answer to SETSLOT.
-     */
-    private List<Object> askAll(int slot, List<byte[][]> orders) throws ServerException {
-        target.send(orders);
-        List<Object> answers = new ArrayList<>(target.receive(1));
-        target.send(List.<byte[][]>of(SlotCommands.count(slot)));
-        answers.addAll(target.receive(orders.size() - 1));
-        Answers.number(target, SlotCommands.COUNT, target.receive(1).get(0));
-        return answers;
     }
 }

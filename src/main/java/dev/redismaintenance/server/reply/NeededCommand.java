@@ -43,7 +43,7 @@ public enum NeededCommand {
     CLUSTER_GETKEYSINSLOT(Need.MOVE, "cluster|getkeysinslot", "Lists the keys of a slot.", "CLUSTER", "GETKEYSINSLOT", "0", "1"),
     MIGRATE(Need.MOVE, "migrate", "Migrates keys.", "MIGRATE", "127.0.0.1", "6379", "key", "0", "1000"),
     RESTORE_ASKING(Need.MOVE, "restore-asking", "Stores migrated keys: the source runs it on the target.", "RESTORE-ASKING", "key", "0", "value"),
-    RESTORE(Need.MOVE, "restore", "Stores migrated keys: the source runs it on the target.", "RESTORE", "key", "0", "value"),
+    RESTORE(Need.MOVE, "restore", "Stores migrated keys, and marks a slot whose leftover keys are being deleted.", "RESTORE", "key", "0", "value"),
     SELECT(Need.MOVE, "select", "The source runs it on the target. If a server has several databases, each is read.", "SELECT", "0"),
     ASKING(Need.MOVE, "asking", "Accesses keys of a slot that is being imported.", "ASKING"),
     UNLINK(Need.MOVE, "unlink", "Deletes copies that an interrupted migration left, and with allowKeyLoss: Drop the keys for which there is no room.", "UNLINK", "key"),

@@ -361,7 +361,7 @@ class KeyByKeyMoveIT {
         for (LocalServer server : cluster.servers()) {
             server.ask("ACL", "SETUSER", "mover", "reset", "on", ">" + password, "~*", "resetchannels", "-@all", "+info", "+config|get", "+cluster|nodes",
                     "+cluster|countkeysinslot", "+cluster|getkeysinslot", "+cluster|setslot", "+migrate", "+restore-asking", "+select", "+asking", "+unlink",
-                    "+memory|usage", "+type", "+scan", "+function|list");
+                    "+restore", "+memory|usage", "+type", "+scan", "+function|list");
         }
     }
 
