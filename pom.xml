@@ -30,7 +30,7 @@
     <tests.tier>all</tests.tier>
     <it.groups/>
     <format.files>none</format.files>
-    <unit.forks>1</unit.forks>
+    <unit.forks>2</unit.forks>
     <it.forks>4</it.forks>
   </properties>
 
@@ -297,7 +297,6 @@
       <properties>
         <tests.tier>short</tests.tier>
         <it.groups>core</it.groups>
-        <unit.forks>2</unit.forks>
         <!-- The optimizing compiler costs more CPU than it saves in a run of a few minutes (measured on two cores). -->
         <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
       </properties>
