@@ -329,9 +329,10 @@ public final class LeavePlanner {
             return Optional.empty();
         }
         if (!node.replicaOf(owner.id())) {
-            if (s.lent().contains(node.id()) && was.role() == Role.REPLICA && node.role() == Role.REPLICA) {
+            if (s.lent().contains(node.id()) && node.role() == Role.REPLICA) {
                 // it stands in for another maintenance, which brings it home
-                return Optional.empty();
+                return was.role() == Role.REPLICA || s.visits() ? Optional.empty() : Optional.of(Decisions.wait(Reason.WaitingToReturn,
+                        node.name() + " is a spare of another maintenance. It becomes primary again when that one has ended"));
             }
             // a restart has lost the pin; it is taken off with the other settings, when nothing is under way any more
             return Pin.pin(node, s.recorded()).or(() -> Optional.of(replicate(node, owner)));

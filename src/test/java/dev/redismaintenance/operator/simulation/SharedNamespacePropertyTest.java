@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * call, and sometimes a server crashes. {@link SharedNamespace} checks the invariants of each cluster after every step.
  */
 class SharedNamespacePropertyTest {
-    private static final Seeds SEEDS = Seeds.from(20261229L, 120, 20261264L, 20261288L, 20261290L);
+    private static final Seeds SEEDS = Seeds.from(20261229L, 120, 20261264L, 20261288L, 20261290L, 500040L, 500091L);
     private static final int LONGEST_RUN = 1500;
     private static final int LONGEST_LIFE = 1000;
 
