@@ -347,6 +347,9 @@ public final class Pods {
 
     /** The pod is deleted: process, mark and address are gone, its volume stays. */
     public void delete(String pod) {
+        if (scheduler.pending(pod)) {
+            incarnations.merge(pod, 1, Integer::sum);
+        }
         cluster(pod).kill(pod);
         missing.add(pod);
         marks.remove(pod);

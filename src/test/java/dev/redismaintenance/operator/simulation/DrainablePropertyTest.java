@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** The verdict about a worker of a random cluster with random faults, budgets, volumes and zones is what its drain then meets. */
 class DrainablePropertyTest {
     /** The seeds fail if a broken replica counts as a spare, a released spare stays, or a pod that has left releases its worker. */
-    private static final Seeds SEEDS = Seeds.from(20261231L, 100, 20261474L, 20261441L, 20261255L);
+    private static final Seeds SEEDS = Seeds.from(20261231L, 100, 20261474L, 20261441L, 20261255L, 500094L);
 
     /** An absent replica is awaited for two minutes, and the copies take their time after that. */
     private static final int DRAIN_SECONDS = 420;
@@ -143,6 +143,10 @@ class DrainablePropertyTest {
                     .filter(one -> one.name().equals(worker) && one.drainable() != ConditionStatus.True)
                     .toList();
             List<StoredReport> verdicts = reports.reports("cache");
+            // the verdict cannot know whether a spare of the drained worker starts elsewhere, where it may take a shard
+            boolean movesSpare = namespace.clusters().stream()
+                    .flatMap(cluster -> cluster.topology.spares().stream())
+                    .anyMatch(namespace.on(worker)::contains);
             namespace.start(new Activities(namespace).drain(worker));
             for (int i = 0; i < DRAIN_SECONDS && !namespace.on(worker).isEmpty(); i++) {
                 namespace.second();
@@ -150,7 +154,8 @@ class DrainablePropertyTest {
             String details = worker + ": " + verdicts + "\n" + story
                     + namespace.clusters().stream().map(one -> one.topology).toList() + "\n" + namespace;
             assertTrue(held.stream().allMatch(one -> one.drainable() == ConditionStatus.False), details);
-            assertEquals(held.isEmpty(), namespace.on(worker).isEmpty(), details);
+            boolean drained = namespace.on(worker).isEmpty();
+            assertTrue(held.isEmpty() ? drained : !drained || movesSpare, details);
             return !held.isEmpty();
         }
 

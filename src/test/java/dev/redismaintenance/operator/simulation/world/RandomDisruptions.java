@@ -167,7 +167,8 @@ public final class RandomDisruptions {
         Activity update = Activity.once(() -> {
             if (change == 0) {
                 namespace.kubernetes.putSecret(secret.orElseThrow(), Map.of("password", "old"));
-                // The pods of a second StatefulSet lack its name here, unlike in Kubernetes, so SecretValues ignores its template.
+                // The pods of a second StatefulSet lack its name here, unlike in Kubernetes, so SecretValues ignores
+                // its template.
                 if (sets.size() == 1) {
                     namespace.kubernetes.removeSecret(first.secret().orElseThrow());
                 }

@@ -62,6 +62,9 @@ public final class SharedNamespace {
     private final List<String> harm = new ArrayList<>();
     private final WaitCircles circles = new WaitCircles();
     private final List<LoopListener> listeners = new ArrayList<>();
+    /** A pod can start on an uncordoned worker that is Ready. The operator has until the end of its next turn to notice that. */
+    private Set<String> scheduledBeforeLastTurn = Set.of();
+
     private boolean control;
     private final Map<String, Consumer<InMemoryCluster>> defects = new TreeMap<>();
     private final List<Activity> activities = new ArrayList<>();
@@ -302,6 +305,8 @@ public final class SharedNamespace {
             });
         }
         operators.replaceDead();
+        scheduledBeforeLastTurn =
+                workers.stream().flatMap(worker -> on(worker).stream()).collect(Collectors.toSet());
     }
 
     private void advance() {
@@ -364,7 +369,9 @@ public final class SharedNamespace {
                 .toList();
         ofWorkers.stream()
                 .filter(m -> isReleased(m.getMetadata().getName()))
-                .forEach(m -> released.addAll(on(m.getSpec().getNodeName())));
+                .flatMap(m -> on(m.getSpec().getNodeName()).stream())
+                .filter(scheduledBeforeLastTurn::contains)
+                .forEach(released::add);
         Set<String> manual = ofWorkers.stream()
                 .filter(m -> !Automatic.is(m))
                 .map(m -> m.getSpec().getNodeName())
