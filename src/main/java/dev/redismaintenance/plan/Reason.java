@@ -149,8 +149,9 @@ public enum Reason {
             "The pod was updated and serves as a replica. It gets its primary role back when the rest of its shard is updated too.",
             "Wait. If the update does not continue, look at the events of the StatefulSet."),
     WaitingToReturn(Hold.NOTHING,
-            "The pod serves as an ordinary node. It gets its worker or its primary role back when the other pods of its cluster have left.",
-            "Wait. The message names the maintenance that goes first."),
+            "The pod serves as an ordinary node. It gets its worker or its primary role back when the other pods of its cluster have left. "
+                    + "A pod that another maintenance has borrowed returns to its shard when that one has ended.",
+            "Wait. The message says what goes first."),
     // refused: someone has to change something
     UndoneByOthers(Hold.SHARD,
             "Another program, most likely the operator of the cluster, has undone a step of the maintenance twice: it has given "

@@ -176,7 +176,7 @@ public class PlannersPropertyTest {
     }
 
     public static void forAll(int cases, Consumer<RandomWorld> property) {
-        Seeds.from(FIRST_SEED, cases, 20251616L, 20252135L).forAll(seed -> run(seed, property));
+        Seeds.from(FIRST_SEED, cases, 20251616L, 20252135L, 502902L).forAll(seed -> run(seed, property));
     }
 
     private static void run(long seed, Consumer<RandomWorld> property) {

@@ -330,9 +330,10 @@ public final class LeavePlanner {
         }
         if (!node.replicaOf(owner.id())) {
             if (s.lent().contains(node.id()) && node.role() == Role.REPLICA) {
-                // it stands in for another maintenance, which brings it home
-                return was.role() == Role.REPLICA || s.visits() ? Optional.empty() : Optional.of(Decisions.wait(Reason.WaitingToReturn,
-                        node.name() + " is a spare of another maintenance. It becomes primary again when that one has ended"));
+                // The borrower puts it back where it found it. That restores no primary role, and no replica that a spare has replaced.
+                boolean suffices = s.loans().isEmpty() && (was.role() == Role.REPLICA || s.visits());
+                return suffices ? Optional.empty() : Optional.of(Decisions.wait(Reason.WaitingToReturn,
+                        node.name() + " is a spare of another maintenance. It returns to its shard when that one has ended"));
             }
             // a restart has lost the pin; it is taken off with the other settings, when nothing is under way any more
             return Pin.pin(node, s.recorded()).or(() -> Optional.of(replicate(node, owner)));
