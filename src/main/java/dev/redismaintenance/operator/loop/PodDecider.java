@@ -85,7 +85,7 @@ final class PodDecider {
             Rehearsal rehearsal = Rehearsal.of(situation, request, Intent.wants(resource));
             // the resource may have become a dry run in the middle of a move
             return new PodDecision(
-                    rehearsal.decision(),
+                    withoutRelease(rehearsal.decision()),
                     Optional.of(rehearsal),
                     situation.slots().moving());
         }
@@ -109,6 +109,22 @@ final class PodDecider {
                 namingRevertedSettings(paced),
                 Optional.empty(),
                 outOfPatience && situation.slots().moving());
+    }
+
+    /** A dry run does not keep the pod in another's maintenance, so it must not say that the worker may be serviced. */
+    private Decision withoutRelease(Decision rehearsed) {
+        boolean watches = situation
+                .recorded()
+                .filter(r -> Reported.onlyWatches(resource, r.placement()))
+                .isPresent();
+        return watches && rehearsed instanceof Decision.Done
+                ? new Decision.Planned(
+                        Reason.Planned,
+                        "dry run: no step is needed, because another NodeMaintenance has pod "
+                                + resource.getSpec().getPodName()
+                                + " in maintenance. To keep it there when that one ends, set dryRun: false",
+                        rehearsed.gates())
+                : rehearsed;
     }
 
     /** Each round with the slots copies a shard, and without its label nobody can tell that the pod is in maintenance. */

@@ -269,7 +269,9 @@ public final class StatusReport {
         if (decision.reason() == Reason.SnapshotRecorded) {
             return wanted.flatMap(w -> w.found().map(p -> new SnapshotStatus(w.name(), p.takenAt(), SnapshotOrigin.Requested)));
         }
-        return s.recorded().filter(Recorded::thisActivation).map(r -> new SnapshotStatus(r.snapshot(), r.placement().takenAt(), origin(r)));
+        // A status that names a snapshot keeps the pod in maintenance, so a dry run must not join that of another maintenance.
+        return s.recorded().filter(Recorded::thisActivation).filter(r -> !Reported.onlyWatches(resource, r.placement()))
+                .map(r -> new SnapshotStatus(r.snapshot(), r.placement().takenAt(), origin(r)));
     }
 
     /** Its name is what remains of a snapshot that is gone: it is what says that there was one. */

@@ -10,6 +10,7 @@ import dev.redismaintenance.api.NodeRole;
 import dev.redismaintenance.api.SnapshotOrigin;
 import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import java.time.Instant;
@@ -50,6 +51,14 @@ public final class Reported {
     /** Returns whether the maintenance has begun: its status names a snapshot to restore from. */
     public static boolean notedBegun(NodeMaintenance m) {
         return restoresFrom(m).isPresent();
+    }
+
+    /** Returns whether this is a dry run of entering that has not begun, and the placement is from another maintenance's snapshot. */
+    public static boolean onlyWatches(NodeMaintenance m, Placement placement) {
+        return Intent.wants(m)
+                && Intent.dryRun(m)
+                && !notedBegun(m)
+                && !placement.activation().equals(m.getMetadata().getUid());
     }
 
     /** Returns whether an earlier version has worked on the maintenance. It writes a status without SameVersion before each step. */

@@ -112,6 +112,18 @@ class DryRunTest {
     }
 
     @Test
+    void a_dry_run_of_a_pod_in_maintenance_does_not_keep_it_there() {
+        world.kubernetes.apply("patch", "cache-1", spec -> { });
+        world.untilReady(operator, "patch", Reason.InMaintenance);
+        world.kubernetes.apply("plan", "cache-1", spec -> spec.setDryRun(true));
+        turns("plan", 5);
+        assertEquals("False " + Reason.Planned, world.ready("plan"));
+        leave("patch");
+        turns("plan", 5);
+        assertEquals(before, state());
+    }
+
+    @Test
     void nor_does_one_of_leaving_nor_one_that_stopped_a_maintenance_on_its_way_in() {
         world.kubernetes.apply("plan", "cache-1", spec -> { });
         world.until(operator, "on its way in", () -> world.ready("plan").equals("False " + Reason.HandingOver));
