@@ -102,6 +102,11 @@ final class PodEvictor {
             throws KubernetesException {
         NodeMaintenance owner = r.resource();
         boolean stalled = StageReader.of(child).stalled();
+        if (PresenceReader.serves(child) && Intent.dryRun(child) && !Intent.wants(owner)) {
+            return Optional.of(Decisions.refuse(
+                    Reason.EvictingPods,
+                    "pod " + step.pod() + " is not evicted for its return: its NodeMaintenance is a dry run"));
+        }
         if (PresenceReader.serves(child) && !stalled) {
             return Optional.of(Decisions.wait(
                     Reason.EvictingPods,

@@ -243,6 +243,19 @@ class MachineDryRunTest {
     }
 
     @Test
+    void a_dry_run_that_is_deleted_ends_although_a_pod_has_left_its_worker() {
+        enter(world, operator);
+        apply(world, spec -> dry(spec, Mode.On));
+        turns(world, operator, 5);
+        world.pods.moveTo("cache-0", "worker-9");
+        turns(world, operator, 20);
+        leave(world, operator);
+        assertEquals(List.of(), world.kubernetes.names());
+        assertTrue(world.pods.marks().isEmpty());
+        assertFalse(world.pods.cordoned(NODE));
+    }
+
+    @Test
     void made_a_dry_run_on_the_way_in_it_stops_and_says_what_is_left() {
         apply(world, spec -> { });
         world.until(operator, "marked", () -> world.pods.closed().contains("cache-0"));
