@@ -463,7 +463,12 @@ public final class LeavePlanner {
     private boolean givenAway(Member spare) {
         SlotRanges shard = placement().shardSlots(placement().node());
         return !shard.isEmpty() && spare.primary().filter(p -> !p.equals(placement().node())).flatMap(s.view()::member).filter(Member::voter)
-                .filter(p -> !p.slots().intersects(shard)).isPresent();
+                .filter(p -> !p.slots().intersects(shard) && !receivedSlots(p)).isPresent();
+    }
+
+    /** A spare that was down when the slots moved could not be pinned, and follows the last slot by itself. */
+    private boolean receivedSlots(Member primary) {
+        return s.recorded().orElseThrow().transfers().stream().anyMatch(transfer -> transfer.to().equals(primary.id()));
     }
 
     /** Who has the shard that the spare comes from; a primary that owned nothing when the snapshot was taken, being in maintenance itself, is asked for by name. */

@@ -12,6 +12,7 @@ import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.settings.SettingsBack;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +72,8 @@ public final class MigratedReplicas {
         boolean hadReplicas = recordedNodes(currentShard) > 1;
         List<Member> own = s.view().replicasOf(currentPrimary.get().id()).stream()
                 .filter(m -> !m.id().equals(was.id()) && belonged(m.id(), currentShard))
+                // A replica that has been down since before the maintenance may never return, so nothing waits for it.
+                .filter(m -> m.reachable() || !placement.wasDown(m.id()))
                 .toList();
         if (hadReplicas && own.isEmpty()) {
             return Optional.empty();
@@ -93,7 +96,9 @@ public final class MigratedReplicas {
                 Reason.RestoringShards,
                 what + " and returns");
         // A replica that its present shard needs stays there, and is reported as a difference.
-        return back instanceof Decision.Refuse ? Optional.empty() : Optional.of(back);
+        return back instanceof Decision.Refuse
+                ? Optional.empty()
+                : new SettingsBack(s, recorded).unpin(was.id()).or(() -> Optional.of(back));
     }
 
     private boolean migratedByServers(Position was, Member currentPrimary) {

@@ -38,6 +38,11 @@ public final class SettingsBack {
         return putBack(ours());
     }
 
+    /** Returns the step that unpins a replica before it leaves the node's shard. Afterwards, nothing shows who pinned it. */
+    public Optional<Decision> unpin(NodeId replica) {
+        return putBack(ours().filter(o -> o.node().equals(replica) && o.name().equals(Setting.ALLOW_REPLICA_MIGRATION)));
+    }
+
     /**
      * Those that only earlier versions changed, before anything else is done: with them a shard can lose its data. A server that would
      * refuse holds nothing up here; the safety check for commands names it.
@@ -197,7 +202,8 @@ public final class SettingsBack {
         }
         Optional<Member> now = s.view().primaryOf(id).filter(p -> p.slots().isEmpty() && !s.lent().contains(id));
         boolean gaveBackAll = now.filter(p -> recorded.transfers().stream().anyMatch(t -> t.to().equals(p.id()))).isPresent();
-        return gaveBackAll || primary.equals(placement.node())
+        boolean migratedToNode = !s.lent().contains(id) && s.view().member(id).filter(m -> m.replicaOf(placement.node())).isPresent();
+        return gaveBackAll || migratedToNode || primary.equals(placement.node())
                 || Optional.ofNullable(placement.positions().get(primary)).filter(p -> p.role() == Role.PRIMARY && p.slots().isEmpty()).isPresent();
     }
 

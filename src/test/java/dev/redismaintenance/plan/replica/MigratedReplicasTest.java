@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Story;
 import dev.redismaintenance.server.ServerException;
 import java.util.List;
@@ -44,6 +45,29 @@ class MigratedReplicasTest {
         assertReported(story, "a replica may leave the shard with the last slot");
         assertReported(story, "cache-3 does not answer (refuses the login)");
         story.cluster().noTrouble("cache-3");
+        story.leaves().isAsBefore();
+    }
+
+    @Test
+    void one_that_stands_in_for_a_replica_which_was_down_before_stays_and_is_told() {
+        Story story = Story.of(UNEVEN, Flavour.REDIS_7, Timing.PROMPT, "cache-1");
+        story.cluster().kill("cache-4");
+        story.stopsBefore(Step.WriteMark.class).tick(20);
+        story.enters().leaves();
+        assertEquals(1, story.cluster().migrations(), "the servers send one");
+        assertReported(story, "was replica of cache-0 and is replica of cache-1");
+    }
+
+    @Test
+    void a_lent_spare_that_was_down_and_has_followed_the_last_slot_is_a_spare_again() {
+        Story story = Story.of(Topology.of(3, 0, 1), Flavour.VALKEY_9, Timing.PROMPT, "cache-2");
+        story.stopsBefore(Step.Replicate.class);
+        story.simulation().step(story.maintenance());
+        story.cluster().kill("cache-3");
+        story.enters();
+        story.cluster().restart("cache-3");
+        story.tick(10);
+        assertNotEquals("cache-2", story.cluster().primaryOf("cache-3").orElseThrow(), "it has followed the last slot");
         story.leaves().isAsBefore();
     }
 
