@@ -162,7 +162,7 @@ final class Bus {
         for (MemoryNode listener : nodes()) {
             if (listener.up && !listener.deaf) {
                 for (MemoryNode speaker : nodes()) {
-                    if (speaker.up && speaker != listener && listener.known.containsKey(speaker.id) && linked(listener, speaker)
+                    if (isHeard(speaker) && speaker != listener && listener.known.containsKey(speaker.id) && linked(listener, speaker)
                             && listener.heard.getOrDefault(speaker.id, -1L) != speaker.version()
                             && now - speaker.changedAt() >= delay(listener, speaker)) {
                         learn(listener, speaker.claim(), speaker.version());
@@ -177,6 +177,11 @@ final class Bus {
             tellOfStrangers();
         }
         nodes().stream().filter(n -> n.up && !n.deaf && n.voter()).forEach(this::update);
+    }
+
+    /** The winner of an election tells all nodes at once (clusterFailoverReplaceYourMaster). That arrives even if it stops meanwhile. */
+    private boolean isHeard(MemoryNode speaker) {
+        return speaker.up || (now - speaker.electedAt <= timing.gossip() && speaker.voter());
     }
 
     /** Whoever claims slots that others know to have a newer owner is told so, also when that owner is dead by now. */
@@ -216,6 +221,9 @@ final class Bus {
             // another one that was reset listens to nobody until it is met itself
             List<MemoryNode> all = nodes().stream().filter(n -> n == via || via.known.containsKey(n.id) && !n.alone() && linked(via, n)).toList();
             List<MemoryNode> friends = nodes().stream().filter(n -> n == met || met.known.containsKey(n.id) && linked(met, n)).toList();
+            // Gossip also names a node that was reset, because that one still answers (clusterProcessGossipSection).
+            nodes().stream().filter(n -> n != met && n.up && n.alone() && via.known.containsKey(n.id))
+                    .forEach(n -> met.known.putIfAbsent(n.id, via.known.get(n.id)));
             for (MemoryNode a : all) {
                 for (MemoryNode b : friends) {
                     if (a != b) {

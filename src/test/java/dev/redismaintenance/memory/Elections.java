@@ -96,6 +96,7 @@ final class Elections {
         SlotRanges slots = bus.truth().getOrDefault(id, SlotRanges.NONE);
         replica.become(Role.PRIMARY, Optional.empty(), slots, epoch, bus.now());
         replica.syncLeft = 0;
+        replica.electedAt = bus.now();
     }
 
     /** One a tick: the votes of an epoch go to one candidate. */

@@ -54,6 +54,7 @@ final class MemoryNode {
     boolean clings;
     boolean hadReplicas;
     long downSince;
+    long electedAt = Integer.MIN_VALUE;
     long resetAt;
     /** When it had last to do with nobody. */
     long cutOffAt = NEVER;
