@@ -3,6 +3,7 @@ package dev.redismaintenance.plan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.tier.Seeds;
@@ -119,6 +120,7 @@ public class PlannersPropertyTest {
     private void withFaults(RandomWorld world) {
         var simulation = world.simulation();
         simulation.foreignHands();
+        List<NodeId> ids = world.nodeIds();
         List<Maintenance> all = new ArrayList<>(List.of(world.anyMaintenance("a")));
         if (world.oneIn(2)) {
             all.add(world.anyMaintenance("b"));
@@ -151,7 +153,9 @@ public class PlannersPropertyTest {
             // a while; who is behind that maintenance names it
             boolean waits = waitsForPerson(decision) || (decision.reason() == Reason.WaitingForTurn
                     && all.stream().anyMatch(other -> other.last().filter(PlannersPropertyTest::waitsForPerson).isPresent()));
-            assertTrue(decision instanceof Decision.Refuse || waits || decision instanceof Decision.Done && open,
+            // Servers that lost contact are not connected while a primary is missing, and one that lost its disk never returns.
+            boolean lacksPrimary = decision.reason() == Reason.Scattered && !ids.equals(world.nodeIds());
+            assertTrue(decision instanceof Decision.Refuse || waits || lacksPrimary || decision instanceof Decision.Done && open,
                     m.name() + " ends open or says why not: " + decision + " " + simulation.pods().marks() + simulation.snapshots().keySet());
         }
     }
@@ -176,7 +180,7 @@ public class PlannersPropertyTest {
     }
 
     public static void forAll(int cases, Consumer<RandomWorld> property) {
-        Seeds.from(FIRST_SEED, cases, 20251616L, 20252135L, 502902L).forAll(seed -> run(seed, property));
+        Seeds.from(FIRST_SEED, cases, 20251616L, 20252135L, 500412L, 500590L, 501022L, 502902L).forAll(seed -> run(seed, property));
     }
 
     private static void run(long seed, Consumer<RandomWorld> property) {

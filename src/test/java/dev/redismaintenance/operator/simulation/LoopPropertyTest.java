@@ -31,12 +31,12 @@ class LoopPropertyTest {
 
     @Test
     void whatever_is_asked_and_whatever_happens_every_status_is_true_every_step_is_told_and_every_resource_ends() {
-        forAll(200, seed -> new Case(seed, true, Size.LONG).whatever(), 20251313L, 20253874L);
+        forAll(200, seed -> new Case(seed, true, Size.LONG).whatever(), 20251313L, 20253874L, 500066L);
     }
 
     @Test
     void the_same_of_many_short_stories_of_small_clusters() {
-        forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever(), 20252153L, 20253874L, 20254804L);
+        forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever(), 20252153L, 20253874L, 20254804L, 503007L, 505259L);
     }
 
     @Test

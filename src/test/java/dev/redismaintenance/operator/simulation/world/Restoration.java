@@ -41,10 +41,15 @@ final class Restoration {
     private static final Pattern CLAUSE = Pattern.compile("(cache-\\d+) (?:was (?:primary|replica) of|is no longer a member)");
     private final World world;
     private final InMemoryCluster cluster;
+    private List<NodeId> recordedBefore = List.of();
 
     Restoration(World world) {
         this.world = world;
         this.cluster = world.cluster;
+    }
+
+    void turnBegins() {
+        recordedBefore = recordedNodes();
     }
 
     static Optional<Condition> said(List<Condition> conditions) {
@@ -84,7 +89,9 @@ final class Restoration {
                 boolean detached = was.id().equals(placement.node()) && cluster.role(pod) == Role.PRIMARY && cluster.slots(pod).isEmpty();
                 boolean taken = lentByOthers(placement, was.id()) || awayForOthers(placement, was.id())
                         || (!detached && was.primary().filter(p -> awayForOthers(placement, p)).isPresent());
-                require((differs && !taken) == told.contains(pod) || (differs && taken && endsToo(placement, was)),
+                boolean optional = (taken && (endsToo(placement, was) || said.getReason().equals(Finding.LeftInPlace.name())))
+                        || was.primary().filter(p -> endedInThisTurn(placement, p)).isPresent();
+                require((differs && !taken) == told.contains(pod) || (differs && optional),
                         who + pod + " was " + was + " and is " + is(pod) + ", and it says: " + said.getMessage());
             });
         }
@@ -98,6 +105,16 @@ final class Restoration {
         return others(placement).anyMatch(s -> s.placement().filter(p -> restored.contains(p.podName()))
                 .filter(p -> p.podName().equals(was.podName()) || was.primary().equals(Optional.of(p.node()))
                         || s.loans().stream().anyMatch(loan -> loan.spare().equals(was.id()))).isPresent());
+    }
+
+    /** All statuses of a pass come from one look, and that look still had the snapshot of this other node. */
+    private boolean endedInThisTurn(Placement placement, NodeId node) {
+        return !node.equals(placement.node()) && recordedBefore.contains(node) && !recordedNodes().contains(node);
+    }
+
+    private List<NodeId> recordedNodes() {
+        return world.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE).stream().flatMap(s -> s.placement().stream())
+                .map(Placement::node).toList();
     }
 
     private boolean differs(String pod, Position was, Placement placement) {

@@ -19,6 +19,7 @@ import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Decision;
@@ -117,6 +118,7 @@ public final class Witness implements LoopListener {
         traces = traces();
         evictionsBefore = world.pods.scheduler().evictions().size();
         whole.turnBegins();
+        restoration.turnBegins();
         settings.turnBegins();
         cordons.turnBegins();
         majority.turnBegins();
@@ -130,7 +132,7 @@ public final class Witness implements LoopListener {
         closed.removeAll(world.pods.closed());
         for (String pod : closed) {
             boolean wanted = all().stream().anyMatch(m -> pod.equals(m.getSpec().getPodName()) && StageReader.holds(m)
-                    && Reported.notedBegun(m));
+                    && !PresenceReader.serves(m) && Reported.notedBegun(m));
             require(!wanted || !world.pods.exists(pod), pod + " was opened, and somebody wants it closed: " + decisions);
         }
         majority.turnEnds();
@@ -201,7 +203,10 @@ public final class Witness implements LoopListener {
             is(status, ConditionType.ShardsMigrated, slots == 0, who);
         }
         boolean marked = facts.flatMap(PodFacts::mark).filter(m -> !m.open()).isPresent();
-        require(find(status, ConditionType.Closed).getStatus() == (facts.isEmpty() && !marked ? ConditionStatus.Unknown : marked ? ConditionStatus.True : ConditionStatus.False),
+        // A pod that must serve again is reported as open before its label goes, so that nobody evicts it meanwhile.
+        boolean reopens = marked && ready(status).getStatus() == ConditionStatus.False
+                && find(status, ConditionType.Closed).getReason().equals(Finding.ServesElsewhere.name());
+        require(reopens || find(status, ConditionType.Closed).getStatus() == (facts.isEmpty() && !marked ? ConditionStatus.Unknown : marked ? ConditionStatus.True : ConditionStatus.False),
                 who + "closed: " + marked + ", and not " + find(status, ConditionType.Closed));
         snapshot(status, who);
         facts.filter(f -> f.inService().declared()).ifPresent(f -> is(status, ConditionType.EndpointsRebound,
