@@ -206,7 +206,8 @@ public final class Witness implements LoopListener {
         // A pod that must serve again is reported as open before its label goes, so that nobody evicts it meanwhile.
         boolean reopens = marked && ready(status).getStatus() == ConditionStatus.False
                 && find(status, ConditionType.Closed).getReason().equals(Finding.ServesElsewhere.name());
-        require(reopens || find(status, ConditionType.Closed).getStatus() == (facts.isEmpty() && !marked ? ConditionStatus.Unknown : marked ? ConditionStatus.True : ConditionStatus.False),
+        ConditionStatus unmarked = facts.isEmpty() ? ConditionStatus.Unknown : ConditionStatus.False;
+        require(reopens || find(status, ConditionType.Closed).getStatus() == (marked ? ConditionStatus.True : unmarked),
                 who + "closed: " + marked + ", and not " + find(status, ConditionType.Closed));
         snapshot(status, who);
         facts.filter(f -> f.inService().declared()).ifPresent(f -> is(status, ConditionType.EndpointsRebound,
