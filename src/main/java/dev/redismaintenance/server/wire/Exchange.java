@@ -84,7 +84,7 @@ public final class Exchange {
             return replies;
         } catch (ServerException e) {
             if (e.kind() == Kind.Unreachable) {
-                idle.take(server).ifPresent(kept -> kept.transport().abort());
+                idle.close(server);
             } else {
                 idle.closeAllLike(server);
             }
@@ -94,10 +94,11 @@ public final class Exchange {
 
     /** The same for commands that change nothing. They may use a connection that was kept, and are repeated if that has ended. */
     public List<Reply> read(Endpoint server, List<Command> first, Function<List<Reply>, List<Command>> then) throws ServerException {
+        long refusals = idle.refusals();
         Optional<IdleConnections.Session> kept = idle.take(server);
         if (kept.isPresent()) {
             try {
-                return read(server, kept.get().transport(), kept, first, then);
+                return read(server, kept.get().transport(), kept, refusals, first, then);
             } catch (ServerException e) {
                 // a server that is silent on this connection would be silent on a new one too
                 if (ServerException.causes(e).anyMatch(SocketTimeoutException.class::isInstance)) {
@@ -105,11 +106,11 @@ public final class Exchange {
                 }
             }
         }
-        return read(server, Transport.open(server, contexts, connectTimeout, readTimeout), Optional.empty(), first, then);
+        return read(server, Transport.open(server, contexts, connectTimeout, readTimeout), Optional.empty(), refusals, first, then);
     }
 
-    private List<Reply> read(Endpoint server, Transport transport, Optional<IdleConnections.Session> kept, List<Command> first,
-            Function<List<Reply>, List<Command>> then) throws ServerException {
+    private List<Reply> read(Endpoint server, Transport transport, Optional<IdleConnections.Session> kept, long refusals,
+            List<Command> first, Function<List<Reply>, List<Command>> then) throws ServerException {
         Optional<Talk> done = Optional.empty();
         try {
             done = Optional.of(talk(server, transport, kept, first, then));
@@ -117,7 +118,7 @@ public final class Exchange {
         } finally {
             // a server that refuses the first command may not have accepted the login
             done.filter(talk -> !(talk.replies().get(0) instanceof Reply.Failure))
-                    .ifPresentOrElse(talk -> idle.giveBack(server, talk.session()), transport::close);
+                    .ifPresentOrElse(talk -> idle.giveBack(server, talk.session(), refusals), transport::close);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import redis.clients.jedis.Connection;
 
 /**
@@ -19,6 +20,7 @@ final class IdleConnections {
 
     private final Duration idle;
     private final Map<Endpoint, Idle> connections = new ConcurrentHashMap<>();
+    private long refusals;
 
     /** @param opened a value of {@link System#nanoTime} */
     record Session(Transport transport, Connection connection, long opened) {}
@@ -31,6 +33,11 @@ final class IdleConnections {
         this.idle = idle;
     }
 
+    /** Counts the new connections that have failed. A reader asks before it takes or opens its connection. */
+    synchronized long refusals() {
+        return refusals;
+    }
+
     /** Returns the connection to a server. Nobody else uses it until it is given back. */
     Optional<Session> take(Endpoint server) {
         return Optional.ofNullable(connections.remove(server)).map(Idle::session);
@@ -41,18 +48,33 @@ final class IdleConnections {
      * does not end them.
      */
     void closeAllLike(Endpoint refused) {
+        closeAll(
+                server -> server.settings().password().equals(refused.settings().password()));
+    }
+
+    /** Closes the connection to a server that a new connection has not reached. */
+    void close(Endpoint unreachable) {
+        closeAll(unreachable::equals);
+    }
+
+    private synchronized void closeAll(Predicate<Endpoint> servers) {
+        refusals++;
         connections.keySet().stream()
-                .filter(server ->
-                        server.settings().password().equals(refused.settings().password()))
+                .filter(servers)
                 .forEach(server ->
                         take(server).ifPresent(session -> session.transport().abort()));
     }
 
-    /** Keeps the connection, or closes it. */
-    void giveBack(Endpoint server, Session session) {
+    /**
+     * Keeps the connection, or closes it. One that was in use during a refusal is closed, because it would hide that refusal from the
+     * next observation.
+     *
+     * @param refusalsBefore the value of {@link #refusals} before the connection was taken or opened
+     */
+    void giveBack(Endpoint server, Session session, long refusalsBefore) {
         Idle entry = new Idle(session, new Object());
         boolean old = System.nanoTime() - session.opened() >= LIFETIME.toNanos();
-        if (idle.isZero() || old || connections.putIfAbsent(server, entry) != null) {
+        if (idle.isZero() || old || !keep(server, entry, refusalsBefore)) {
             session.transport().close();
             return;
         }
@@ -62,5 +84,9 @@ final class IdleConnections {
                         session.transport().abort();
                     }
                 });
+    }
+
+    private synchronized boolean keep(Endpoint server, Idle entry, long refusalsBefore) {
+        return refusals == refusalsBefore && connections.putIfAbsent(server, entry) == null;
     }
 }

@@ -1,10 +1,12 @@
 package dev.redismaintenance.server.wire;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.server.ConnectionSettings;
+import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.FakeServer;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.reply.Command;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class ExchangeTest {
@@ -67,6 +70,44 @@ class ExchangeTest {
                 FakeServer locked = FakeServer.answering(command -> "-NOAUTH Authentication required.\r\n")) {
             read(exchange, server);
             exchange.with(locked.endpoint(ConnectionSettings.PLAIN), PING);
+            read(exchange, server);
+            assertEquals(2, connections.size());
+        }
+    }
+
+    @Test
+    void a_connection_that_is_in_use_when_a_server_refuses_a_new_one_is_not_kept() throws Exception {
+        try (FakeServer server = answering("+PONG\r\n");
+                FakeServer locked = FakeServer.answering(command -> "-NOAUTH Authentication required.\r\n")) {
+            read(exchange, server);
+            exchange.read(server.endpoint(ConnectionSettings.PLAIN), PING, first -> {
+                assertDoesNotThrow(() -> exchange.with(locked.endpoint(ConnectionSettings.PLAIN), PING));
+                return List.of();
+            });
+            read(exchange, server);
+            read(exchange, server);
+            assertEquals(2, connections.size());
+        }
+    }
+
+    @Test
+    void a_connection_that_is_in_use_when_a_new_one_gets_no_answer_is_not_kept() throws Exception {
+        AtomicBoolean serving = new AtomicBoolean(true);
+        try (FakeServer server = new FakeServer(connection -> {
+            while (connection.getInputStream().readNBytes(PING_BYTES).length == PING_BYTES && serving.get()) {
+                connections.add(Thread.currentThread());
+                connection.getOutputStream().write(PONG);
+            }
+            connection.close();
+        })) {
+            Endpoint endpoint = server.endpoint(ConnectionSettings.PLAIN);
+            exchange.read(endpoint, PING, first -> {
+                serving.set(false);
+                ServerException e = assertThrows(ServerException.class, () -> exchange.with(endpoint, PING));
+                assertEquals(ServerException.Kind.Unreachable, e.kind());
+                serving.set(true);
+                return List.of();
+            });
             read(exchange, server);
             assertEquals(2, connections.size());
         }
