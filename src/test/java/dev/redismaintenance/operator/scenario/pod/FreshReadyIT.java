@@ -19,7 +19,11 @@ import redis.clients.jedis.Jedis;
 
 /** Ready turns False in time when a shutdown of the machine would do harm. The operator runs at the pace of production. */
 class FreshReadyIT {
-    private static final Duration IN_TIME = Duration.ofSeconds(2);
+    /**
+     * The limit tells the check of each second from the pass of each minute. It measures no speed: the pass after the check took 0.2 s on
+     * two idle cores, and 0.8 s beside 16 busy threads.
+     */
+    private static final Duration IN_TIME = Duration.ofSeconds(5);
     /** The operator waits for a silent server: 6 seconds in all on an idle machine. */
     private static final Duration SILENT = Duration.ofSeconds(15);
 
