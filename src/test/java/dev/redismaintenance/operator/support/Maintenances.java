@@ -30,7 +30,7 @@ public final class Maintenances {
     /** For states that may pass. */
     private static final Duration QUICK_POLL = Duration.ofMillis(50);
     private static final Duration WITHOUT_PROGRESS = Duration.ofSeconds(90);
-    private static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
+    public static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
 
     private final KubernetesClient client;
     private final String namespace;

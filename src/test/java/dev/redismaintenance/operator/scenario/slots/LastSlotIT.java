@@ -41,7 +41,8 @@ class LastSlotIT {
                     .until(() -> maintenances.get("patch").map(m -> m.getStatus()).filter(s -> s != null && s.getMove() != null && s.getMove().getTotalBytes() != null).isPresent());
             // nobody orders the last one, while the work that is under way goes on
             brake.hold("report");
-            Awaitility.await("one slot left").atMost(Duration.ofSeconds(60)).until(() -> count(slots(cluster, SOURCE)) == 1);
+            Awaitility.await("one slot left").atMost(Maintenances.LONGEST_MOVE).pollInterval(Duration.ofMillis(500))
+                    .untilAsserted(() -> assertEquals(1, count(slots(cluster, SOURCE)), () -> "slots after " + operator.steps()));
 
             ground.kubelet.kill(ground.namespace + "/" + VICTIM);
             Awaitility.await(HEIR + " elected").atMost(Duration.ofSeconds(60)).until(() -> isPrimary(cluster, HEIR));

@@ -192,7 +192,7 @@ class SlotsKilledIT {
                     spec.setDemoteNode(false);
                     spec.setMaxConcurrentMoves(2);
                 });
-                Awaitility.await("moving").atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20))
+                Awaitility.await("moving").atMost(Maintenances.LONGEST_MOVE).pollInterval(Duration.ofMillis(20))
                         .until(() -> moving() && (!image.equals("redis:7.0") || importing(cluster)));
                 replace.accept(cluster, traffic);
                 try (Traffic afterwards = Traffic.on(cluster).opsPerSecond(500).start()) {
