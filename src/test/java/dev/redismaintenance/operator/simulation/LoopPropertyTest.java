@@ -36,7 +36,8 @@ class LoopPropertyTest {
 
     @Test
     void the_same_of_many_short_stories_of_small_clusters() {
-        forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever(), 20252153L, 20253874L, 20254804L, 503007L, 505259L);
+        forAll(6000, seed -> new Case(seed, true, Size.SHORT).whatever(), 20252153L, 20253874L, 20254804L, 503007L, 505259L,
+                783725832L);
     }
 
     @Test

@@ -41,7 +41,7 @@ final class Restoration {
     private static final Pattern CLAUSE = Pattern.compile("(cache-\\d+) (?:was (?:primary|replica) of|is no longer a member)");
     private final World world;
     private final InMemoryCluster cluster;
-    private List<NodeId> recordedBefore = List.of();
+    private List<Snapshot> snapshotsBefore = List.of();
 
     Restoration(World world) {
         this.world = world;
@@ -49,7 +49,7 @@ final class Restoration {
     }
 
     void turnBegins() {
-        recordedBefore = recordedNodes();
+        snapshotsBefore = world.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE);
     }
 
     static Optional<Condition> said(List<Condition> conditions) {
@@ -90,7 +90,7 @@ final class Restoration {
                 boolean taken = lentByOthers(placement, was.id()) || awayForOthers(placement, was.id())
                         || (!detached && was.primary().filter(p -> awayForOthers(placement, p)).isPresent());
                 boolean optional = (taken && (endsToo(placement, was) || said.getReason().equals(Finding.LeftInPlace.name())))
-                        || was.primary().filter(p -> endedInThisTurn(placement, p)).isPresent();
+                        || endedInThisTurn(placement, was);
                 require((differs && !taken) == told.contains(pod) || (differs && optional),
                         who + pod + " was " + was + " and is " + is(pod) + ", and it says: " + said.getMessage());
             });
@@ -102,19 +102,23 @@ final class Restoration {
         Set<String> restored = world.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream()
                 .filter(m -> m.getStatus() != null && said(m.getStatus().getConditions()).isPresent())
                 .map(m -> m.getSpec().getPodName()).collect(Collectors.toSet());
-        return others(placement).anyMatch(s -> s.placement().filter(p -> restored.contains(p.podName()))
-                .filter(p -> p.podName().equals(was.podName()) || was.primary().equals(Optional.of(p.node()))
-                        || s.loans().stream().anyMatch(loan -> loan.spare().equals(was.id()))).isPresent());
+        return others(placement).anyMatch(s -> restored.contains(s.placement().orElseThrow().podName()) && takes(s, was));
     }
 
-    /** All statuses of a pass come from one look, and that look still had the snapshot of this other node. */
-    private boolean endedInThisTurn(Placement placement, NodeId node) {
-        return !node.equals(placement.node()) && recordedBefore.contains(node) && !recordedNodes().contains(node);
-    }
-
-    private List<NodeId> recordedNodes() {
-        return world.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE).stream().flatMap(s -> s.placement().stream())
+    /** All statuses of a pass come from one look, and that look still had the snapshot that another maintenance has deleted since. */
+    private boolean endedInThisTurn(Placement placement, Position was) {
+        List<NodeId> recorded = world.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE).stream().flatMap(s -> s.placement().stream())
                 .map(Placement::node).toList();
+        return snapshotsBefore.stream()
+                .filter(s -> s.placement().filter(p -> !p.node().equals(placement.node()) && !recorded.contains(p.node())).isPresent())
+                .anyMatch(s -> takes(s, was));
+    }
+
+    /** A maintenance answers for its own node, for the replicas of that node, and for the spares that it has borrowed. */
+    private static boolean takes(Snapshot snapshot, Position was) {
+        Placement other = snapshot.placement().orElseThrow();
+        return other.podName().equals(was.podName()) || was.primary().equals(Optional.of(other.node()))
+                || snapshot.loans().stream().anyMatch(loan -> loan.spare().equals(was.id()));
     }
 
     private boolean differs(String pod, Position was, Placement placement) {
