@@ -46,9 +46,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -63,6 +61,8 @@ class AtomicMoveIT {
     private static final String PASSWORD = "s3cret-word";
     private static final ConnectionSettings OPERATOR = new ConnectionSettings(Optional.of(Operator.NAME), Optional.of(PASSWORD), Optional.empty());
     private static final int BATCH = 1000;
+    /** More than the fixed buffer of a connection, which the server does not count, and less than a maintenance allows. */
+    private static final int UNSENT_BYTES = 200_000;
     /** Hash tags of a few slots of the source, the last one among them. */
     private static final List<String> BIG = List.of(Tags.of(0), Tags.of(1300), Tags.of(2700), Tags.of(4000), Tags.of(5460));
     private static final SlotRanges SLOTS = SlotRanges.of(0, 5460);
@@ -271,53 +271,34 @@ class AtomicMoveIT {
         assertEquals(0, keys(x));
     }
 
-    /** What was written to the slots while they were copied is unsent when they have been; with the server's default that makes each job wait. */
+    /** A write during the copy may be unsent when the target asks for the pause. With the default of the server, the job then waits. */
     @Test
     void a_source_that_may_hand_over_with_some_of_its_stream_unsent_does_not_wait() throws Exception {
         String waits = "state transition: replicating -> waiting-to-pause";
-        load(60_000, 500);
-        // all may just have been sent
-        for (int tries = 0; tries < 5 && !x.log().contains(waits); tries++) {
-            if (tries > 0) {
-                move(a, x, SLOTS);
-            }
-            writingWhile(() -> move(x, a, SLOTS));
-        }
-        assertTrue(x.log().contains(waits), "with the default it waits, else this shows nothing");
+        x.ask("SET", "{06S}copied", "1");
+        moveWithUnsentWrite(x, a, "{06S}first");
+        assertTrue(x.log().contains(waits), () -> "with the default it waits, else this shows nothing: " + x.log());
         servers.set(a.endpoint(OPERATOR), Setting.HANDOVER_BYTES, Setting.given(Setting.HANDOVER_BYTES));
-        long before = writingWhile(() -> move(a, x, SLOTS));
+        a.ask("DEL", "{06S}first");
+        moveWithUnsentWrite(a, x, "{06S}second");
         assertFalse(a.log().contains(waits), "it hands over at once");
-        assertEquals(before, keys(x));
+        assertEquals(2, keys(x));
     }
 
-    private interface Moving {
-        void run() throws ServerException;
-    }
-
-    /** Overwrites keys of the moving slots all the time: some megabytes a second, so much less than one while a job is copied. @return how many keys there are */
-    private long writingWhile(Moving moving) throws Exception {
-        long before = keys(x) + keys(a);
-        AtomicBoolean ended = new AtomicBoolean();
-        CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> {
-            byte[] value = new byte[500];
-            try (Line line = new Exchange(Duration.ofSeconds(2), Duration.ofSeconds(20)).open((keys(x) > 0 ? x : a).endpoint())) {
-                // Ten commands fit into one write. Valkey 9.1.0 can stall a pipeline that its pause divides (valkey-io/valkey#4531).
-                for (int i = 0; !ended.get(); i = (i + 10) % 60_000) {
-                    List<byte[][]> commands = new ArrayList<>();
-                    for (int k = i; k < i + 10; k++) {
-                        commands.add(new byte[][] {Line.bytes("SET"), Line.bytes("p:" + k), value, Line.bytes("XX")});
-                    }
-                    line.askAll(commands);
-                    LockSupport.parkNanos(Duration.ofMillis(5).dividedBy(2).toNanos());
-                }
-            } catch (ServerException e) {
-                throw new IllegalStateException(e);
-            }
-        });
-        moving.run();
-        ended.set(true);
-        writing.join();
-        return before;
+    /**
+     * Moves slot 0, and writes a key during the copy. A source sends that write when its timer finds the copy finished, or when the target
+     * asks it to pause (slotExportBeginStreaming). The timer is stopped, so that the write is still unsent at the request.
+     */
+    private void moveWithUnsentWrite(LocalServer from, LocalServer to, String key) throws Exception {
+        from.ask("CONFIG", "SET", "rdb-key-save-delay", String.valueOf(TimeUnit.SECONDS.toMicros(5)));
+        CompletableFuture<Optional<ServerException>> moving = inBackground(order(from, to, SlotRanges.of(0, 0)), new Ear());
+        eventually("the copy runs", () -> from.log().contains("-> snapshotting"));
+        from.ask("DEBUG", "PAUSE-CRON", "1");
+        from.ask("SET", key, "x".repeat(UNSENT_BYTES));
+        eventually("the target has asked for the pause", () -> from.log().contains("state transition: replicating ->"));
+        from.ask("DEBUG", "PAUSE-CRON", "0");
+        assertEquals(Optional.empty(), moving.get(1, TimeUnit.MINUTES));
+        assertEquals(String.valueOf(UNSENT_BYTES), to.ask("STRLEN", key));
     }
 
     @Test
