@@ -554,7 +554,9 @@ spec:
                         \ taken."
                       type: "integer"
                     kubernetesNode:
-                      description: "Worker of the pod."
+                      description: "Worker of the pod. A maintenance with podName\
+                        \ that uses the snapshot of another keeps the last worker\
+                        \ while the pod runs nowhere."
                       type: "string"
                     maintenance:
                       description: "With nodeName: the NodeMaintenance that the operator\

@@ -20,7 +20,8 @@ public class NodeStatus {
     @JsonPropertyDescription("Node ID in the cluster.")
     private String nodeId;
 
-    @JsonPropertyDescription("Worker of the pod.")
+    @JsonPropertyDescription("Worker of the pod. A maintenance with podName that uses the snapshot of another keeps the last worker "
+            + "while the pod runs nowhere.")
     private String kubernetesNode;
 
     @JsonPropertyDescription("primary, replica or unknown.")

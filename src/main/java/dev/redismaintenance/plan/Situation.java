@@ -209,14 +209,14 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
     /**
      * All that goes down with the target's machine, whether or not another maintenance has to do with it. Once begun that is the
      * machine on which the pod was then: it may be away since, or drained onto another machine, which nobody services. A maintenance
-     * with neither an owner nor a snapshot of its own may be for the machine on which the pod is now. The machines of other maintenances
-     * of the pod count too, until it has left them.
+     * with neither an owner nor a snapshot of its own may be for the machine on which the pod is now, or was last. The machines of other
+     * maintenances of the pod count too, until it has left them.
      */
     public Set<NodeId> machineOfTarget() {
         Set<NodeId> nodes = node().filter(id -> !servesElsewhere()).map(Set::of).orElse(Set.of());
         Set<NodeId> down = down(nodes, began());
         boolean known = subject.machine().isPresent() || recorded.filter(r -> r.by() == Recorded.By.ITSELF).isPresent();
-        down.addAll(known ? Set.of() : view.withMachines(nodes));
+        down.addAll(known ? Set.of() : down(nodes, subject.lastWorker()));
         alsoHeldBy().stream().filter(p -> !p.is(Peer.Is.AWAY) && !p.is(Peer.Is.HOMEWARD))
                 .forEach(p -> down.addAll(down(nodes, p.machine())));
         return down;

@@ -204,7 +204,7 @@ public final class Observer {
                     : cluster.leftSlots().look(view, ours, endpoints, servers::keysInSlot, now);
             TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble(view, node, begun),
                     Children.owner(self, all).map(owner -> owner.getSpec().getNodeName()),
-                    called().equals(podName) ? ofPod.presence(self) : Presence.HERE);
+                    called().equals(podName) ? ofPod.presence(self) : Presence.HERE, Reported.lastWorker(self, pod));
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
             List<Peer> peers = new PeerReader(ofPod, view, memory.drains().withoutTurn()).read().stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();

@@ -17,6 +17,7 @@ import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Presence;
+import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.Comparator;
@@ -195,9 +196,20 @@ final class PeerReader {
                                 && ofPod.of(self).isPresent()
                                 && Children.OLDEST_FIRST.compare(m, self) > 0)));
         // a snapshot may be another maintenance's, or be taken after the pod has moved; nodeName cannot change
-        Optional<String> serviced =
-                worker.map(o -> o.getSpec().getNodeName()).or(() -> placement(m).flatMap(Placement::machine));
+        Optional<String> serviced = worker.map(o -> o.getSpec().getNodeName())
+                .or(() -> placement(m).flatMap(Placement::machine))
+                .or(() -> formerWorker(m));
         return new Peer(m.getMetadata().getName(), pod(m), node(m), serviced, is);
+    }
+
+    /** A maintenance that shares a snapshot releases the worker of its pod. That holds also after a drain has removed the pod. */
+    private Optional<String> formerWorker(NodeMaintenance m) {
+        Optional<PodFacts> pod = Optional.ofNullable(pods.get(pod(m)));
+        if (Children.scope(m) != Scope.MACHINE
+                || pod.flatMap(PodFacts::kubernetesNode).isPresent()) {
+            return Optional.empty();
+        }
+        return Reported.lastWorker(m, pod).or(() -> ownOrJoinedPlacement(m).flatMap(Placement::machine));
     }
 
     private boolean isSettled(NodeMaintenance m, Stage stage, boolean sibling) {
@@ -339,7 +351,12 @@ final class PeerReader {
     }
 
     private Optional<NodeId> node(NodeMaintenance m) {
-        return Optional.ofNullable(nodes.get(pod(m))).or(() -> placement(m).map(Placement::node));
+        return Optional.ofNullable(nodes.get(pod(m)))
+                .or(() -> ownOrJoinedPlacement(m).map(Placement::node));
+    }
+
+    private Optional<Placement> ownOrJoinedPlacement(NodeMaintenance m) {
+        return placement(m).or(() -> ofPod.of(m).flatMap(Snapshot::placement));
     }
 
     private Optional<Placement> placement(NodeMaintenance m) {

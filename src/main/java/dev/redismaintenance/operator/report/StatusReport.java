@@ -460,7 +460,7 @@ public final class StatusReport {
         Optional<Member> member = s.target();
         node.setPodName(resource.getSpec().getPodName());
         s.node().map(NodeId::value).ifPresent(node::setNodeId);
-        s.pod().flatMap(PodFacts::kubernetesNode).ifPresent(node::setKubernetesNode);
+        s.pod().flatMap(PodFacts::kubernetesNode).or(() -> Reported.lastWorker(resource, s.pod())).ifPresent(node::setKubernetesNode);
         node.setRole(member.map(m -> m.role() == Role.PRIMARY ? NodeRole.PRIMARY : NodeRole.REPLICA).orElse(NodeRole.UNKNOWN));
         boolean closed = s.mark().filter(m -> !m.open()).isPresent() || entering && s.pod().isEmpty() && s.begun();
         String shards = (member.filter(Member::voter).isPresent() ? 1 : 0) + "/" + (closed ? 0 : 1);

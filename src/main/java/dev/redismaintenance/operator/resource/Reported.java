@@ -7,12 +7,15 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.api.NodeRole;
+import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.api.SnapshotOrigin;
 import dev.redismaintenance.api.SnapshotStatus;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
+import dev.redismaintenance.plan.Scope;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -59,6 +62,23 @@ public final class Reported {
                 && Intent.dryRun(m)
                 && !notedBegun(m)
                 && !placement.activation().equals(m.getMetadata().getUid());
+    }
+
+    /**
+     * Returns the last worker of a pod that runs nowhere, for a maintenance with neither an owner nor a snapshot of its own. Only the
+     * status of such a maintenance records which worker it releases.
+     */
+    public static Optional<String> lastWorker(NodeMaintenance m, Optional<PodFacts> pod) {
+        boolean sharesSnapshot = restoresFrom(m)
+                .filter(s -> s.getOrigin() != SnapshotOrigin.Taken)
+                .isPresent();
+        if (!sharesSnapshot
+                || !Intent.wants(m)
+                || Children.scope(m) != Scope.MACHINE
+                || pod.flatMap(PodFacts::kubernetesNode).isPresent()) {
+            return Optional.empty();
+        }
+        return m.getStatus().getNodes().stream().findFirst().map(NodeStatus::getKubernetesNode);
     }
 
     /** Returns whether an earlier version has worked on the maintenance. It writes a status without SameVersion before each step. */

@@ -265,4 +265,36 @@ class MovedPodTest {
         turns(world, operator, 20);
         assertEquals("False NoLongerSafe", world.ready("later"), world.message("later"));
     }
+
+    @Test
+    void a_later_maintenance_does_not_release_a_needed_worker_when_its_pod_is_deleted() {
+        startWithLonePrimary();
+        enter(world, operator);
+        evictToNewWorker("cache-0");
+        world.kubernetes.apply("later", "cache-0", spec -> {});
+        turns(world, operator, 20);
+        world.pods.delete("cache-0");
+        turns(world, operator, 20);
+        turns(world, world.operator(), 20);
+        assertEquals("False NoLongerSafe", world.ready("later"), world.message("later"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_worker_counts_as_gone_while_the_pod_of_a_joined_maintenance_runs_nowhere(boolean deletedBefore)
+            throws KubernetesException {
+        start(Topology.of(3, 1, 0).onMachine(NEW_WORKER, "cache-2", "cache-3"));
+        world.kubernetes.apply("first", "cache-3", spec -> {});
+        world.untilReady(operator, "first", Reason.InMaintenance);
+        if (deletedBefore) {
+            world.pods.delete("cache-3");
+        }
+        world.kubernetes.apply("later", "cache-3", spec -> {});
+        world.untilReady(operator, "later", Reason.InMaintenance);
+        world.kubernetes.delete("first");
+        world.pods.delete("cache-3");
+        turns(world, operator, 20);
+        assertReady("later");
+        assertRedundancyCheckOfLastCopy(GateAnswer.Refused);
+    }
 }

@@ -189,7 +189,8 @@ public final class Witness implements LoopListener {
             return;
         }
         NodeStatus node = status.getNodes().get(0);
-        require(Objects.equals(node.getKubernetesNode(), facts.flatMap(PodFacts::kubernetesNode).orElse(null)), who + "the worker is " + world.pods.machineOf(pod)
+        Optional<String> worker = facts.flatMap(PodFacts::kubernetesNode).or(() -> Reported.lastWorker(resource, facts));
+        require(Objects.equals(node.getKubernetesNode(), worker.orElse(null)), who + "the worker is " + world.pods.machineOf(pod)
                 + " and not " + node.getKubernetesNode());
         boolean answers = facts.filter(PodFacts::running).isPresent();
         if (answers) {
@@ -237,7 +238,7 @@ public final class Witness implements LoopListener {
         }
         Optional<Condition> said = Restoration.said(status.getConditions());
         said.map(Condition::getMessage).ifPresent(message -> ends.merge(resource.getSpec().getPodName(), message, (all, one) -> all.contains(one) ? all : all + "; " + one));
-        if (ready(status).getReason().equals(Reason.EndedElsewhere.name())) {
+        if (Set.of(Reason.EndedElsewhere.name(), Reason.NotInMaintenance.name()).contains(ready(status).getReason())) {
             settings.endedWithoutRecord(resource.getSpec().getPodName());
         }
         // what is asked for next takes the place of the end in Ready
