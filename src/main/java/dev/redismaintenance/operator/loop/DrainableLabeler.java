@@ -64,7 +64,7 @@ record DrainableLabeler(Kubernetes kubernetes) {
     private static boolean answersFor(Reconciliation r, Situation seen, PodFacts pod) {
         boolean own = Children.isMarkedBy(r.name(), pod)
                 && seen.alsoHeldBy().stream().allMatch(peer -> peer.is(Peer.Is.AWAY));
-        if (seen.hasLeft() || seen.laterOnPod().isPresent()) {
+        if (seen.hasLeft() || release(r).isLeftToLaterMaintenance(seen)) {
             return own;
         }
         return !Intent.dryRun(r.resource()) || Children.isMarkedBy(r.name(), pod);

@@ -26,10 +26,11 @@ import org.junit.jupiter.api.Test;
 class HoldsPropertyTest {
     /**
      * Three seeds fail if any container counts as the server, if the last copy's deletion is advised, or if no replica is awaited. The
-     * first one fails if a drain that has paused always gives way.
+     * first one fails if a drain that has paused always gives way. The last one fails if no maintenance releases a pod that two drains
+     * have sent back and forth.
      */
-    private static final Seeds SEEDS =
-            Seeds.from(20261230L, 60, 20261235L, 20261246L, 20261248L, 20261261L, 20261391L, 500011L, 500037L);
+    private static final Seeds SEEDS = Seeds.from(
+            20261230L, 60, 20261235L, 20261246L, 20261248L, 20261261L, 20261391L, 500011L, 500037L, 338607704L);
     /** cluster-autoscaler begins an attempt every five minutes, and no wait of the operator takes longer. */
     private static final int STANDSTILL = 330;
     /** cluster-autoscaler asks again within this time. */
