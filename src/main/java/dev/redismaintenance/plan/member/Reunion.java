@@ -178,7 +178,7 @@ public final class Reunion {
         Member next = lost.get(0);
         List<Member> voters = here.stream().filter(Member::voter).toList();
         if (!claims(next)) {
-            Optional<Member> suspected = voters.stream().filter(v -> voters.stream().anyMatch(o -> row(o, v).filter(NodeRow::failing).isPresent())).findFirst();
+            Optional<Member> suspected = suspectedPrimary();
             if (suspected.isPresent()) {
                 return Optional.of(Decisions.wait(Reason.Reuniting, "the primaries are connected again, but one of them still reports "
                         + suspected.get().name()
@@ -190,6 +190,17 @@ public final class Reunion {
             }
         }
         return Optional.of(meet(introducer(next, hub), next, what));
+    }
+
+    /**
+     * Only the nodes that say they are primaries are asked. The others are still cut off, and may remember a primary that handed its shard
+     * over just before the restart. That one is met with the replicas, so it would be waited for without end.
+     */
+    private Optional<Member> suspectedPrimary() {
+        List<Member> primaries = here.stream().filter(Reunion::claims).toList();
+        return here.stream()
+                .filter(m -> primaries.stream().flatMap(p -> row(p, m).stream()).anyMatch(r -> r.failing() && !r.slots().isEmpty()))
+                .findFirst();
     }
 
     /** Those that have to be met, in this order. */

@@ -89,6 +89,21 @@ class ReunionTest {
     }
 
     @Test
+    void a_former_primary_that_most_nodes_still_take_for_one_is_met_with_the_replicas() {
+        Story story = Story.of(Topology.of(3, 2, 2), Flavour.VALKEY_9, Timing.SLOW, "cache-0").enters();
+        story.simulation().foreignHands();
+        List<String> others = story.pods().known().stream().filter(pod -> !List.of("cache-2", "cache-5").contains(pod)).toList();
+        others.forEach(pod -> story.cluster().deafen(pod, true));
+        story.cluster().personFailsOver("cache-5");
+        story.tick(8);
+        assertEquals(Role.REPLICA, story.cluster().role("cache-2"));
+        story.pods().cutPower();
+        others.forEach(pod -> story.cluster().deafen(pod, false));
+        story.enters().leaves();
+        assertEquals(Optional.of("cache-5"), story.cluster().primaryOf("cache-2"));
+    }
+
+    @Test
     void one_that_took_over_just_before_is_met_before_the_one_whose_place_it_took() {
         Topology topology = Topology.of(4, 1, 0);
         for (String lost : List.of("cache-1", "cache-2", "cache-3")) {
