@@ -541,7 +541,11 @@ public final class InMemoryCluster implements Servers {
 
     /** Replicas that left their shard by themselves for a primary that had lost its own. */
     public synchronized int migrations() {
-        return replicas.migrations();
+        return replicas.migrated().size();
+    }
+
+    public synchronized boolean hasMigrated(String pod) {
+        return replicas.migrated().contains(pod);
     }
 
     public synchronized boolean failoverRunning() {

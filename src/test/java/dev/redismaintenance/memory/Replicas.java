@@ -3,6 +3,7 @@ package dev.redismaintenance.memory;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.Setting;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ final class Replicas {
     private final Bus bus;
     private final Map<NodeId, Long> orphanedSince = new HashMap<>();
     private final Map<NodeId, Integer> count = new HashMap<>();
-    private int migrations;
+    private final List<String> migrated = new ArrayList<>();
 
     Replicas(Bus bus) {
         this.bus = bus;
@@ -36,8 +37,8 @@ final class Replicas {
         return replica.syncLeft == 0 && source(replica).isPresent();
     }
 
-    int migrations() {
-        return migrations;
+    List<String> migrated() {
+        return List.copyOf(migrated);
     }
 
     List<MemoryNode> of(MemoryNode primary) {
@@ -81,7 +82,7 @@ final class Replicas {
             } else if (bus.now() - orphanedSince.computeIfAbsent(primary.id, id -> bus.now()) >= bus.timing.migration()) {
                 donor(primary).ifPresent(replica -> {
                     bus.follow(replica, primary.id, true);
-                    migrations++;
+                    migrated.add(replica.name);
                 });
             }
         }

@@ -60,6 +60,12 @@ public class PlannersPropertyTest {
             world.heal();
             left = simulation.run(m);
         }
+        // A restarted node may have migrated to a shard whose replica is down. With min-replicas-to-write, that shard needs it.
+        if (left.reason() == Reason.GateRefused && cluster.hasMigrated(m.pod())) {
+            world.repair();
+            cluster.tick(Simulation.PATIENCE);
+            left = simulation.run(m);
+        }
         world.tell("left: " + left);
         assertTrue(left instanceof Decision.Done, "leaving reaches its end: " + left);
         cluster.tick(8);
@@ -155,7 +161,10 @@ public class PlannersPropertyTest {
                     && all.stream().anyMatch(other -> other.last().filter(PlannersPropertyTest::waitsForPerson).isPresent()));
             // Servers that lost contact are not connected while a primary is missing, and one that lost its disk never returns.
             boolean lacksPrimary = decision.reason() == Reason.Scattered && !ids.equals(world.nodeIds());
-            assertTrue(decision instanceof Decision.Refuse || waits || lacksPrimary || decision instanceof Decision.Done && open,
+            // A borrowed node returns after its borrower, which names what a person has to do.
+            boolean borrowed = decision.reason() == Reason.WaitingToReturn && all.stream().flatMap(other -> other.last().stream())
+                    .anyMatch(last -> last instanceof Decision.Refuse || waitsForPerson(last));
+            assertTrue(decision instanceof Decision.Refuse || waits || borrowed || lacksPrimary || decision instanceof Decision.Done && open,
                     m.name() + " ends open or says why not: " + decision + " " + simulation.pods().marks() + simulation.snapshots().keySet());
         }
     }
@@ -180,7 +189,8 @@ public class PlannersPropertyTest {
     }
 
     public static void forAll(int cases, Consumer<RandomWorld> property) {
-        Seeds.from(FIRST_SEED, cases, 20251616L, 20252135L, 500412L, 500590L, 501022L, 502902L).forAll(seed -> run(seed, property));
+        Seeds.from(FIRST_SEED, cases, 20251616L, 20252135L, 500412L, 500590L, 501022L, 502902L, 338607709L, 338608039L, 338608268L)
+                .forAll(seed -> run(seed, property));
     }
 
     private static void run(long seed, Consumer<RandomWorld> property) {

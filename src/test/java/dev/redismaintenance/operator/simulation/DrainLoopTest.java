@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DrainLoopTest {
     private static final Seeds SEEDS =
             Seeds.from(20261231L, 100, 20261234L, 20261249L, 20261251L, 20261287L, 20261292L, 20261322L);
-    private static final Seeds SLOW_PODS =
-            Seeds.from(20270101L, 60, 20270121L, 20270128L, 20270155L, 20270191L, 20270219L, 20270270L, 20270381L);
+    private static final Seeds SLOW_PODS = Seeds.from(
+            20270101L, 60, 20270121L, 20270128L, 20270155L, 20270191L, 20270219L, 20270270L, 20270381L, 338607662L);
     /** A primary waits for five seconds before it sends a copy (repl-diskless-sync-delay). */
     private static final Timing DISKLESS_SYNC = new Timing(0, 1, 6, 15, 20);
 
@@ -185,6 +185,10 @@ class DrainLoopTest {
                 }
             }
             namespace.watchedBy((resource, decision) -> {
+                // One maintenance of a pod can end in the second in which the next one begins.
+                if (decision instanceof Decision.Act act && act.step() instanceof Step.EndPod) {
+                    noteHomes();
+                }
                 if (decision instanceof Decision.Act act
                         && act.step() instanceof Step.EvictPod evict
                         && evict.purpose() == EvictionRecord.Purpose.RETURN) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Is what a dry run foresees for a whole Kubernetes Node what is done then, step by step? */
 class MachineForesightTest {
-    private static final Seeds SEEDS = Seeds.from(20261126L, 60, 20261144L, 20261168L);
+    private static final Seeds SEEDS = Seeds.from(20261126L, 60, 20261144L, 20261168L, 338607669L);
     private static final String NODE = "worker-0";
     private static final Set<String> NOT_FORESEEN = Set.of(Step.Kind.CountSlots.name(), Step.Kind.Meet.name());
 
@@ -90,8 +90,7 @@ class MachineForesightTest {
         /** The whole Kubernetes Node's steps say of each pod what its own then say. */
         void isWhatIsDone(List<PlanStep> plan) {
             // the plan lists pod after pod, and the pods take their steps side by side
-            List<String> pods = plan.stream().filter(step -> step.getStep().equals("EndPod")).map(PlanStep::getTo).toList();
-            done.sort(Comparator.comparing(step -> step.pod() == null ? -1 : pods.indexOf(step.pod())));
+            done.sort(Comparator.comparing(step -> place(step, plan)));
             assertEquals(plan.stream().map(PlanStep::getStep).toList(), done.stream().map(Done::step).toList());
 
             for (int i = 0; i < done.size(); i++) {
@@ -103,6 +102,14 @@ class MachineForesightTest {
                 assertTrue(varies || byShard(told).contains(byShard(said).replaceAll("snapshot of this maintenance", "")),
                         told + ", and " + said);
             }
+        }
+
+        /** The steps of a pod follow its EndPod, unless it waits for another pod's slots. Its RemoveMark shows where they are. */
+        private static int place(Done step, List<PlanStep> plan) {
+            Pattern pod = Pattern.compile("pod " + step.pod() + "\\b");
+            String kind = step.step().equals("EndPod") ? "EndPod" : "RemoveMark";
+            return IntStream.range(0, plan.size())
+                    .filter(i -> plan.get(i).getStep().equals(kind) && pod.matcher(plan.get(i).getMessage()).find()).findFirst().orElse(-1);
         }
 
         /** Another pod may take its role back just before or after a spare returns to its shard. */

@@ -46,7 +46,8 @@ class MachinePropertyTest {
 
     /** A property that nothing reaches would hold as well. */
     private static void reaches(int most, Predicate<Long> story) {
-        Seeds.from(FIRST, most, 20261137L, 20261156L, 20261183L, 20261296L, 777256L, 20270102L, 500077L, 500089L, 500155L)
+        Seeds.from(FIRST, most, 20261137L, 20261156L, 20261183L, 20261296L, 777256L, 20270102L, 500077L, 500089L, 500155L,
+                        338607769L, 338607792L, 338607793L, 338607809L)
                 .forAllReaching(0.2, story::test);
     }
 
@@ -113,8 +114,10 @@ class MachinePropertyTest {
             witness.turnEnds();
         }
 
+        /** An API server that fails for ten seconds stalls a maintenance too. That one goes on, and keeps its cordon. */
         private boolean refused() {
-            return world.stalled("patch") && world.kubernetes.names().size() == 1;
+            return world.stalled("patch") && world.kubernetes.names().size() == 1
+                    && !world.ready("patch").equals("False " + Reason.InternalError);
         }
 
         /** One maintenance that nobody disturbs; was it entered? */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ReleasePropertyTest {
 
     /** Seed 39 fails if a lagging cache starts the maintenance of a single pod for a drain. */
-    private static final Seeds SEEDS = Seeds.from(1, 120, 39L);
+    private static final Seeds SEEDS = Seeds.from(1, 120, 39L, 338607679L);
 
     @Test
     void no_needed_pod_stops_and_every_request_ends_when_the_disturbances_have() {

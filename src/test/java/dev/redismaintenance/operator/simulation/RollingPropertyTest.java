@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * machines that are released.
  */
 class RollingPropertyTest {
-    private static final Seeds SEEDS = Seeds.from(20261223L, 120, 20261307L);
+    private static final Seeds SEEDS = Seeds.from(20261223L, 120, 20261307L, 338607759L);
     private static final int TURNS = 1500;
     /** With more pods, there are too many orders to try them all. */
     private static final int SMALL = 7;

@@ -47,6 +47,10 @@ final class LaggingCache implements DrainInput {
         this.namespace = namespace;
     }
 
+    int lag() {
+        return lag;
+    }
+
     void lag(int seconds) {
         lag = seconds;
     }

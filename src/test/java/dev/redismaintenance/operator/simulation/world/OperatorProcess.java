@@ -182,4 +182,8 @@ public final class OperatorProcess {
             }
         }
     }
+
+    int lagSeconds() {
+        return cache.lag();
+    }
 }

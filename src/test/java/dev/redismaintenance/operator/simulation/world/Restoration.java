@@ -85,16 +85,23 @@ final class Restoration {
                 continue;
             }
             pod(was.id()).filter(pod -> cluster.role(pod) == Role.PRIMARY || cluster.primaryOf(pod).isPresent()).ifPresent(pod -> {
-                boolean differs = differs(pod, was, placement) && differs(pod, placement.afterwards().getOrDefault(was.id(), was), placement);
+                Position later = placement.afterwards().getOrDefault(was.id(), was);
+                boolean differs = differs(pod, was, placement) && differs(pod, later, placement);
                 boolean detached = was.id().equals(placement.node()) && cluster.role(pod) == Role.PRIMARY && cluster.slots(pod).isEmpty();
                 boolean taken = lentByOthers(placement, was.id()) || awayForOthers(placement, was.id())
                         || (!detached && was.primary().filter(p -> awayForOthers(placement, p)).isPresent());
                 boolean optional = (taken && (endsToo(placement, was) || said.getReason().equals(Finding.LeftInPlace.name())))
-                        || endedInThisTurn(placement, was);
+                        || endedInThisTurn(placement, was) || (!taken && primaryIsBack(placement, later));
                 require((differs && !taken) == told.contains(pod) || (differs && optional),
                         who + pod + " was " + was + " and is " + is(pod) + ", and it says: " + said.getMessage());
             });
         }
+    }
+
+    /** A primary that has its shard again answers for its replicas until its own maintenance ends. */
+    private boolean primaryIsBack(Placement placement, Position later) {
+        return later.primary().filter(id -> awayForOthers(placement, id)).flatMap(this::pod).filter(pod -> !cluster.slots(pod).isEmpty())
+                .isPresent() && !later.id().equals(placement.node());
     }
 
     /** A maintenance that says it is restored gives nothing more back, although its snapshot goes only later in the same pass. */
@@ -163,7 +170,8 @@ final class Restoration {
         } else if (was.role() == Role.PRIMARY && !was.slots().isEmpty()) {
             require(cluster.role(pod) == Role.PRIMARY && shard.minus(cluster.slots(pod)).isEmpty(), who + pod + " was " + was + " and is " + is(pod));
         } else if (was.role() == Role.REPLICA && !shard.isEmpty() && (cluster.primaryOf(pod).isEmpty() || !lentByOthers(placement, was.id()))) {
-            boolean follows = was.primary().equals(cluster.primaryOf(pod).filter(p -> !cluster.slots(p).isEmpty()).map(cluster::id));
+            Optional<NodeId> primary = cluster.primaryOf(pod).filter(p -> !cluster.slots(p).isEmpty()).map(cluster::id);
+            boolean follows = was.primary().equals(primary) || (primary.isPresent() && then.primary().equals(primary));
             require(follows || shard.minus(cluster.slots(cluster.primaryOf(pod).orElse(pod))).isEmpty(),
                     who + pod + " was a replica of " + shard + " and is " + is(pod));
         }
@@ -178,12 +186,19 @@ final class Restoration {
     }
 
     private void home(Loan loan, Placement placement, String who) {
-        Optional<String> spare = pod(loan.spare()).filter(pod -> cluster.slots(pod).isEmpty() && !lentByOthers(placement, loan.spare()));
+        Optional<String> spare = pod(loan.spare()).filter(pod -> cluster.slots(pod).isEmpty() && !lentByOthers(placement, loan.spare()))
+                .filter(pod -> !migratedAway(pod, placement));
         SlotRanges shard = loan.former().map(placement::shardSlots).orElse(SlotRanges.NONE).minus(guests(placement));
         List<String> owners = world.topology.pods().stream().filter(p -> cluster.slots(p).intersects(shard)).toList();
         spare.filter(pod -> loan.former().isEmpty()).ifPresent(pod -> require(cluster.role(pod) == Role.PRIMARY, who + pod + " was lent and still is " + is(pod)));
         spare.filter(pod -> owners.size() == 1).ifPresent(pod -> require(cluster.primaryOf(pod).equals(Optional.of(owners.get(0))),
                 who + pod + " was lent by the shard of " + owners + " and is " + is(pod)));
+    }
+
+    /** The servers give a spare without its pin to a shard that has lost its replicas. It stays there, as a reported difference. */
+    private boolean migratedAway(String pod, Placement placement) {
+        SlotRanges shard = placement.shardSlots(placement.node());
+        return cluster.hasMigrated(pod) && cluster.primaryOf(pod).filter(primary -> !cluster.slots(primary).intersects(shard)).isPresent();
     }
 
     private boolean lentByOthers(Placement placement, NodeId spare) {

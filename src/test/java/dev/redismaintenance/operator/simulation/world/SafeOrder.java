@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 /**
  * Searches all orders of safe steps for one after which a machine may go down. The rules are independent of the planner: a replica takes
  * over its shard; a primary gives all its slots to another one; a pod that owns no slot, and is not the only copy of its shard, moves to
- * another machine.
+ * another machine. A spare stays where it is, because the operator evicts only the pods of shards.
  */
 public final class SafeOrder {
     private final int count;
@@ -43,7 +43,10 @@ public final class SafeOrder {
         List<Boolean> owns = pods.stream()
                 .map(pod -> topology.shards().stream().anyMatch(s -> s.get(0).equals(pod)))
                 .toList();
-        return new SafeOrder(pods.size(), pods.stream().map(bound::contains).toList())
+        List<Boolean> stays = pods.stream()
+                .map(pod -> bound.contains(pod) || topology.spares().contains(pod))
+                .toList();
+        return new SafeOrder(pods.size(), stays)
                 .search(new State(
                         shards, owns, pods.stream().map(there::contains).toList()));
     }

@@ -52,7 +52,7 @@ final class SettingsOwed {
         recordLost = true;
     }
 
-    /** With the snapshot and the label both gone, the operator can only warn that it cannot confirm the restore. */
+    /** With the snapshot and the label both gone, the operator cannot know what to restore. */
     void endedWithoutRecord(String pod) {
         if (recordLost) {
             world.settings().entrySet().stream().filter(setting -> pod.equals(setFor.get(setting.getKey())))

@@ -62,8 +62,8 @@ public final class SharedNamespace {
     private final List<String> harm = new ArrayList<>();
     private final WaitCircles circles = new WaitCircles();
     private final List<LoopListener> listeners = new ArrayList<>();
-    /** A pod can start on an uncordoned worker that is Ready. The operator has until the end of its next turn to notice that. */
-    private Set<String> scheduledBeforeLastTurn = Set.of();
+    /** A pod can start on an uncordoned worker that is Ready. The operator has one turn to notice that, after the lag of its cache. */
+    private Map<String, Integer> turnsOnWorker = Map.of();
 
     private boolean control;
     private final Map<String, Consumer<InMemoryCluster>> defects = new TreeMap<>();
@@ -305,8 +305,10 @@ public final class SharedNamespace {
             });
         }
         operators.replaceDead();
-        scheduledBeforeLastTurn =
-                workers.stream().flatMap(worker -> on(worker).stream()).collect(Collectors.toSet());
+        turnsOnWorker = workers.stream()
+                .flatMap(worker -> on(worker).stream())
+                .distinct()
+                .collect(Collectors.toMap(pod -> pod, pod -> turnsOnWorker.getOrDefault(pod, 0) + 1));
     }
 
     private void advance() {
@@ -367,10 +369,14 @@ public final class SharedNamespace {
         List<NodeMaintenance> ofWorkers = kubernetes.maintenances(InMemoryKubernetes.NAMESPACE).stream()
                 .filter(Intent::hasNodeName)
                 .toList();
+        int lag = operators.all().stream()
+                .mapToInt(OperatorProcess::lagSeconds)
+                .max()
+                .orElse(0);
         ofWorkers.stream()
                 .filter(m -> isReleased(m.getMetadata().getName()))
                 .flatMap(m -> on(m.getSpec().getNodeName()).stream())
-                .filter(scheduledBeforeLastTurn::contains)
+                .filter(pod -> turnsOnWorker.getOrDefault(pod, 0) > lag)
                 .forEach(released::add);
         Set<String> manual = ofWorkers.stream()
                 .filter(m -> !Automatic.is(m))
