@@ -127,6 +127,11 @@ public final class PodClassifier {
             return silence.filter(Silence.SILENT::equals).isPresent();
         }
 
+        /** A closed port shows that a pod is no cluster node only while the pod is ready. Otherwise its server may have crashed. */
+        boolean mayBeDown() {
+            return silent() || closed() && !pod.ready();
+        }
+
         boolean lost() {
             return silence.filter(Silence.LOST::equals).isPresent();
         }
@@ -271,8 +276,7 @@ public final class PodClassifier {
                 found.nodes().add(pod);
             } else if (ofKnownCluster(a.pod(), all) && !another) {
                 found.suspects().add(pod);
-            } else if (blind
-                    || !a.closed() && !judged && reticent.stream().anyMatch(r -> !complete || alike(r, a.pod()))) {
+            } else if (blind || !judged && reticent.stream().anyMatch(r -> mayShareCluster(a, r, complete))) {
                 found.troubles()
                         .put(
                                 pod,
@@ -319,7 +323,19 @@ public final class PodClassifier {
         }
     }
 
-    /** Returns whether the pod and others like it may be a cluster of which no server answers, as behind a NetworkPolicy. */
+    /**
+     * Returns whether a pod without an answer may be of the same cluster as one whose server cannot be read.
+     *
+     * @param complete whether every node of the known clusters has answered
+     */
+    private static boolean mayShareCluster(Answer answer, PodFacts unreadable, boolean complete) {
+        if (!answer.closed()) {
+            return !complete || alike(unreadable, answer.pod());
+        }
+        return siblings(unreadable, answer.pod()) || answer.mayBeDown() && alike(unreadable, answer.pod());
+    }
+
+    /** Returns whether the pod and others like it may be a cluster of which no server answers: behind a NetworkPolicy, or all crashed. */
     private static boolean ofSilentCluster(Answer answer, List<Answer> all, boolean optedIn) {
         PodFacts pod = answer.pod();
         boolean server =
@@ -327,11 +343,11 @@ public final class PodClassifier {
         List<Answer> others =
                 all.stream().filter(a -> !a.pod().name().equals(pod.name())).toList();
         return server
-                && answer.silent()
+                && answer.mayBeDown()
                 && others.stream()
                         .filter(a -> siblings(pod, a.pod()))
                         .noneMatch(a -> a.none() || a.report().isPresent())
-                && others.stream().anyMatch(a -> a.silent() && alike(pod, a.pod()) && !ofKnownCluster(a.pod(), all));
+                && others.stream().anyMatch(a -> a.mayBeDown() && alike(pod, a.pod()) && !ofKnownCluster(a.pod(), all));
     }
 
     /** A server of the same kind that answers with an error tells more than the silence of a pod whose worker may be down. */

@@ -253,6 +253,33 @@ class PodClassifierTest {
         assertTrue(told.contains("In pod a-0: 10.0.0.1:6379 demands a password"), told);
     }
 
+    @Test
+    void a_closed_port_of_ready_servers_shows_that_they_are_no_cluster() throws Exception {
+        pods.addAll(List.of(
+                pod("a-0", "10.0.0.1", "worker-1", "a", RUNS),
+                pod("store", "10.0.0.4", "worker-1", "store", RUNS),
+                pod("loopback-0", "10.0.0.8", NODE, "loopback", RUNS),
+                pod("loopback-1", "10.0.0.9", "worker-1", "loopback", RUNS)));
+        listen("10.0.0.1:6379", row(1, "10.0.0.1", "master"), row(1, "10.0.0.1", "master"));
+        locked.add("10.0.0.4:6379");
+
+        assertEquals(new PodClassifier.Found(List.of(), Map.of(), List.of("loopback-0")), found(null));
+    }
+
+    @Test
+    void a_ready_pod_with_a_closed_port_is_held_if_its_sibling_has_a_server_that_cannot_be_read() throws Exception {
+        pods.addAll(List.of(
+                pod("a-0", "10.0.0.1", "worker-1", "a", RUNS),
+                pod("b-0", "10.0.0.8", NODE, "b", RUNS),
+                pod("b-1", "10.0.0.9", "worker-1", "b", RUNS)));
+        listen("10.0.0.1:6379", row(1, "10.0.0.1", "master"), row(1, "10.0.0.1", "master"));
+        locked.add("10.0.0.9:6379");
+
+        String told = found(null).troubles().get("b-0").message();
+
+        assertTrue(told.contains("In pod b-1: 10.0.0.9:6379 demands a password"), told);
+    }
+
     private void annotate(String name) {
         pods.replaceAll(p -> !p.name().equals(name)
                 ? p

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** The verdict about a worker of a random cluster with random faults, budgets, volumes and zones is what its drain then meets. */
 class DrainablePropertyTest {
     /** The seeds fail if a broken replica counts as a spare, a released spare stays, or a pod that has left releases its worker. */
-    private static final Seeds SEEDS = Seeds.from(20261231L, 100, 20261474L, 20261441L, 20261255L, 500094L);
+    private static final Seeds SEEDS = Seeds.from(20261231L, 100, 20261474L, 20261441L, 20261255L, 500094L, 222924468L);
 
     /** An absent replica is awaited for two minutes, and the copies take their time after that. */
     private static final int DRAIN_SECONDS = 420;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.operator.support.LonePod;
@@ -96,6 +97,28 @@ class SickWorkerIT {
 
             end(scene);
             assertEquals("master", role(scene, PRIMARY));
+        }
+    }
+
+    @Test
+    void a_worker_is_not_released_while_all_servers_of_one_cluster_are_down_beside_a_healthy_one() {
+        try (Scene scene = new Scene("valkey:9.1");
+                RedisCluster queue = RedisCluster.on(scene.ground.client, scene.ground.kubelet)
+                        .namespace(scene.ground.namespace)
+                        .name("queue")
+                        .image("valkey:9.1")
+                        .args("--repl-diskless-sync-delay", "0")
+                        .create()) {
+            queue.pods().forEach(scene::kill);
+            scene.awaitThat("the crash", () -> queue.pods().stream().noneMatch(queue::isReady));
+
+            maintainWorker(scene);
+            scene.maintenances.awaitStalled(NAME, Reason.NodeUnreachable);
+
+            assertTrue(message(scene).startsWith("pod queue-"), message(scene));
+            assertTrue(message(scene).contains("they may form a cluster"), message(scene));
+            assertEquals("master", role(scene, PRIMARY));
+            end(scene);
         }
     }
 
