@@ -47,7 +47,7 @@ class MachinePropertyTest {
     /** A property that nothing reaches would hold as well. */
     private static void reaches(int most, Predicate<Long> story) {
         Seeds.from(FIRST, most, 20261137L, 20261156L, 20261183L, 20261296L, 777256L, 20270102L, 500077L, 500089L, 500155L,
-                        338607769L, 338607792L, 338607793L, 338607809L)
+                        338607769L, 338607792L, 338607793L, 338607809L, 222924471L)
                 .forAllReaching(0.2, story::test);
     }
 

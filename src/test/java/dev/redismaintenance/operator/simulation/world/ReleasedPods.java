@@ -7,6 +7,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Reason;
 import java.util.List;
@@ -26,11 +27,19 @@ public final class ReleasedPods {
         Set<String> machines = new TreeSet<>();
         all.stream()
                 .filter(m -> says(m)
+                        && !(servesElsewhere(m) && Children.owner(m, all).isPresent())
                         && Children.owner(m, all).filter(o -> !Intent.wants(o)).isEmpty())
                 .forEach(m -> machines.add(machine(world, Children.owner(m, all).orElse(m))));
         return world.pods.known().stream()
                 .filter(pod -> machines.contains(world.pods.machineOf(pod)))
                 .toList();
+    }
+
+    /** The status of a pod that has left its worker says nothing about the pods that remain. The worker's own status does. */
+    private static boolean servesElsewhere(NodeMaintenance m) {
+        return ConditionList.find(m, ConditionType.Closed)
+                .filter(c -> c.getReason().equals(Finding.ServesElsewhere.name()))
+                .isPresent();
     }
 
     private static boolean says(NodeMaintenance m) {
