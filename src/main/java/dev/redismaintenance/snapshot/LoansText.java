@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 
 /**
  * The loans beside a snapshot as one line: {@code <spare>=<former primary or nothing>}, comma-separated; and back. Each function library of
- * the spare follows as {@code +<name>}. The servers allow only letters, digits and underscores in such a name.
+ * the spare follows as {@code +<name>}. The servers allow only letters, digits and underscores in such a name. A spare that serves another
+ * shard than the node's recorded one has {@code @<primary>} before its libraries.
  */
 public final class LoansText {
     private LoansText() {
@@ -17,6 +18,7 @@ public final class LoansText {
 
     public static String write(List<Loan> loans) {
         return loans.stream().map(l -> l.spare() + "=" + l.former().map(NodeId::value).orElse("")
+                + l.serves().map(primary -> "@" + primary.value()).orElse("")
                 + l.libraries().stream().map(name -> "+" + name).collect(Collectors.joining())).collect(Collectors.joining(","));
     }
 
@@ -28,13 +30,14 @@ public final class LoansText {
                     throw new IllegalArgumentException(part);
                 }
                 List<String> words = List.of(part.substring(eq + 1).split("\\+", -1));
-                String former = words.get(0);
+                String[] primaries = words.get(0).split("@", 2);
+                String former = primaries[0];
                 List<String> libraries = words.subList(1, words.size());
                 if (!libraries.stream().allMatch(name -> name.matches("\\w+"))) {
                     throw new IllegalArgumentException(part);
                 }
                 return new Loan(new NodeId(part.substring(0, eq)), former.isEmpty() ? Optional.empty() : Optional.of(new NodeId(former)),
-                        libraries);
+                        libraries, Arrays.stream(primaries).skip(1).map(NodeId::new).findFirst());
             }).toList();
         } catch (IllegalArgumentException e) {
             throw new UnreadableSnapshot("not a note of the spares that are lent: " + e.getMessage());

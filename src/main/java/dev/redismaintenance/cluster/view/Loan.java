@@ -9,11 +9,16 @@ import java.util.Optional;
  *
  * @param former the primary it replicated before; empty when it was an empty primary
  * @param libraries the names of the function libraries that it had as an empty primary
+ * @param serves the primary that it is lent to, if the snapshot has the node in another shard: the node was a lent spare itself
  */
-public record Loan(NodeId spare, Optional<NodeId> former, List<String> libraries) {
+public record Loan(NodeId spare, Optional<NodeId> former, List<String> libraries, Optional<NodeId> serves) {
 
     public Loan {
         libraries = List.copyOf(libraries);
+    }
+
+    public Loan(NodeId spare, Optional<NodeId> former, List<String> libraries) {
+        this(spare, former, libraries, Optional.empty());
     }
 
     public Loan(NodeId spare, Optional<NodeId> former) {

@@ -437,10 +437,10 @@ public final class LeavePlanner {
         }
         Member spare = found.get();
         if (spare.voter()) {
-            return passOn(spare);
+            return passOn(spare, loan);
         }
         if (loan.former().isEmpty()) {
-            return spare.role() == Role.PRIMARY || givenAway(spare) ? Optional.empty()
+            return spare.role() == Role.PRIMARY || givenAway(spare, loan) ? Optional.empty()
                     : Optional.of(Decisions.letGo(s, spare, touched(spare), Reason.RestoringShards,
                             spare.name() + " stops replicating and is a spare node again"));
         }
@@ -451,7 +451,7 @@ public final class LeavePlanner {
                             + " yet" + BrokenLink.advice(spare, owners.get(0))))
                     : Optional.empty();
         }
-        if (givenAway(spare)) {
+        if (givenAway(spare, loan)) {
             return Optional.empty();
         }
         Member home = owners.get(0);
@@ -460,10 +460,15 @@ public final class LeavePlanner {
     }
 
     /** Somebody has made it a replica of another shard meanwhile, which may have no other: it stays there, and that is told as a difference. */
-    private boolean givenAway(Member spare) {
-        SlotRanges shard = placement().shardSlots(placement().node());
+    private boolean givenAway(Member spare, Loan loan) {
+        SlotRanges shard = SlotRanges.union(servedShards(loan));
         return !shard.isEmpty() && spare.primary().filter(p -> !p.equals(placement().node())).flatMap(s.view()::member).filter(Member::voter)
                 .filter(p -> !p.slots().intersects(shard) && !receivedSlots(p)).isPresent();
+    }
+
+    /** A spare that was lent to another shard follows the node into its own, if the node returns there during its maintenance. */
+    private Stream<SlotRanges> servedShards(Loan loan) {
+        return Stream.concat(Stream.of(placement().node()), loan.serves().stream()).map(placement()::shardSlots);
     }
 
     /** A spare that was down when the slots moved could not be pinned, and follows the last slot by itself. */
@@ -485,8 +490,8 @@ public final class LeavePlanner {
      * A spare that was promoted meanwhile cannot go home with the shard's role: the recorded primary takes it, or where that is
      * not available another replica. Where there is none the spare keeps the role, and the difference is told.
      */
-    private Optional<Decision> passOn(Member spare) {
-        if (!spare.slots().minus(s.guests()).equals(placement().shardSlots(placement().node()).minus(s.guests()))) {
+    private Optional<Decision> passOn(Member spare, Loan loan) {
+        if (servedShards(loan).noneMatch(shard -> spare.slots().minus(s.guests()).equals(shard.minus(s.guests())))) {
             return Optional.empty();
         }
         Candidates candidates = new Candidates(s, spare, s.awayWithoutTarget().down(), true);

@@ -65,7 +65,13 @@ final class Spares {
                         .thenComparing(m -> m.onMachineOf(primary))
                         .thenComparing(m -> m.pod().flatMap(PodFacts::zone).equals(primary.pod().flatMap(PodFacts::zone)))
                         .thenComparing(Member::id))
-                .map(m -> new Loan(m.id(), m.primary(), SpareLibraries.toRestore(m)));
+                .map(m -> new Loan(m.id(), m.primary(), SpareLibraries.toRestore(m), foreignPrimary()));
+    }
+
+    /** Returns the primary if its shard is not the one that the snapshot has for the node. */
+    private Optional<NodeId> foreignPrimary() {
+        return recorded.map(Recorded::placement).map(placement -> placement.shardSlots(placement.node()))
+                .filter(shard -> !shard.isEmpty() && !shard.intersects(primary.slots())).map(shard -> primary.id());
     }
 
     /** May a node that was lent before serve this primary: does it already, or could it still be chosen? */

@@ -31,7 +31,7 @@ class LoopPropertyTest {
 
     @Test
     void whatever_is_asked_and_whatever_happens_every_status_is_true_every_step_is_told_and_every_resource_ends() {
-        forAll(200, seed -> new Case(seed, true, Size.LONG).whatever(), 20251313L, 20253874L, 500066L);
+        forAll(200, seed -> new Case(seed, true, Size.LONG).whatever(), 20251313L, 20253874L, 500066L, 222924463L);
     }
 
     @Test

@@ -134,7 +134,9 @@ class FunctionsBackTest {
     void the_libraries_of_a_spare_are_recorded_with_its_loan_and_older_records_are_read() {
         NodeId spare = new NodeId("a".repeat(40));
         List<Loan> loans = List.of(
-                new Loan(spare, Optional.empty(), List.of("carts", "sums_2")), new Loan(spare, Optional.of(spare)));
+                new Loan(spare, Optional.empty(), List.of("carts", "sums_2")),
+                new Loan(spare, Optional.of(spare)),
+                new Loan(spare, Optional.empty(), List.of("carts"), Optional.of(new NodeId("b".repeat(40)))));
         assertEquals(loans, LoansText.read(LoansText.write(loans)));
         assertEquals(List.of(new Loan(spare, Optional.empty())), LoansText.read(spare + "="));
     }

@@ -59,6 +59,34 @@ class OverlapIT {
         }
     }
 
+    @Test
+    void a_replica_that_was_borrowed_for_a_borrowed_one_returns_when_both_maintenances_end_together() {
+        try (RedisCluster cluster = RedisCluster.on(ground.client, ground.kubelet).namespace(ground.namespace).name("cache")
+                .image("valkey:9.1").primaries(3).replicasPerPrimary(2)
+                .layout(IntStream.rangeClosed(1, 9).mapToObj(i -> "worker-" + i).toArray(String[]::new))
+                .args("--repl-diskless-sync-delay", "0").create();
+                RunningOperator operator = new RunningOperator(ground.account(), ground.namespace)) {
+            Placement before = cluster.placement();
+            Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
+            maintenances.on("first", "cache-3", spec -> spec.setEvictHaReplica(true));
+            maintenances.awaitReady("first", Reason.InMaintenance);
+            maintenances.on("second", moved(cluster, before).stream().filter(pod -> !pod.equals("cache-3")).findFirst().orElseThrow(),
+                    spec -> spec.setEvictHaReplica(true));
+            maintenances.awaitReady("second", Reason.InMaintenance);
+            assertEquals(3, moved(cluster, before).size(), operator.steps()::toString);
+
+            List.of("first", "second").forEach(maintenances::delete);
+            List.of("first", "second").forEach(maintenances::awaitGone);
+
+            assertEquals(before, cluster.placement());
+        }
+    }
+
+    private static List<String> moved(RedisCluster cluster, Placement before) {
+        Placement now = cluster.placement();
+        return cluster.pods().stream().filter(pod -> !now.of(cluster.nodeId(pod)).equals(before.of(cluster.nodeId(pod)))).toList();
+    }
+
     private static String owner(RedisCluster cluster, List<String> shard) {
         return cluster.pods().stream().filter(pod -> cluster.placement().of(cluster.nodeId(pod)).slots().equals(shard)).findFirst().orElseThrow();
     }
