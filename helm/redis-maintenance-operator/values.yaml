@@ -28,9 +28,9 @@ automatic:
     enabled: false
     # For how many seconds an eviction counts that nobody repeats. After that, the cluster is restored.
     requestSeconds: 360
-    # Whose pods stay while the webhook does not answer. `Held`: those of a cluster from its first refused eviction or update until
-    # its maintenances have ended; its other StatefulSets follow once there is a snapshot. `Protected`: those of all protected
-    # clusters, always. `Never`: nobody's.
+    # Whose pods stay while the webhook does not answer. `Held`: those of a cluster from its first refused eviction or update, or the
+    # start of your own maintenance, until its maintenances have ended; its other StatefulSets follow once there is a snapshot.
+    # `Protected`: those of all protected clusters, always. `Never`: nobody's.
     failClosed: Held
     # What happens to all other pods while the webhook does not answer. `Ignore`: they stop without a handover. `Fail`: evictions and
     # deletions by StatefulSets fail, for all pods that the webhook sees, so narrow it with the next two values.

@@ -19,6 +19,9 @@ public interface DrainInput extends ProtectedPods {
     /** Returns the pods with a recorded request to leave, by namespace. */
     Map<String, Set<String>> requestedPods();
 
+    /** Returns the pods that have the mark of a maintenance, by namespace. */
+    Map<String, Set<String>> markedPods();
+
     /** Returns the cached pods of the namespace, whether or not they have opted in. */
     List<PodFacts> pods(String namespace);
 

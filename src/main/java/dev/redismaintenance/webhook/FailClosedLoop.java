@@ -19,7 +19,7 @@ record FailClosedLoop(FailClosedConfiguration configuration, FailClosedWorkloads
     /** A write may lose races with other pods. More of them mean that something else writes too. */
     private static final int MAX_WRITES = 8;
 
-    /** Adds the workloads whose pods were just asked to leave. It sends no request while there are none. */
+    /** Adds the workloads whose pods were just asked to leave, or put into maintenance. It sends no request while there are none. */
     void addUrgent() throws WebhookProblem {
         Set<Workload> urgent = workloads.urgent();
         if (urgent.isEmpty()) {

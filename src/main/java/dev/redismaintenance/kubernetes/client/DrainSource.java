@@ -45,6 +45,11 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
     }
 
     @Override
+    public Map<String, Set<String>> markedPods() {
+        return informers.pods().names(pod -> pod.mark().isPresent());
+    }
+
+    @Override
     public List<PodFacts> pods(String namespace) {
         return informers.pods().in(namespace);
     }

@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 
 /** Which workloads keep their pods when a call of the webhook fails. The names are values of a setting. */
 public enum FailClosed {
-    /** Those of a cluster whose pod was asked to leave, until its maintenance has ended. So no gap opens between the pods of an update. */
+    /**
+     * Those of a cluster from the first request for a pod, or the start of anybody's maintenance, until all maintenances have ended. So no
+     * gap opens between the pods of an update.
+     */
     Held,
     /** All that have opted in. */
     Protected,
@@ -19,7 +22,7 @@ public enum FailClosed {
      *
      * @param pods       those that have opted in
      * @param sets       the StatefulSets that have opted in
-     * @param maintained the pods of the clusters in which a refused request has started a maintenance; they may be absent
+     * @param maintained the pods of the clusters in which a maintenance is running; they may be absent
      */
     record Namespace(String name, List<PodFacts> pods, Set<String> sets, Set<String> maintained) {}
 
@@ -31,6 +34,7 @@ public enum FailClosed {
                         Stream.concat(
                                 namespace.pods().stream()
                                         .filter(pod -> pod.leave().request().isPresent()
+                                                || pod.mark().isPresent()
                                                 || namespace.maintained().contains(pod.name()))
                                         .map(pod -> Workload.of(namespace.name(), pod)),
                                 present.stream()

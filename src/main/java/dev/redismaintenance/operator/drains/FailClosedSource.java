@@ -31,7 +31,7 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
 
     @Override
     public Set<Workload> urgent() {
-        return cache.requestedPods().keySet().stream()
+        return withHeldPods().stream()
                 .map(name -> new FailClosed.Namespace(name, optedIn(name), Set.of(), Set.of()))
                 .flatMap(namespace -> mode.select(namespace, Set.of()).stream())
                 .collect(Collectors.toSet());
@@ -44,12 +44,19 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
         Map<String, Set<String>> sets = mode == FailClosed.Protected ? cache.askingSets() : Map.of();
         Set<String> namespaces = new HashSet<>(before.keySet());
         namespaces.addAll(sets.keySet());
-        namespaces.addAll((mode == FailClosed.Protected ? cache.askingPods() : cache.requestedPods()).keySet());
+        namespaces.addAll(mode == FailClosed.Protected ? cache.askingPods().keySet() : withHeldPods());
         return namespaces.stream()
                 .filter(fresh::serves)
                 .flatMap(name ->
                         next(name, sets.getOrDefault(name, Set.of()), before.getOrDefault(name, Set.of())).stream())
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the namespaces with a pod that was asked to leave, or is in maintenance. */
+    private Set<String> withHeldPods() {
+        Set<String> namespaces = new HashSet<>(cache.requestedPods().keySet());
+        namespaces.addAll(cache.markedPods().keySet());
+        return namespaces;
     }
 
     private Set<Workload> next(String namespace, Set<String> sets, Set<Workload> present) {
@@ -76,23 +83,23 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
     private FailClosed.Namespace read(String namespace) throws KubernetesException {
         Set<String> sets = fresh.statefulSets(namespace);
         List<PodFacts> pods = fresh.pods(namespace, sets);
-        List<NodeMaintenance> requested = requested(fresh.maintenances(namespace));
+        List<NodeMaintenance> running = running(fresh.maintenances(namespace));
         List<Snapshot> snapshots = new ArrayList<>();
-        for (String name : snapshotNames(requested)) {
+        for (String name : snapshotNames(running)) {
             kubernetes.snapshot(namespace, name).ifPresent(snapshots::add);
         }
-        return new FailClosed.Namespace(namespace, pods, sets, maintained(requested, snapshots));
+        return new FailClosed.Namespace(namespace, pods, sets, maintained(running, snapshots));
     }
 
     private Set<String> cachedMaintained(String namespace) throws KubernetesException {
-        List<NodeMaintenance> requested = requested(kubernetes.maintenances(namespace));
-        Set<String> names = snapshotNames(requested);
+        List<NodeMaintenance> running = running(kubernetes.maintenances(namespace));
+        Set<String> names = snapshotNames(running);
         List<Snapshot> snapshots = names.isEmpty()
                 ? List.of()
                 : kubernetes.snapshots(namespace).stream()
                         .filter(snapshot -> names.contains(snapshot.name()))
                         .toList();
-        return maintained(requested, snapshots);
+        return maintained(running, snapshots);
     }
 
     private List<PodFacts> optedIn(String namespace) {
@@ -101,9 +108,10 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
                 .toList();
     }
 
-    private static List<NodeMaintenance> requested(List<NodeMaintenance> maintenances) {
+    /** Returns the maintenances of pods that a refused request has started, or that have begun and are not restored yet. */
+    private static List<NodeMaintenance> running(List<NodeMaintenance> maintenances) {
         return maintenances.stream()
-                .filter(maintenance -> Automatic.requestedBy(maintenance).isPresent())
+                .filter(m -> Automatic.requestedBy(m).isPresent() || (Reported.notedBegun(m) && !Reported.restored(m)))
                 .filter(maintenance -> maintenance.getSpec().getPodName() != null)
                 .toList();
     }

@@ -212,10 +212,17 @@ final class LaggingCache implements DrainInput {
 
     @Override
     public Map<String, Set<String>> requestedPods() {
-        Set<String> names = pods(NAMESPACE).stream()
-                .filter(pod -> pod.leave().request().isPresent())
-                .map(PodFacts::name)
-                .collect(Collectors.toSet());
+        return names(pod -> pod.leave().request().isPresent());
+    }
+
+    @Override
+    public Map<String, Set<String>> markedPods() {
+        return names(pod -> pod.mark().isPresent());
+    }
+
+    private Map<String, Set<String>> names(Predicate<PodFacts> which) {
+        Set<String> names =
+                pods(NAMESPACE).stream().filter(which).map(PodFacts::name).collect(Collectors.toSet());
         return names.isEmpty() ? Map.of() : Map.of(NAMESPACE, names);
     }
 
