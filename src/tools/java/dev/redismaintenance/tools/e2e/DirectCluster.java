@@ -11,16 +11,26 @@ import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 
 /** Forms and inspects one cluster through the addresses of its pods. With many pods, {@link ServerPods} would run kubectl too often. */
-record DirectCluster(List<Pod> pods) {
+record DirectCluster(List<Pod> pods, Optional<String> password) {
     private static final int PORT = 6379;
     private static final int SLOTS = 16384;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+    DirectCluster(List<Pod> pods) {
+        this(pods, Optional.empty());
+    }
+
     void form(List<Shard> shards) {
-        for (int i = 0; i < shards.size(); i++) {
+        form(shards.stream().map(Shard::primary).toList(), shards);
+    }
+
+    /** @param shards those that have a replica */
+    void form(List<String> primaries, List<Shard> shards) {
+        for (int i = 0; i < primaries.size(); i++) {
             int shard = i;
-            ask(shards.get(i).primary(), server -> {
-                server.clusterAddSlotsRange(shard * SLOTS / shards.size(), (shard + 1) * SLOTS / shards.size() - 1);
+            ask(primaries.get(i), server -> {
+                server.clusterAddSlotsRange(
+                        shard * SLOTS / primaries.size(), (shard + 1) * SLOTS / primaries.size() - 1);
                 return server.clusterSetConfigEpoch(shard + 1L);
             });
         }
@@ -29,6 +39,7 @@ record DirectCluster(List<Pod> pods) {
             List<Pod> earlier = pods.subList(0, i);
             ask(
                     pods.get(i),
+                    password,
                     server -> earlier.stream()
                             .map(pod -> server.clusterMeet(pod.getStatus().getPodIP(), PORT))
                             .toList());
@@ -56,7 +67,7 @@ record DirectCluster(List<Pod> pods) {
 
     private Optional<String> problem(Function<Jedis, Optional<String>> question) {
         for (Pod pod : pods) {
-            Optional<String> problem = ask(pod, question);
+            Optional<String> problem = ask(pod, password, question);
             if (problem.isPresent()) {
                 return Optional.of(pod.getMetadata().getName() + " " + problem.get());
             }
@@ -81,12 +92,12 @@ record DirectCluster(List<Pod> pods) {
     }
 
     private Optional<String> disagreement() {
-        long views = pods.stream().map(DirectCluster::placement).distinct().count();
+        long views = pods.stream().map(this::placement).distinct().count();
         return views == 1 ? Optional.empty() : Optional.of("the servers have " + views + " different views");
     }
 
-    private static Placement placement(Pod pod) {
-        return Placement.parse(ask(pod, Jedis::clusterNodes));
+    private Placement placement(Pod pod) {
+        return Placement.parse(ask(pod, password, Jedis::clusterNodes));
     }
 
     private <T> T ask(String name, Function<Jedis, T> question) {
@@ -95,11 +106,17 @@ record DirectCluster(List<Pod> pods) {
                         .filter(pod -> pod.getMetadata().getName().equals(name))
                         .findFirst()
                         .orElseThrow(),
+                password,
                 question);
     }
 
     static <T> T ask(Pod pod, Function<Jedis, T> question) {
+        return ask(pod, Optional.empty(), question);
+    }
+
+    static <T> T ask(Pod pod, Optional<String> password, Function<Jedis, T> question) {
         try (Jedis server = new Jedis(pod.getStatus().getPodIP(), PORT)) {
+            password.ifPresent(server::auth);
             return question.apply(server);
         }
     }

@@ -43,6 +43,7 @@ public final class E2e {
         String costs;
         String verdicts;
         String releases;
+        String restraint;
         String soak;
         try (KubernetesClient client = new KubernetesClientBuilder().build(); Installation installation = Installation.of(client, options)) {
             E2e e2e = new E2e(installation);
@@ -60,11 +61,13 @@ public final class E2e {
             holds = e2e.holds(client, options);
             verdicts = e2e.verdicts(client, options);
             releases = e2e.releases(client, options);
+            restraint = e2e.restraint(client, options);
             soak = e2e.soak(client, options);
             failures = e2e.failures;
             installation.show();
         }
-        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds) + verdicts + releases + soak + loops + costs
+        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds) + verdicts + releases
+                + restraint + soak + loops + costs
                 + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients)
                 + scale.stream().map(report -> "\n### " + report.scaleCase().text() + "\n" + report.text()).collect(Collectors.joining());
         Files.writeString(Options.TABLE, text);
@@ -159,6 +162,16 @@ public final class E2e {
         List<ReleaseScenario.Result> results = tried("releases", new ReleaseScenario(client, options, installation)::run).orElse(List.of());
         results.forEach(result -> result.failure().ifPresent(failures::add));
         return ReleaseScenario.table(results);
+    }
+
+    private String restraint(KubernetesClient client, Options options) {
+        if (!options.stories().contains(ScenarioKind.RESTRAINT)) {
+            return "";
+        }
+        List<RestraintScenario.Result> results =
+                tried("restraint", () -> new RestraintScenario(client, installation).run(options.restraintCases())).orElse(List.of());
+        results.forEach(result -> result.failure().ifPresent(failures::add));
+        return RestraintScenario.table(results);
     }
 
     private String soak(KubernetesClient client, Options options) {

@@ -15,6 +15,10 @@ import java.util.stream.Stream;
 
 /** The cluster of one {@link HoldCase}, from {@code holds.yaml}. */
 final class HoldCluster {
+    static final String TLS_OPTIONS =
+            "--port 0 --tls-port 6379 --tls-cluster yes --tls-replication yes --tls-auth-clients no "
+                    + "--tls-cert-file /tls/tls.crt --tls-key-file /tls/tls.key --tls-ca-cert-file /tls/ca.crt";
+
     private static final int KEYS = 300;
 
     final String name;
@@ -73,10 +77,7 @@ final class HoldCluster {
     HoldCluster withTls() {
         newCertificates();
         cliOptions = "--tls --insecure";
-        return with(
-                "OPTIONS",
-                "--port 0 --tls-port 6379 --tls-cluster yes --tls-replication yes --tls-auth-clients no "
-                        + "--tls-cert-file /tls/tls.crt --tls-key-file /tls/tls.key --tls-ca-cert-file /tls/ca.crt");
+        return with("OPTIONS", TLS_OPTIONS);
     }
 
     HoldCluster withMutualTls() {

@@ -6,13 +6,11 @@ import dev.redismaintenance.ground.Waiting;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
@@ -49,7 +47,7 @@ final class ReleaseCluster {
     void create() {
         Kube.apply(Manifest.of("releases", with("NAME", name).values));
         awaitContainers();
-        shards = layout();
+        shards = Shard.ringFromLast(servers.pods());
         new DirectCluster(servers.pods()).form(shards);
         awaitHealthy();
         // The hash tag has slot 3300, which belongs to the first shard.
@@ -157,19 +155,5 @@ final class ReleaseCluster {
 
     private static Optional<String> missingKeys(long keys) {
         return keys == KEYS ? Optional.empty() : Optional.of(keys + " keys");
-    }
-
-    private List<Shard> layout() {
-        String last = name + "-" + (PODS - 1);
-        List<List<String>> byWorker = servers.pods().stream()
-                .collect(Collectors.groupingBy(
-                        pod -> pod.getSpec().getNodeName(),
-                        Collectors.mapping(pod -> pod.getMetadata().getName(), Collectors.toList())))
-                .values()
-                .stream()
-                .map(there -> there.stream().sorted(Comparator.reverseOrder()).toList())
-                .sorted(Comparator.comparing(there -> !there.contains(last)))
-                .toList();
-        return Shard.ring(byWorker);
     }
 }

@@ -24,6 +24,8 @@ enum ScenarioKind {
     HOLDS,
     /** Runs each {@link ReleaseCase}: a pod stops only when its cluster can do without it. */
     RELEASES,
+    /** Runs each {@link RestraintCase}: the operator is never worse than no operator. */
+    RESTRAINT,
     /** Runs random events in a {@link SoakScenario}. */
     SOAK,
     /** Checks the verdicts of ProtectedClusters in a {@link ProtectionScenario}. */
@@ -44,6 +46,7 @@ enum ScenarioKind {
                 || this == HOLDS
                 || this == PROTECTION
                 || this == RELEASES
+                || this == RESTRAINT
                 || this == LOOP
                 || this == COST
                 || this == SOAK;

@@ -1,6 +1,9 @@
 package dev.redismaintenance.tools.e2e;
 
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The pods of one shard, by name, as the cluster was formed. */
@@ -23,5 +26,19 @@ record Shard(String primary, String replica) {
                                 pods.get(worker).get(i),
                                 pods.get((worker + 1) % pods.size()).get(half + i))))
                 .toList();
+    }
+
+    /** Returns a ring whose first primary is the last of these pods, which an update stops first. */
+    static List<Shard> ringFromLast(List<Pod> pods) {
+        String last = pods.get(pods.size() - 1).getMetadata().getName();
+        return ring(pods.stream()
+                .collect(Collectors.groupingBy(
+                        pod -> pod.getSpec().getNodeName(),
+                        Collectors.mapping(pod -> pod.getMetadata().getName(), Collectors.toList())))
+                .values()
+                .stream()
+                .map(there -> there.stream().sorted(Comparator.reverseOrder()).toList())
+                .sorted(Comparator.comparing(there -> !there.contains(last)))
+                .toList());
     }
 }

@@ -1,0 +1,43 @@
+package dev.redismaintenance.tools.e2e;
+
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * The situations that {@code E2E_RESTRAINT_CASES} selects, in which the operator must not do more than is needed.
+ * {@code docs/reference/tools.md} describes each.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // The steps have no state.
+enum RestraintCase {
+    OPERATOR_DOWN(run -> new MigrationSteps(run).operatorDown()),
+    SECOND_DRAIN(run -> new MigrationSteps(run).secondDrain()),
+    DEAD_REPLICA(run -> new MigrationSteps(run).deadReplica()),
+    SPOT_NOTICE(run -> new MigrationSteps(run).spotNotice()),
+    SPOT_NOTICE_IN_DRAIN(run -> new MigrationSteps(run).spotNoticeInDrain()),
+    REBALANCE(run -> new OwnerSteps(run).rebalance()),
+    REMOVED_REPLICA(run -> new OwnerSteps(run).removedReplica()),
+    HOST_PATH(run -> new OwnerSteps(run).hostPath()),
+    PROXY(run -> new OwnerSteps(run).proxy()),
+    RESTORED_BACKUP(run -> new OwnerSteps(run).restoredBackup()),
+    EMPTY_REPLICA(run -> new CauseSteps(run).emptyReplica()),
+    TLS_ROLLBACK(run -> new CauseSteps(run).tlsRollback()),
+    NEVER_STARTED(run -> new CauseSteps(run).neverStarted()),
+    ONLY_POD(run -> new CauseSteps(run).onlyPod()),
+    FAILED_BUDGET(run -> new CauseSteps(run).failedBudget()),
+    NO_MASTERAUTH(run -> new CauseSteps(run).noMasterauth());
+
+    private final Consumer<RestraintRun> steps;
+
+    RestraintCase(Consumer<RestraintRun> steps) {
+        this.steps = steps;
+    }
+
+    void run(RestraintRun run) {
+        steps.accept(run);
+    }
+
+    /** Returns the name in {@code E2E_RESTRAINT_CASES}, which is also that of its cluster. */
+    String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
