@@ -40,6 +40,32 @@ final class Bus {
         byId.put(node.id, node);
     }
 
+    /** Adds a server that knows nobody yet. */
+    void addStranger(MemoryNode node) {
+        add(node);
+        strangers = true;
+    }
+
+    /** The slots of a primary that is about to lose its disk stay with its old ID, so a replica can be elected. */
+    MemoryNode remainsOf(MemoryNode node, long silentSince) {
+        MemoryNode remains = new MemoryNode(node.name + "~" + node.restarts, node.flavour, node.id, node.ip);
+        Disk.of(node).loadInto(remains, now);
+        remains.up = false;
+        remains.lost = true;
+        remains.downSince = silentSince;
+        return remains;
+    }
+
+    /** Removes the remains of the primaries that have been replaced, or whose files are in use again. */
+    void removeRemains() {
+        List<MemoryNode> over = nodes().stream().filter(n -> n.lost && (byId.get(n.id) != n || !truth().containsKey(n.id))).toList();
+        for (MemoryNode remains : over) {
+            nodes.remove(remains.name);
+            byId.remove(remains.id, remains);
+            truthOf = -1;
+        }
+    }
+
     Collection<MemoryNode> nodes() {
         return nodes.values();
     }
@@ -74,6 +100,7 @@ final class Bus {
     }
 
     void turn() {
+        removeRemains();
         now++;
     }
 

@@ -54,6 +54,8 @@ public final class InMemoryCluster implements Servers {
     private final List<Consumer<Call>> listeners = new ArrayList<>();
     private final OperatorRules rules = new OperatorRules();
     private final String network;
+    private final Flavour flavour;
+    private boolean replacesLostPrimaries;
     private int addresses;
     private int changes;
 
@@ -69,6 +71,7 @@ public final class InMemoryCluster implements Servers {
     /** @param network the second byte of its addresses, which tells it from the other clusters of a namespace */
     public InMemoryCluster(Topology topology, Flavour flavour, Timing timing, int network) {
         this.network = "10." + network + ".";
+        this.flavour = flavour;
         bus = new Bus(timing);
         replicas = new Replicas(bus);
         ledger = new Ledger(bus);
@@ -207,7 +210,7 @@ public final class InMemoryCluster implements Servers {
     @Override
     public synchronized void forget(Endpoint server, NodeId dead) throws ServerException {
         MemoryNode node = permitted(reach("forget", server, dead.value()), "cluster|forget");
-        if (bus.node(dead).isPresent()) {
+        if (bus.node(dead).filter(other -> !other.lost).isPresent()) {
             throw new IllegalStateException("CLUSTER FORGET of " + bus.node(dead).get() + ", which is no dead id");
         }
         if (node.replicaOf(dead)) {
@@ -625,6 +628,8 @@ public final class InMemoryCluster implements Servers {
     public synchronized void loseDisk(String pod) {
         MemoryNode node = bus.named(pod);
         long silentSince = node.up ? bus.now() : node.downSince;
+        Optional<MemoryNode> remains = Optional.of(node).filter(n -> replacesLostPrimaries && bus.truth().containsKey(n.id))
+                .map(n -> bus.remainsOf(n, silentSince));
         node.up = false;
         start(node, newIp());
         node.data.clear();
@@ -633,6 +638,67 @@ public final class InMemoryCluster implements Servers {
         bus.rename(node, newId(pod, node.restarts), silentSince);
         node.become(Role.PRIMARY, Optional.empty(), SlotRanges.NONE, 0, bus.now());
         node.tell(node.ip, bus.now());
+        remains.ifPresent(bus::add);
+    }
+
+    /** From now on a replica is elected in place of a primary that has lost its disk. */
+    public synchronized void replaceLostPrimaries() {
+        replacesLostPrimaries = true;
+    }
+
+    /** Starts on another worker, with the files that it has left there, or with none. Its present files stay behind. */
+    synchronized void switchDisk(String pod, String from, String to) {
+        MemoryNode node = bus.named(pod);
+        node.disks.put(from, Disk.of(node));
+        loseDisk(pod);
+        Optional.ofNullable(node.disks.remove(to)).ifPresent(disk -> {
+            bus.rename(node, disk.own().id(), bus.now());
+            disk.loadInto(node, bus.now());
+            bus.removeRemains();
+            bus.moved();
+        });
+    }
+
+    /** A new server starts, empty and alone. */
+    public synchronized void addServer(String pod) {
+        bus.addStranger(new MemoryNode(pod, flavour, newId(pod, 0), newIp()));
+    }
+
+    /** {@code --cluster del-node}: its replicas get another primary, all others forget it, and it gets {@code CLUSTER RESET SOFT}. */
+    public synchronized void personDeletesNode(String pod) {
+        MemoryNode node = bus.named(pod);
+        replicas.of(node).forEach(replica -> bus.follow(replica, bus.voters().get(0).id, true));
+        personForgets(pod);
+        reset(node, node.epoch());
+    }
+
+    /** {@code CLUSTER RESET HARD}: the same process has a new ID. To the others the old one stays dead. */
+    public synchronized void personResetsHard(String pod) {
+        MemoryNode node = bus.named(pod);
+        bus.rename(node, newId(pod, 1000 + (int) node.version()), bus.now());
+        node.currentEpoch = 0;
+        reset(node, 0);
+    }
+
+    private void reset(MemoryNode node, long epoch) {
+        node.data.clear();
+        node.offset = 0;
+        node.syncLeft = 0;
+        node.forgetAll();
+        node.become(Role.PRIMARY, Optional.empty(), SlotRanges.NONE, epoch, bus.now());
+    }
+
+    /** {@code --cluster reshard}: the source keeps no key of these slots. */
+    public synchronized void personReshards(String from, String to, SlotRanges slots) {
+        MemoryNode source = bus.named(from);
+        MemoryNode target = bus.named(to);
+        source.data.keySet().stream().filter(slots::contains).toList().forEach(slot -> target.data.put(slot, source.data.remove(slot)));
+        give(source, target, slots);
+    }
+
+    /** Returns how many of the client's keys have lost an acknowledged write, also by a crash. */
+    public synchronized int keysWithLostWrites() {
+        return ledger.keysWithLostWrites();
     }
 
     /** Somebody takes a node that is down out of the cluster for good. */

@@ -6,9 +6,11 @@ import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A client that writes all the time and remembers what was acknowledged. Every slot's value only grows, so a write is lost
@@ -20,6 +22,7 @@ final class Ledger {
 
     private final Bus bus;
     private final Map<Integer, Long> acknowledged = new HashMap<>();
+    private final Set<Integer> damaged = new HashSet<>();
     private long written;
     private long excused;
 
@@ -35,6 +38,9 @@ final class Ledger {
                     MemoryNode holder = holder(node, slot);
                     if (!holder.up) {
                         continue;
+                    }
+                    if (holder.data.getOrDefault(slot, 0L) < acknowledged.getOrDefault(slot, 0L)) {
+                        damaged.add(slot);
                     }
                     long value = Math.max(acknowledged.getOrDefault(slot, 0L), holder.data.getOrDefault(slot, 0L)) + 1;
                     holder.data.put(slot, value);
@@ -71,6 +77,9 @@ final class Ledger {
     void excuse(MemoryNode survivor) {
         for (int slot : survivor.samples()) {
             long held = survivor.data.getOrDefault(slot, 0L);
+            if (held < acknowledged.getOrDefault(slot, 0L)) {
+                damaged.add(slot);
+            }
             excused += acknowledged.getOrDefault(slot, 0L) - held;
             acknowledged.put(slot, held);
         }
@@ -94,5 +103,16 @@ final class Ledger {
             }
         }
         return lost;
+    }
+
+    /** Returns how many keys have lost an acknowledged write, for whatever reason. Unlike the writes, that does not grow with time. */
+    int keysWithLostWrites() {
+        Set<Integer> keys = new HashSet<>(damaged);
+        acknowledged.forEach((slot, value) -> {
+            if (bus.nodes().stream().noneMatch(node -> !node.lost && node.data.getOrDefault(slot, 0L) >= value)) {
+                keys.add(slot);
+            }
+        });
+        return keys.size();
     }
 }

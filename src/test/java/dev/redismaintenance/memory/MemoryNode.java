@@ -45,6 +45,10 @@ final class MemoryNode {
     long connections;
     final List<dev.redismaintenance.cluster.slots.BigKey> bigKeys = new ArrayList<>();
 
+    /** The files that it has left on other workers, by worker. */
+    final Map<String, Disk> disks = new HashMap<>();
+    /** It stands for a primary whose disk is lost, until a replica has its slots. */
+    boolean lost;
     NodeId id;
     String ip;
     boolean up = true;

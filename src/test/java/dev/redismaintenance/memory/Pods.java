@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 /** The pods behind one or more {@link InMemoryCluster}s: where they run, whether they are ready, and their marks. */
 public final class Pods {
     private final Set<String> emptyDirs = new HashSet<>();
+    private final Set<String> hostPaths = new HashSet<>();
     private static final String FIRST = "cache";
 
     /** The clusters by the name of their StatefulSet. */
@@ -70,6 +71,15 @@ public final class Pods {
         machines.putAll(topology.machines());
         firstMachines.addAll(topology.machines().values());
         zones.putAll(topology.zones());
+    }
+
+    /** Adds a pod to a cluster's StatefulSet. Its server is empty and alone. */
+    public void create(String statefulSet, String pod, String machine) {
+        clusters.get(statefulSet).addServer(pod);
+        clusterNames.put(pod, statefulSet);
+        incarnations.put(pod, 0);
+        machines.put(pod, machine);
+        Optional.ofNullable(updates.get(statefulSet)).ifPresent(plan -> revisions.put(pod, plan.revision()));
     }
 
     /** Returns whether a cluster has a StatefulSet of this name. */
@@ -138,6 +148,11 @@ public final class Pods {
     /** From now on the pod has an emptyDir, so each successor is a new node. */
     public void withoutVolume(String pod) {
         emptyDirs.add(pod);
+    }
+
+    /** From now on the pod's claim is bound to a hostPath without node affinity, so it has other files on each worker. */
+    public void onHostPath(String pod) {
+        hostPaths.add(pod);
     }
 
     private List<String> volumes(String pod) {
@@ -381,9 +396,13 @@ public final class Pods {
     }
 
     void place(String pod, String machine) {
-        machines.put(pod, machine);
+        String before = machines.put(pod, machine);
         if (emptyDirs.contains(pod)) {
             recreateEmpty(pod);
+        } else if (hostPaths.contains(pod) && !machine.equals(before)) {
+            missing.remove(pod);
+            incarnations.merge(pod, 1, Integer::sum);
+            cluster(pod).switchDisk(pod, before, machine);
         } else {
             recreate(pod);
         }

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +39,9 @@ public final class Scheduler {
     private Optional<Random> chance = Optional.empty();
 
     private final Map<String, Budget> budgets = new TreeMap<>();
+
+    private final Set<String> unsynced = new TreeSet<>();
+    private Consumer<String> beforeEviction = pod -> {};
 
     private record Budget(Set<String> pods, int maxUnavailable) {}
 
@@ -94,6 +98,16 @@ public final class Scheduler {
         budgets.compute(name, (same, before) -> new Budget(before.pods(), maxUnavailable));
     }
 
+    /** The budget also selects a pod whose controller has no scale, so it has the condition SyncFailed and allows nothing. */
+    public void failSync(String name) {
+        unsynced.add(name);
+    }
+
+    /** The listener sees each pod that is evicted or deleted, while it still runs. */
+    public void beforeEviction(Consumer<String> listener) {
+        beforeEviction = listener;
+    }
+
     public void removeBudget(String name) {
         budgets.remove(name);
     }
@@ -125,13 +139,17 @@ public final class Scheduler {
 
     /** Returns whether the budgets let the pod go, by the rules of {@code eviction.go}. */
     public boolean budgetsAllow(String pod) {
-        List<Budget> own = budgets.values().stream()
-                .filter(one -> one.pods().contains(pod))
+        List<String> own = budgets.keySet().stream()
+                .filter(name -> budgets.get(name).pods().contains(pod))
                 .toList();
         boolean pending = pods.find(pod).filter(facts -> facts.running()).isEmpty();
-        return pending
-                || own.isEmpty()
-                || (own.size() == 1 && counts(own.get(0)).allowed() >= (isHealthy(pod) ? 1 : 0));
+        return pending || own.isEmpty() || (own.size() == 1 && allows(own.get(0), isHealthy(pod)));
+    }
+
+    /** A budget whose sync fails keeps its last counts, and only {@code disruptionsAllowed} becomes 0 ({@code failSafe}). */
+    private boolean allows(String budget, boolean healthy) {
+        int spare = counts(budgets.get(budget)).allowed();
+        return healthy ? spare >= 1 && !unsynced.contains(budget) : spare >= 0;
     }
 
     /** Adds a worker without pods. */
@@ -169,6 +187,7 @@ public final class Scheduler {
     }
 
     public void evict(String pod) {
+        beforeEviction.accept(pod);
         evictions.add(pod);
         if (graceSeconds > 0) {
             pods.terminating(pod);

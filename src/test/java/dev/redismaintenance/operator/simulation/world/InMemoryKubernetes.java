@@ -466,7 +466,7 @@ public final class InMemoryKubernetes implements Kubernetes {
         if (pods.find(pod).filter(p -> p.uid().equals(uid)).isEmpty()) {
             return new EvictionResult(EvictionResult.Answer.ANOTHER_POD, "");
         }
-        if (!pods.scheduler().allows()) {
+        if (!pods.scheduler().allows() || !pods.scheduler().budgetsAllow(pod)) {
             return new EvictionResult(EvictionResult.Answer.REFUSED_BY_BUDGET, "PodDisruptionBudget cache refuses");
         }
         writes++;

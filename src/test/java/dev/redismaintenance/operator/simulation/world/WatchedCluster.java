@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One cluster of a {@link SharedNamespace}, with what the operator has asked of its servers and the rules that it has to keep. */
 public final class WatchedCluster {
@@ -27,6 +28,8 @@ public final class WatchedCluster {
     public final InMemoryCluster servers;
 
     private final Pods pods;
+    private final List<String> first;
+    private final List<String> added = new ArrayList<>();
     private final List<Handover> handovers = new ArrayList<>();
     private final Map<String, String> firstSettings;
 
@@ -49,6 +52,7 @@ public final class WatchedCluster {
         this.topology = topology;
         this.servers = servers;
         this.pods = pods;
+        this.first = topology.pods();
         this.firstSettings = settings();
         servers.onCall(this::record);
     }
@@ -56,7 +60,7 @@ public final class WatchedCluster {
     private void record(Call call) {
         slotsMoved |= call.what().equals("open") || call.what().equals("migrate");
         if (call.what().equals("failover")) {
-            topology.pods().stream()
+            pods().stream()
                     .filter(pod -> servers.ip(pod).equals(call.host()))
                     .forEach(to -> servers.primaryOf(to)
                             .ifPresent(from -> handovers.add(new Handover(from, uid(from), to, uid(to)))));
@@ -65,6 +69,19 @@ public final class WatchedCluster {
 
     private String uid(String pod) {
         return pods.find(pod).orElseThrow().uid();
+    }
+
+    /** Returns the pods of the topology, and those that were added since. */
+    public List<String> pods() {
+        return Stream.concat(first.stream(), added.stream()).toList();
+    }
+
+    /** Adds the pod with the next ordinal, and returns its name. Its server is empty and alone. */
+    public String addPod(String worker) {
+        String pod = name + "-" + pods().size();
+        pods.create(name, pod, worker);
+        added.add(pod);
+        return pod;
     }
 
     public List<Handover> handovers() {
@@ -88,7 +105,7 @@ public final class WatchedCluster {
     boolean hasLastVolume(String pod) {
         String primary = servers.primaryOf(pod).orElse(pod);
         return ownsSlots(primary)
-                && topology.pods().stream()
+                && pods().stream()
                         .filter(other -> servers.primaryOf(other).orElse(other).equals(primary))
                         .noneMatch(servers::up);
     }
@@ -112,7 +129,7 @@ public final class WatchedCluster {
         }
         assertFalse(ownsSlots(pod), () -> "the primary " + pod + " stops\n" + servers.placement());
         Optional<String> primary = servers.primaryOf(pod).filter(this::ownsSlots);
-        boolean anotherCopy = topology.pods().stream()
+        boolean anotherCopy = pods().stream()
                 .filter(other -> !other.equals(pod)
                         && servers.up(other)
                         && !pods.isTerminating(other)
@@ -129,14 +146,16 @@ public final class WatchedCluster {
      * @param manual the workers that a person's maintenance names
      */
     void check(Set<String> releasedPods, Set<String> manual) {
-        released = topology.pods().stream().filter(releasedPods::contains).collect(Collectors.toSet());
+        released = pods().stream().filter(releasedPods::contains).collect(Collectors.toSet());
         releasedBeforeFailure.addAll(changedByHand);
         releasedBeforeFailure.retainAll(released);
         List<String> answeredFor = released.stream()
                 .filter(pod -> !releasedBeforeFailure.contains(pod))
                 .sorted()
                 .toList();
-        servers.assertInvariants(answeredFor);
+        if (!topology.shards().isEmpty()) {
+            servers.assertInvariants(answeredFor);
+        }
         // each shard has a copy outside the released workers if they have neither its primary nor its last replica
         List<String> needed = answeredFor.stream().filter(pods::needed).toList();
         assertEquals(List.of(), needed, () -> "released pods are needed\n" + servers.placement());

@@ -82,7 +82,7 @@ public final class Workloads {
         public final Template first;
 
         private final String cluster;
-        private final StatefulSetRules rules;
+        private StatefulSetRules rules;
         private Template wanted;
         private UpdatePlan plan;
 
@@ -120,6 +120,29 @@ public final class Workloads {
             StatefulSetFacts facts = StatefulSetFacts.of(object);
             plan = facts.update().orElseThrow();
             namespace.kubernetes.putTemplatePasswords(name, facts.passwords());
+        }
+
+        /** Adds a pod on this worker, and returns its name. Only the StatefulSet with the cluster's highest ordinal can grow. */
+        public String scaleUp(String worker) {
+            String pod = namespace.cluster(cluster).addPod(worker);
+            setsByPod.put(pod, this);
+            resize(1);
+            run(namespace.pods.find(pod).orElseThrow());
+            return pod;
+        }
+
+        /** Removes the pod with the highest ordinal, which must run. The webhook lets a scale-down pass. */
+        public void scaleDown() {
+            String pod = cluster + "-" + (rules.first() + rules.replicas() - 1);
+            resize(-1);
+            namespace.scaledDown.add(pod);
+            namespace.pods.delete(pod);
+        }
+
+        private void resize(int by) {
+            rules = new StatefulSetRules(
+                    rules.first(), rules.replicas() + by, rules.partition(), rules.parallel(), rules.maxUnavailable());
+            apply(wanted);
         }
 
         public boolean isComplete() {
@@ -177,6 +200,22 @@ public final class Workloads {
                 template);
     }
 
+    /**
+     * Adds a StatefulSet with a typo in its arguments: no server has ever run, and no pod has a volume.
+     *
+     * @param cluster has the topology {@code Topology.of(0, 0, 0)}
+     * @param workers has the worker of each pod
+     */
+    public StatefulSet addNeverStarted(WatchedCluster cluster, List<String> workers) {
+        StatefulSet set = add(cluster, Template.PLAIN);
+        for (String worker : workers) {
+            String pod = set.scaleUp(worker);
+            namespace.pods.withoutVolume(pod);
+            crash(pod, Crash.CONTAINER_ENDS);
+        }
+        return set;
+    }
+
     public boolean areComplete() {
         return sets.values().stream().allMatch(StatefulSet::isComplete);
     }
@@ -209,8 +248,7 @@ public final class Workloads {
     public void acceptNewPassword(String pod) {
         WatchedCluster cluster = namespace.clusterOf(pod);
         password(setsByPod.get(pod).wanted)
-                .ifPresent(password ->
-                        cluster.topology.pods().forEach(one -> cluster.servers.acceptPassword(one, password)));
+                .ifPresent(password -> cluster.pods().forEach(one -> cluster.servers.acceptPassword(one, password)));
     }
 
     private Optional<String> password(Template template) {
@@ -249,8 +287,10 @@ public final class Workloads {
         boolean scheduled = pod.ip().isPresent();
         boolean runs = pod.running()
                 || (scheduled && crashOf(pod).filter(Crash::keepsRunning).isPresent());
+        // a server that crashes at its start is never ready, although it runs here until the next second
+        boolean ready = pod.ready() && crashOf(pod).isEmpty();
         PodFacts read = containers.computeIfAbsent(
-                List.of(template, scheduled, runs, pod.ready()), key -> read(template, scheduled, runs, pod.ready()));
+                List.of(template, scheduled, runs, ready), key -> read(template, scheduled, runs, ready));
         String set = setsByPod.get(pod.name()).name;
         Reach reach = new Reach(
                 List.of(),
