@@ -82,6 +82,16 @@ public record PodFacts(String name, String uid, Optional<String> ip, Optional<St
                 + String.join(", ", sideCars) + "; its server is in order)";
     }
 
+    /** Returns whether anything is left of its data when its server has stopped. A claim counts, whoever mounts it. */
+    public boolean mayHaveStoredData() {
+        return !volumes.isEmpty() || reach.restartsWithData() || reach.container().mayHaveData();
+    }
+
+    /** Returns whether the kubelet reports that the server's container does not run. */
+    public boolean containerIsDown() {
+        return !running || (reach.started().isEmpty() && !ready);
+    }
+
     public boolean closed() {
         return mark.filter(m -> !m.open()).isPresent();
     }

@@ -7,7 +7,13 @@ import java.util.Optional;
  *
  * @param name empty if the pod's spec leaves open which one it is
  * @param awaitsPeers it starts its server only when the DNS names of all other pods resolve
+ * @param mayHaveData its files may hold data of its server
  */
-public record ServerContainer(String namespace, Optional<String> name, TlsFiles tls, boolean awaitsPeers) {
+public record ServerContainer(
+        String namespace, Optional<String> name, TlsFiles tls, boolean awaitsPeers, boolean mayHaveData) {
     public static final ServerContainer UNKNOWN = new ServerContainer("", Optional.empty(), TlsFiles.NONE, false);
+
+    public ServerContainer(String namespace, Optional<String> name, TlsFiles tls, boolean awaitsPeers) {
+        this(namespace, name, tls, awaitsPeers, false);
+    }
 }

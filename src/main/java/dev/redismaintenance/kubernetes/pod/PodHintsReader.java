@@ -148,7 +148,10 @@ public final class PodHintsReader {
                 .flatMap(c -> c.getVolumeMounts().stream())
                 .map(VolumeMount::getName)
                 .collect(Collectors.toSet());
-        boolean named = !ServerContainerReader.read(pod).tls().secrets().isEmpty();
+        boolean named = !ServerContainerReader.read(pod, ServerStatus.of(pod))
+                .tls()
+                .secrets()
+                .isEmpty();
         return pod.getSpec().getVolumes().stream()
                 .filter(volume -> !named && mounted.contains(volume.getName()) && volume.getSecret() != null)
                 .filter(volume -> CERTIFICATES

@@ -61,7 +61,7 @@ public final class PodReader {
                 Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), server.runningSince(), Optional.empty(), label(pod, INSTANCE),
                 server.started() ? Optional.empty() : UnreadyCause.of(pod), AutomaticOptIn.of(pod.getMetadata().getAnnotations()),
                 "true".equals(orEmpty(pod.getMetadata().getAnnotations()).get(IGNORE)), PasswordReader.read(pod.getSpec()),
-                server.restartsWithData(), ServerContainerReader.read(pod));
+                server.restartsWithData(), ServerContainerReader.read(pod, server));
     }
 
     public static Optional<Reach.Controller> controller(Pod pod) {

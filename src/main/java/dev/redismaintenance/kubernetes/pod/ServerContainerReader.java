@@ -40,14 +40,15 @@ final class ServerContainerReader {
         this.words = ListeningReader.words(container);
     }
 
-    static ServerContainer read(Pod pod) {
+    static ServerContainer read(Pod pod, ServerStatus status) {
         Optional<Container> server = container(pod.getSpec());
         return new ServerContainer(
                 Objects.requireNonNullElse(pod.getMetadata().getNamespace(), ""),
                 server.map(Container::getName),
                 server.map(one -> new ServerContainerReader(pod.getSpec(), one).tls())
                         .orElse(TlsFiles.NONE),
-                server.flatMap(one -> ListeningReader.variable(one, PEERS)).isPresent());
+                server.flatMap(one -> ListeningReader.variable(one, PEERS)).isPresent(),
+                status.mayHaveData());
     }
 
     /** Returns empty if the spec leaves open which container is the server's. */

@@ -6,8 +6,6 @@ import io.fabric8.kubernetes.api.model.ContainerStateRunning;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
-import io.fabric8.kubernetes.api.model.Volume;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -28,11 +26,14 @@ import java.util.stream.Stream;
  * @param runningSince empty while the container does not run
  * @param sideCars the other containers that are not ready while the server is; empty if the server's container is unknown
  * @param restartsWithData the container mounts an emptyDir, and its server may have served in the present or the last run
+ * @param mayHaveData the files of the container may hold data of its server
  */
-record ServerStatus(boolean started, Optional<Instant> runningSince, List<String> sideCars, boolean restartsWithData) {
-
-    /** A server that ends sooner crashes at its start, so its next restart brings no data back either. The time is an estimate. */
-    private static final Duration SHORTEST_SERVICE = Duration.ofSeconds(10);
+record ServerStatus(
+        boolean started,
+        Optional<Instant> runningSince,
+        List<String> sideCars,
+        boolean restartsWithData,
+        boolean mayHaveData) {
 
     private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
     /** The restart policy of an init container that keeps running as a sidecar. */
@@ -40,12 +41,13 @@ record ServerStatus(boolean started, Optional<Instant> runningSince, List<String
 
     static ServerStatus of(Pod pod) {
         Optional<PodStatus> status = Optional.ofNullable(pod.getStatus());
-        if (status.isEmpty()
-                || TERMINAL_PHASES.contains(Objects.toString(status.get().getPhase(), ""))) {
-            return new ServerStatus(false, Optional.empty(), List.of(), false);
-        }
         List<Container> all = pod.getSpec().getContainers();
         List<Container> servers = ListeningReader.servers(all);
+        if (status.isEmpty()
+                || TERMINAL_PHASES.contains(Objects.toString(status.get().getPhase(), ""))) {
+            boolean lasting = new ServerData(pod, all, List.of(), false).outlastsPod();
+            return new ServerStatus(false, Optional.empty(), List.of(), false, lasting);
+        }
         Set<String> names = (servers.isEmpty() ? all : servers)
                 .stream().map(Container::getName).collect(Collectors.toSet());
         List<ContainerStatus> statuses = status.get().getContainerStatuses().stream()
@@ -57,44 +59,10 @@ record ServerStatus(boolean started, Optional<Instant> runningSince, List<String
         boolean ready = servers.size() == 1 && statuses.stream().anyMatch(ServerStatus::isReady);
         Optional<Instant> since =
                 statuses.stream().flatMap(c -> runningSince(c).stream()).min(Comparator.naturalOrder());
-        boolean served = statuses.stream().anyMatch(ServerStatus::hasServed)
-                || since.filter(start -> mayHaveBeenReady(pod, names, start)).isPresent();
+        List<String> unready = unreadySidecars(pod, names);
+        ServerData data = new ServerData(pod, servers.isEmpty() ? all : servers, statuses, unready.isEmpty());
         return new ServerStatus(
-                started, since, ready ? unreadySidecars(pod, names) : List.of(), served && mountsEmptyDir(pod, names));
-    }
-
-    /** A script can keep the container running without its server. Only the pod's condition shows that it has never been ready. */
-    private static boolean mayHaveBeenReady(Pod pod, Set<String> server, Instant start) {
-        boolean unreadySinceStart = pod.getStatus().getConditions().stream()
-                .filter(c -> "ContainersReady".equals(c.getType()) && "False".equals(c.getStatus()))
-                .anyMatch(c -> c.getLastTransitionTime() != null
-                        && !Instant.parse(c.getLastTransitionTime()).isAfter(start));
-        return !unreadySinceStart || !unreadySidecars(pod, server).isEmpty();
-    }
-
-    /** A container that could not be started has the epoch as its start. */
-    private static boolean hasServed(ContainerStatus c) {
-        return Stream.of(c.getState(), c.getLastState())
-                .filter(Objects::nonNull)
-                .map(ContainerState::getTerminated)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .filter(run -> run.getStartedAt() != null && run.getFinishedAt() != null)
-                .filter(run -> !Instant.parse(run.getStartedAt()).equals(Instant.EPOCH))
-                .map(run -> Duration.between(Instant.parse(run.getStartedAt()), Instant.parse(run.getFinishedAt())))
-                .filter(lasted -> lasted.compareTo(SHORTEST_SERVICE) >= 0)
-                .isPresent();
-    }
-
-    private static boolean mountsEmptyDir(Pod pod, Set<String> server) {
-        Set<String> emptyDirs = pod.getSpec().getVolumes().stream()
-                .filter(volume -> volume.getEmptyDir() != null)
-                .map(Volume::getName)
-                .collect(Collectors.toSet());
-        return pod.getSpec().getContainers().stream()
-                .filter(container -> server.contains(container.getName()))
-                .flatMap(container -> container.getVolumeMounts().stream())
-                .anyMatch(mount -> emptyDirs.contains(mount.getName()));
+                started, since, ready ? unready : List.of(), data.restartsWithData(since), data.mayExist(since));
     }
 
     private static Optional<Instant> runningSince(ContainerStatus c) {

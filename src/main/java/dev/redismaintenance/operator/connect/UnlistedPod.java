@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.connect;
 
 import dev.redismaintenance.kubernetes.pod.AutomaticOptIn;
+import dev.redismaintenance.kubernetes.pod.MarkText;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
@@ -43,6 +44,15 @@ public final class UnlistedPod {
                 cause.message() + ". The annotation " + PodReader.IGNORE
                         + " does not count, because the pod or its StatefulSet has " + AutomaticOptIn.ANNOTATION
                         + ". Remove one of the two annotations");
+    }
+
+    /** A server that is down cannot tell whether its volume has data, but its owner can. */
+    public static Trouble stopped(Trouble cause, String namespace, String pod) {
+        return new Trouble(
+                cause.reason(),
+                "its server is down, and its volume may hold the last copy of a shard. Bring the server back. If the volume has no "
+                        + "data that you need, let the pod go: kubectl label pod " + pod + " -n " + namespace + " "
+                        + MarkText.DRAINABLE + "=true . The operator found that " + cause.message());
     }
 
     public static Trouble notIgnored(Trouble cause) {

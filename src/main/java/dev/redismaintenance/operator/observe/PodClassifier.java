@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
  * maintenance asks this only before it begins, because the pods are silent while the worker is down.</li>
  * <li>A pod that is silent or does not run may hold a node that is down. It is a suspect if its controller has other members, or a
  * server names it. The {@link Observer} then decides.</li>
- * <li>All other pods are ignored: nothing listens there, or no server in cluster mode, or one that belongs to no cluster.</li>
+ * <li>All other pods are ignored: nothing listens there, or no server in cluster mode, or one that belongs to no cluster. So is a stopped
+ * server whose pod has no data, unless it is of a known cluster.</li>
  * </ol>
  * The annotation that {@link UnlistedPod} names settles the second case for a pod that nothing connects with a cluster. A pod that does
  * not listen on the requested port may be of another cluster, so it is asked again with its own settings.
@@ -132,6 +133,15 @@ public final class PodClassifier {
             return silent() || closed() && !pod.ready();
         }
 
+        /** The pod's status or its closed port shows that no server runs. Silence alone does not. */
+        boolean stopped() {
+            return !pod.ready() && (closed() && !lost() || (silent() || lost()) && pod.containerIsDown());
+        }
+
+        boolean hasNothingToLose() {
+            return stopped() && !pod.mayHaveStoredData();
+        }
+
         boolean lost() {
             return silence.filter(Silence.LOST::equals).isPresent();
         }
@@ -207,6 +217,10 @@ public final class PodClassifier {
             if (troubles.containsKey(a.pod().name()) && !ofKnownCluster(a.pod(), all)) {
                 unlisted(resource, a, all, found);
             }
+            if (a.stopped() && Automatic.requestedBy(resource).isPresent()) {
+                String namespace = resource.getMetadata().getNamespace();
+                troubles.computeIfPresent(a.pod().name(), (pod, trouble) -> UnlistedPod.stopped(trouble, namespace, pod));
+            }
         }
         return found;
     }
@@ -276,6 +290,8 @@ public final class PodClassifier {
                 found.nodes().add(pod);
             } else if (ofKnownCluster(a.pod(), all) && !another) {
                 found.suspects().add(pod);
+            } else if (a.hasNothingToLose()) {
+                found.ignored().add(pod);
             } else if (blind || !judged && reticent.stream().anyMatch(r -> mayShareCluster(a, r, complete))) {
                 found.troubles()
                         .put(
@@ -316,7 +332,7 @@ public final class PodClassifier {
         boolean judged = Reported.closed(resource) && !Automatic.is(resource);
         for (Answer a : silent) {
             boolean server = !a.pod().reach().ignored() && all.stream().anyMatch(other -> other.member() && alike(a.pod(), other.pod()));
-            if (missing && server && !judged && found.ignored().remove(a.pod().name())) {
+            if (missing && server && !judged && !a.hasNothingToLose() && found.ignored().remove(a.pod().name())) {
                 String why = "it does not answer, and it may be a primary that the other nodes name by another address";
                 found.troubles().put(a.pod().name(), new Trouble(Reason.NodeUnreachable, why + a.blame()));
             }

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** What a cluster loses if a pod stops now, without a handover. A cost is low only if servers or the container's state show that. */
 public enum DeletionCost {
-    /** Its server is of no cluster, is an empty primary, or is stopped while its shard is served. */
+    /** Its server is of no cluster, is an empty primary, or is stopped while its shard is served or its pod has no data. */
     NOTHING,
     /** It is a replica of a primary that goes on serving. */
     COPY,
@@ -38,7 +38,8 @@ public enum DeletionCost {
             return NOTHING;
         }
         if (isStopped(s)) {
-            return areShardsServed(s) ? NOTHING : VOLUME;
+            boolean empty = s.pod().filter(pod -> !pod.mayHaveStoredData()).isPresent();
+            return empty || areShardsServed(s) ? NOTHING : VOLUME;
         }
         if (s.view().blind()) {
             return UNKNOWN;
@@ -51,7 +52,7 @@ public enum DeletionCost {
     static DeletionCost ofStopped(Situation s, PodFacts pod) {
         List<Member> shards = shardOf(s.view(), s.view().ofPod(pod.name()))
                 .orElseGet(() -> s.view().voters().toList());
-        return areServed(s, shards) ? NOTHING : VOLUME;
+        return !pod.mayHaveStoredData() || areServed(s, shards) ? NOTHING : VOLUME;
     }
 
     public boolean isHarmless() {

@@ -73,9 +73,17 @@ public final class DownMember {
                         .map(primary -> Decisions.refuse(
                                 Reason.LastCopy,
                                 "pod " + node.name() + " is down, and no other copy of the slots " + primary.slots()
-                                        + " is alive. Its volume may hold the last copy, so keep it and its worker. Bring back "
-                                        + (primary.id().equals(node.id()) ? "" : primary.name() + " or ")
-                                        + "this server")));
+                                        + " is alive. " + wayOut(node, primary))));
+    }
+
+    private static String wayOut(Member node, Member primary) {
+        if (node.pod()
+                .filter(pod -> pod.containerIsDown() && !pod.mayHaveStoredData())
+                .isPresent()) {
+            return "This pod has no volume with data. Bring back another server of the shard, or assign the slots to another primary";
+        }
+        return "Its volume may hold the last copy, so keep it and its worker. Bring back "
+                + (primary.id().equals(node.id()) ? "" : primary.name() + " or ") + "this server";
     }
 
     /** The other nodes remember a primary that failed over as a primary without slots, so it may have the data of any shard. */
