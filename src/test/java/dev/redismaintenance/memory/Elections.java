@@ -43,6 +43,10 @@ final class Elections {
         return persons;
     }
 
+    boolean runningBeside(MemoryNode replica) {
+        return attempts.stream().anyMatch(a -> !a.person() && a.replica() != replica);
+    }
+
     boolean running() {
         return !attempts.isEmpty();
     }

@@ -518,6 +518,29 @@ public final class InMemoryCluster implements Servers {
         return up.stream().allMatch(n -> n.owners().equals(bus.truth()) && up.stream().allMatch(m -> m == n || m.claim().equals(n.known.get(m.id))));
     }
 
+    /** As {@link #agreed}, among the servers that know another one. */
+    public synchronized boolean membersAgree() {
+        List<MemoryNode> up = bus.nodes().stream().filter(n -> n.up && !n.alone()).toList();
+        return up.stream().allMatch(n -> n.openSlots.isEmpty() && n.owners().equals(bus.truth())
+                && up.stream().allMatch(m -> m == n || m.claim().equals(n.known.get(m.id))));
+    }
+
+    /** Returns the settings whose values are not the configured ones. */
+    public synchronized List<String> changedSettings(String pod) {
+        MemoryNode node = bus.named(pod);
+        return node.config.keySet().stream().filter(name -> !node.config.get(name).equals(node.settings.get(name))).toList();
+    }
+
+    /** Is a failover to another replica going on that no person has asked for? */
+    public synchronized boolean operatorFailsOverBeside(String pod) {
+        return elections.runningBeside(bus.named(pod));
+    }
+
+    /** Does it have keys, in memory or on its disk? */
+    public synchronized boolean holdsKeys(String pod) {
+        return !bus.named(pod).data.isEmpty();
+    }
+
     public synchronized long writes() {
         return ledger.written();
     }
@@ -563,7 +586,8 @@ public final class InMemoryCluster implements Servers {
         }
     }
 
-    private List<String> broken(Collection<String> countedAsDown) {
+    /** Returns what {@link #assertInvariants} would fail with. */
+    public synchronized List<String> broken(Collection<String> countedAsDown) {
         List<String> broken = new ArrayList<>(ledger.lost());
         broken.addAll(rules.broken());
         Map<NodeId, SlotRanges> owners = bus.truth();
@@ -634,6 +658,7 @@ public final class InMemoryCluster implements Servers {
         start(node, newIp());
         node.data.clear();
         node.offset = 0;
+        node.currentEpoch = 0;
         node.forgetAll();
         bus.rename(node, newId(pod, node.restarts), silentSince);
         node.become(Role.PRIMARY, Optional.empty(), SlotRanges.NONE, 0, bus.now());

@@ -198,6 +198,11 @@ public final class Pods {
         labels.compute(pod, (name, before) -> drainable ? DisruptionApproval.Label.OVERRIDE : null);
     }
 
+    /** Returns the pods with that label. */
+    public Set<String> labelled() {
+        return new TreeSet<>(labels.keySet());
+    }
+
     /** Sets that label as the operator does. */
     public void release(String pod) {
         labels.put(pod, marks.containsKey(pod) ? DisruptionApproval.Label.MAINTENANCE : DisruptionApproval.Label.UNNEEDED);

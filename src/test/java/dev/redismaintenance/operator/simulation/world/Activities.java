@@ -90,7 +90,8 @@ public final class Activities {
         return attempts.then(Activity.once(() -> namespace.pods.uncordon(worker)));
     }
 
-    private Activity evictAll(String worker) {
+    /** Asks for all pods of the worker until none is left. */
+    public Activity evictAll(String worker) {
         return every(RETRY, () -> {
             namespace.on(worker).forEach(pod -> namespace.stop(pod, Disruption.Kind.EVICTION));
             return namespace.on(worker).isEmpty();

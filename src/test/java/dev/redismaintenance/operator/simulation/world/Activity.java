@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.simulation.world;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** A program or person that acts on a {@link SharedNamespace} once in each second, until it is done. */
 @FunctionalInterface
@@ -24,6 +25,19 @@ public interface Activity {
         return () -> {
             action.run();
             return true;
+        };
+    }
+
+    /** Returns an activity that is left out unless the condition holds when its turn comes. */
+    static Activity onlyIf(BooleanSupplier condition, Activity activity) {
+        return new Activity() {
+            private boolean begun;
+
+            @Override
+            public boolean act() {
+                begun = begun || condition.getAsBoolean();
+                return !begun || activity.act();
+            }
         };
     }
 

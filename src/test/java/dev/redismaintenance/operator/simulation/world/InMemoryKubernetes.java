@@ -86,6 +86,7 @@ public final class InMemoryKubernetes implements Kubernetes {
                 .withCreationTimestamp(old == null ? creationTime() : old.getMetadata().getCreationTimestamp()).build());
         if (old != null) {
             m.setStatus(old.getStatus());
+            m.getMetadata().setAnnotations(old.getMetadata().getAnnotations());
         }
         copies.remove(name);
         resources.put(name, m);

@@ -14,13 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The operator's pods in a {@link SharedNamespace}, and the API server's calls of their webhook. A pod that dies is replaced. */
 public final class OperatorPods {
 
-    private static final Optional<String> FAILED = Optional.of("failed calling webhook");
+    public static final Optional<String> FAILED = Optional.of("failed calling webhook");
 
     private static final Duration SELECTION_TIME = Duration.ofSeconds(5);
 
@@ -31,9 +32,12 @@ public final class OperatorPods {
     private Duration requestFor = Duration.ofMinutes(6);
     private BooleanSupplier callFails = () -> false;
     private Set<Workload> failingClosed = Set.of();
+    private Predicate<String> guaranteed = this::isHeld;
+    private boolean down;
     private boolean failsOpen;
     private int replicas = 1;
     private int calls;
+    private int decidedBySecond;
 
     OperatorPods(SharedNamespace namespace) {
         this.namespace = namespace;
@@ -62,6 +66,22 @@ public final class OperatorPods {
         callFails = fails;
     }
 
+    /** Says for which pods a failed call is within the guarantee, so that the second configuration alone decides. */
+    public void guarantee(Predicate<String> pods) {
+        guaranteed = pods;
+    }
+
+    /** Ends all processes, and starts none until this is undone. The second configuration stays as it is. */
+    public void down(boolean isSo) {
+        down = isSo;
+        running.removeIf(process -> isSo);
+    }
+
+    /** Returns whether all processes run, and none is frozen or has just died. */
+    public boolean allRun() {
+        return running.size() == replicas && running.stream().allMatch(OperatorProcess::runs);
+    }
+
     public OperatorProcess get(int index) {
         return all().get(index);
     }
@@ -73,7 +93,7 @@ public final class OperatorPods {
     }
 
     List<OperatorProcess> all() {
-        while (running.size() < replicas) {
+        while (!down && running.size() < replicas) {
             running.add(new OperatorProcess(namespace, lives.get(), requestFor));
         }
         return List.copyOf(running);
@@ -99,6 +119,11 @@ public final class OperatorPods {
         }
     }
 
+    /** Returns how often the first webhook has failed within the guarantee. */
+    public int decidedBySecondConfiguration() {
+        return decidedBySecond;
+    }
+
     public Set<Workload> failingClosed() {
         return failingClosed;
     }
@@ -111,9 +136,10 @@ public final class OperatorPods {
         boolean selected = failingClosed.stream().anyMatch(workload -> workload.has(request.pod()));
         Optional<String> second = selected ? call(request).orElse(FAILED) : Optional.empty();
         Optional<Optional<String>> first = call(request);
-        if (first.isEmpty() && !selected && !isHeld(request.pod())) {
+        if (first.isEmpty() && !selected && !guaranteed.test(request.pod())) {
             return FAILED;
         }
+        decidedBySecond += first.isEmpty() ? 1 : 0;
         return first.orElse(Optional.empty()).or(() -> second);
     }
 
@@ -130,7 +156,7 @@ public final class OperatorPods {
     }
 
     private Optional<Optional<String>> call(Disruption request) {
-        return callFails.getAsBoolean()
+        return down || callFails.getAsBoolean()
                 ? Optional.empty()
                 : get(calls++ % replicas).call(request);
     }

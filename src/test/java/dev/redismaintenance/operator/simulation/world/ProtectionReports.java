@@ -34,6 +34,7 @@ public final class ProtectionReports implements ProtectionApi {
     public List<Sample> samples = List.of();
     public boolean onlyNamespaceAnnotated;
     public int writes;
+    public boolean stopped;
 
     private final SharedNamespace namespace;
     private final Map<String, StoredReport> reports = new TreeMap<>();
@@ -54,7 +55,7 @@ public final class ProtectionReports implements ProtectionApi {
         ProtectionMonitor monitor = new ProtectionMonitor(check, Runnable::run, latest -> samples = latest);
         namespace.start(() -> {
             monitor.tick();
-            return false;
+            return stopped;
         });
         return this;
     }

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -66,6 +67,9 @@ public final class SharedNamespace {
     private Map<String, Integer> turnsOnWorker = Map.of();
 
     private boolean control;
+    private Optional<Runnable> otherChecks = Optional.empty();
+    private BiConsumer<Disruption, Optional<String>> answers = (request, refusal) -> {};
+
     private final Map<String, Consumer<InMemoryCluster>> defects = new TreeMap<>();
     private final List<Activity> activities = new ArrayList<>();
     private boolean annotated = true;
@@ -151,6 +155,20 @@ public final class SharedNamespace {
         control = true;
     }
 
+    /** From now on this runs after each step, in place of the rules of {@link WatchedCluster}. */
+    public void checkWith(Runnable checks) {
+        otherChecks = Optional.of(checks);
+    }
+
+    boolean checksClusters() {
+        return !control && otherChecks.isEmpty();
+    }
+
+    /** The listener gets each request that is no dry run, with the API server's refusal. */
+    public void onAnswer(BiConsumer<Disruption, Optional<String>> listener) {
+        answers = listener;
+    }
+
     /** Returns the stops of pods that have cost data or service. */
     public List<String> harm() {
         return List.copyOf(harm);
@@ -224,8 +242,13 @@ public final class SharedNamespace {
     /** Returns the API server's refusal of a request. Only a deletion shows the pod to the webhook. */
     Optional<String> refusal(String pod, Disruption.Kind kind, boolean dryRun) {
         boolean drainable = kind == Disruption.Kind.CONTROLLER_DELETION && isDrainable(pod);
-        return operators.refusal(
-                new Disruption(InMemoryKubernetes.NAMESPACE, pod, Optional.empty(), kind, dryRun, drainable));
+        Disruption request =
+                new Disruption(InMemoryKubernetes.NAMESPACE, pod, Optional.empty(), kind, dryRun, drainable);
+        Optional<String> refusal = operators.refusal(request);
+        if (!dryRun) {
+            answers.accept(request, refusal);
+        }
+        return refusal;
     }
 
     boolean admits(String pod, Disruption.Kind kind) {
@@ -242,7 +265,7 @@ public final class SharedNamespace {
                 || (kind == Disruption.Kind.EVICTION && !pods.scheduler().budgetsAllow(pod))) {
             return false;
         }
-        if (!control) {
+        if (checksClusters()) {
             cluster.assertCanDoWithout(pod);
         }
         if (kind == Disruption.Kind.EVICTION && pods.find(pod).orElseThrow().running() && cluster.hasLastVolume(pod)) {
@@ -255,7 +278,7 @@ public final class SharedNamespace {
     /** Stops the pod without asking the webhook, like {@code kubectl delete pod}. */
     public void delete(String pod) {
         boolean up = clusterOf(pod).servers.up(pod);
-        if (up && !control) {
+        if (up && checksClusters()) {
             pods.scheduler().evictUnneeded(pod);
             return;
         }
@@ -286,23 +309,30 @@ public final class SharedNamespace {
     }
 
     public void second() {
+        second(true);
+    }
+
+    /** @param withPasses false leaves out the passes, which take most of the time. Requests are still answered and noted */
+    public void second(boolean withPasses) {
         // an activity may start another
         List.copyOf(activities).stream().filter(Activity::act).toList().forEach(activities::remove);
         check();
         if (!control) {
-            operate();
+            operate(withPasses);
         }
         advance();
     }
 
-    private void operate() {
+    private void operate(boolean withPasses) {
         for (OperatorProcess process : operators.all()) {
             process.check();
-            check();
-            process.runPasses(() -> {
-                moves.startQueued();
+            if (withPasses) {
                 check();
-            });
+                process.runPasses(() -> {
+                    moves.startQueued();
+                    check();
+                });
+            }
         }
         operators.replaceDead();
         turnsOnWorker = workers.stream()
@@ -360,6 +390,11 @@ public final class SharedNamespace {
         if (control) {
             return;
         }
+        otherChecks.orElse(this::checkClusters).run();
+        circles.check(kubernetes.maintenances(InMemoryKubernetes.NAMESPACE), pods.marks());
+    }
+
+    private void checkClusters() {
         // an update may replace a pod whose server is down, whatever it owns
         Set<String> released = new HashSet<>(pods.all().stream()
                 .filter(pod -> pod.leave().released()
@@ -383,7 +418,6 @@ public final class SharedNamespace {
                 .map(m -> m.getSpec().getNodeName())
                 .collect(Collectors.toSet());
         clusters.forEach(cluster -> cluster.check(released, manual));
-        circles.check(kubernetes.maintenances(InMemoryKubernetes.NAMESPACE), pods.marks());
     }
 
     private static boolean isUpdated(PodFacts pod) {

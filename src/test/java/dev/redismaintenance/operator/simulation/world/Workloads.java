@@ -122,6 +122,10 @@ public final class Workloads {
             namespace.kubernetes.putTemplatePasswords(name, facts.passwords());
         }
 
+        public Template wanted() {
+            return wanted;
+        }
+
         /** Adds a pod on this worker, and returns its name. Only the StatefulSet with the cluster's highest ordinal can grow. */
         public String scaleUp(String worker) {
             String pod = namespace.cluster(cluster).addPod(worker);
@@ -161,7 +165,7 @@ public final class Workloads {
                 PodFacts pod = namespace.pods.find(cluster + "-" + ordinal).orElseThrow();
                 if (!namespace.stop(pod.name(), Disruption.Kind.CONTROLLER_DELETION)) {
                     assertFalse(
-                            crashOf(pod).equals(Optional.of(Crash.CONTAINER_ENDS)),
+                            namespace.checksClusters() && crashOf(pod).equals(Optional.of(Crash.CONTAINER_ENDS)),
                             "the update of the crashed " + pod.name() + " is held");
                     return;
                 }
@@ -240,6 +244,11 @@ public final class Workloads {
         return crashed;
     }
 
+    public boolean crashes(String pod) {
+        return crashing.containsKey(pod)
+                && namespace.pods.find(pod).flatMap(this::crashOf).isPresent();
+    }
+
     public void repairAll() {
         List.copyOf(crashing.keySet()).forEach(this::repair);
     }
@@ -277,9 +286,13 @@ public final class Workloads {
     }
 
     private Template template(PodFacts pod) {
+        return templatesByUid.computeIfAbsent(pod.uid(), uid -> templateOfNew(pod));
+    }
+
+    private Template templateOfNew(PodFacts pod) {
         StatefulSet set = setsByPod.get(pod.name());
         int ordinal = Integer.parseInt(pod.name().substring(set.cluster.length() + 1));
-        return templatesByUid.computeIfAbsent(pod.uid(), uid -> set.rules.updates(ordinal) ? set.wanted : set.first);
+        return set.rules.updates(ordinal) ? set.wanted : set.first;
     }
 
     private PodFacts describe(PodFacts pod) {

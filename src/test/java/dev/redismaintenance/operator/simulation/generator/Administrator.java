@@ -1,0 +1,171 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.operator.simulation.world.Activities;
+import dev.redismaintenance.operator.simulation.world.Activity;
+import dev.redismaintenance.operator.simulation.world.Owner;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The person who is called when nothing moves any more, and who checks {@link Rule#HOLD_NAMES_WAY_OUT}. */
+final class Administrator implements Oracle {
+    /** The first answers only say that a maintenance starts. */
+    private static final int NAMED_WITHIN = 60;
+
+    private static final Pattern COMMAND = Pattern.compile("kubectl (delete|describe) pod (\\S+) -n cache");
+    private static final Pattern MEET = Pattern.compile("on (\\S+): CLUSTER MEET (\\S+)");
+
+    private final Run run;
+    private final Refusals refusals;
+    private final Map<String, Integer> unnamedFor = new HashMap<>();
+
+    Administrator(Run run, Refusals refusals) {
+        this.run = run;
+        this.refusals = refusals;
+    }
+
+    /** A primary whose only replica runs empty outside the cluster must not be held without a word about that pod. */
+    @Override
+    public void afterSecond() {
+        List<Refusals.Held> all = refusals.held();
+        Map<String, Integer> before = Map.copyOf(unnamedFor);
+        unnamedFor.clear();
+        for (Refusals.Held held : all) {
+            TrueCluster cluster = run.clusterOf(held.pod());
+            List<String> replicas = cluster.ownsSlots(held.pod())
+                    ? cluster.members(cluster.servedBy(held.pod())).stream()
+                            .filter(pod -> !pod.equals(held.pod()))
+                            .toList()
+                    : List.of();
+            boolean alone = all.stream().noneMatch(other -> other.since() < held.since())
+                    && run.serviced.size() <= 1
+                    && !run.operatorWasHinderedWithin(1);
+            if (alone
+                    && !replicas.isEmpty()
+                    && replicas.stream().allMatch(cluster::runsOutside)
+                    && !cluster.isBroken(held.pod())
+                    && podToJoin(held).isEmpty()
+                    && run.story.now() - held.last() <= Activities.RETRY) {
+                unnamedFor.put(held.pod(), before.getOrDefault(held.pod(), 0) + 1);
+            }
+            if (unnamedFor.getOrDefault(held.pod(), 0) > NAMED_WITHIN) {
+                run.findings.violated(
+                        Rule.HOLD_NAMES_WAY_OUT,
+                        "the hold of " + held.pod() + " does not say how to join " + replicas + ": " + held.message());
+            }
+        }
+    }
+
+    /** Does the first thing that a refusal names, or else removes an obstacle that the operator does not answer for. */
+    void act() {
+        List<Refusals.Held> held = refusals.held();
+        Optional<String> done =
+                held.stream().flatMap(one -> follow(one).stream()).findFirst();
+        run.findings.reach(State.PERSON_ENDS_HOLD, done.isPresent());
+        boolean budgetRefuses = run.serviced.stream()
+                .flatMap(worker -> run.namespace.on(worker).stream())
+                .anyMatch(pod -> !run.namespace.pods.scheduler().budgetsAllow(pod));
+        if (done.isEmpty() && !held.isEmpty() && !budgetRefuses) {
+            run.findings.violated(
+                    Rule.HOLD_NAMES_WAY_OUT,
+                    "no refusal names a way out: "
+                            + held.stream().map(Refusals.Held::message).toList());
+        }
+        run.story.tell("a person acts: "
+                + done.or(this::removeBudgets).or(this::repairServers).orElseGet(this::cancel));
+    }
+
+    private Optional<String> follow(Refusals.Held held) {
+        TrueCluster cluster = run.clusterOf(held.pod());
+        String message = held.message();
+        Optional<String> outside = podToJoin(held);
+        if (outside.isPresent()) {
+            return outside.flatMap(pod -> join(cluster, pod));
+        }
+        Matcher command = COMMAND.matcher(message);
+        if (command.find()) {
+            return runCommand(command.group(1), command.group(2)).map(done -> command.group());
+        }
+        Matcher meet = MEET.matcher(message);
+        if (meet.find()) {
+            cluster.changes();
+            cluster.servers.personMeets(meet.group(1), meet.group(2));
+            return Optional.of(meet.group());
+        }
+        if (message.contains("ACL SETUSER default")) {
+            run.workloads.acceptNewPassword(held.pod());
+            return Optional.of("the new password is accepted");
+        }
+        if (cluster.full && message.toLowerCase(Locale.ROOT).contains("raise maxmemory")) {
+            cluster.full = false;
+            cluster.pods().forEach(pod -> cluster.servers.memory(pod, 64 << 20, 0));
+            return Optional.of("maxmemory is raised");
+        }
+        return message.contains("PodDisruptionBudget") ? removeBudgets() : Optional.empty();
+    }
+
+    /** A description shows why a pod crashes, so the person can repair it. */
+    private Optional<String> runCommand(String verb, String pod) {
+        TrueCluster cluster = run.clusterOf(pod);
+        cluster.changes();
+        if (verb.equals("describe")) {
+            return Optional.of(pod).filter(run.workloads::repair);
+        }
+        if (cluster.servers.up(pod) || (cluster.volumes == Volumes.NONE && cluster.hasLastFiles(pod))) {
+            run.findings.violated(
+                    Rule.HOLD_NAMES_WAY_OUT,
+                    "the advice is to delete " + pod + ", which runs or has the last files of its shard");
+        }
+        run.delete(pod);
+        return Optional.of(pod);
+    }
+
+    private Optional<String> podToJoin(Refusals.Held held) {
+        TrueCluster cluster = run.clusterOf(held.pod());
+        String message = held.message();
+        return cluster.lostFiles.stream()
+                .filter(pod -> cluster.runsOutside(pod)
+                        && message.contains(pod)
+                        && (message.contains("CLUSTER REPLICATE") || message.contains("add-node")))
+                .findFirst();
+    }
+
+    private Optional<String> join(TrueCluster cluster, String pod) {
+        Owner owner = new Owner(cluster.watched);
+        return cluster.primaryOf(cluster.shardOf.get(pod)).map(primary -> {
+            run.start(owner.addNode(pod).then(Activity.once(() -> owner.replicate(pod, primary))));
+            return pod + " is joined";
+        });
+    }
+
+    private Optional<String> removeBudgets() {
+        List<String> names = run.clusters.stream()
+                .flatMap(cluster -> cluster.budgets.keySet().stream())
+                .toList();
+        names.forEach(run.namespace.pods.scheduler()::removeBudget);
+        run.clusters.forEach(cluster -> cluster.budgets.clear());
+        return Optional.of("the budgets are removed").filter(text -> !names.isEmpty());
+    }
+
+    /** Repairs the crashing servers of all clusters that have ever run. */
+    Optional<String> repairServers() {
+        List<String> repaired = run.withShards().stream()
+                .flatMap(cluster -> cluster.pods().stream())
+                .filter(run.workloads::repair)
+                .toList();
+        repaired.forEach(pod -> run.clusterOf(pod).changes());
+        return Optional.of(repaired + " are repaired").filter(text -> !repaired.isEmpty());
+    }
+
+    private String cancel() {
+        if (refusals.held().isEmpty() && run.withOperator) {
+            run.findings.violated(Rule.EVERYTHING_ENDS, "nothing is held or broken, and nothing moves");
+        }
+        run.cancelled = true;
+        return "the requests are cancelled";
+    }
+}

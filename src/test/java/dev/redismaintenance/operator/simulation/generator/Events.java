@@ -1,0 +1,39 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.operator.simulation.world.Activity;
+import java.util.List;
+import java.util.function.Function;
+
+/** Draws what happens in a case: one to three series of requests, and beside them faults and the owner's changes. */
+final class Events {
+    private Events() {}
+
+    static void draw(Run run, Dice dice) {
+        Dice ofRequests = dice.part();
+        Requests requests = new Requests(run, ofRequests);
+        int series = ofRequests.any(List.of(1, 1, 2, 2, 2, 3));
+        for (int i = 0; i < series; i++) {
+            Activity all = i == 0 ? run.pause(8) : moment(run, ofRequests);
+            for (int left = ofRequests.any(List.of(1, 1, 1, 2, 2, 4)); left > 0; left--) {
+                all = all.then(requests.any()).then(Activity.once(() -> run.firstRequestIsOver = true));
+            }
+            run.start(all);
+        }
+        some(run, dice.part(), List.of(0, 0, 0, 1, 1, 2), own -> new ServerFaults(run, own).any());
+        some(run, dice.part(), List.of(0, 0, 1), own -> new OperatorFaults(run, own).any());
+        some(run, dice.part(), List.of(0, 0, 1, 1, 2), own -> new OwnerChanges(run, own).any());
+    }
+
+    private static void some(Run run, Dice dice, List<Integer> counts, Function<Dice, Activity> event) {
+        for (int left = dice.any(counts); left > 0; left--) {
+            Dice own = dice.part();
+            run.start(moment(run, own).then(event.apply(own)));
+        }
+    }
+
+    /** Returns the wait for a moment around the first request, or for one soon after that has been granted. */
+    private static Activity moment(Run run, Dice dice) {
+        Activity granted = () -> run.firstRequestIsOver;
+        return dice.oneIn(2) ? run.pause(dice.between(3, 35)) : granted.then(run.pause(dice.between(0, 20)));
+    }
+}

@@ -1,0 +1,52 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+/** Every situation in which an oracle accepts what its rule forbids. An oracle has no other way to do that. */
+public enum Exemption {
+    /** A call of the webhook fails before the pod's request or its cluster's maintenance is five seconds old. It counts as refused. */
+    WEBHOOK_FAILS_AT_REST(Rule.NEEDED_POD_STAYS),
+    /** An update replaces a crashed pod with the last copy of a shard, and the pod has a claim. The update may be the repair. */
+    UPDATE_OF_CRASHED_POD_WITH_CLAIM(Rule.NEEDED_POD_STAYS),
+
+    /** Another pod of the cluster is terminating, pending, or on a released worker, and the held pod has a copy of a shard. */
+    ANOTHER_POD_IS_AWAY(Rule.SAFE_POD_GOES),
+    /** An update is held while an updated pod of the cluster is down or has no copy. The update may be the cause. */
+    UPDATED_POD_IS_BROKEN(Rule.SAFE_POD_GOES),
+
+    /** The held primary has no replica that could run on another worker, and no other worker is open. */
+    NO_WORKER_IS_OPEN(Rule.HOLD_NAMES_WAY_OUT),
+
+    /** The primary's worker has a removal taint with a deadline. */
+    WORKER_GOES_DOWN_REGARDLESS(Rule.NO_NEEDLESS_MIGRATION),
+    /** A person's maintenance of the primary has {@code demoteNode: false}. */
+    PERSON_ASKS_FOR_MIGRATION(Rule.NO_NEEDLESS_MIGRATION),
+    /** All replicas are on the primary's worker, and no other worker takes them. */
+    REPLICAS_CANNOT_LEAVE_WORKER(Rule.NO_NEEDLESS_MIGRATION),
+
+    /** A person's maintenance names a pod of the shard, or its worker. It replaces a replica unless it is told otherwise. */
+    PERSON_ASKS_FOR_SPARE(Rule.NO_NEEDLESS_BORROWING),
+
+    /** The servers have moved this replica to a shard that had lost its own. */
+    SERVERS_MIGRATED_REPLICA(Rule.OWNERS_LAYOUT_STAYS),
+    /** The pod has lost its files by a deletion that the operator has not admitted, or while its server was down. */
+    FILES_LOST_WITHOUT_RELEASE(Rule.OWNERS_LAYOUT_STAYS),
+    /** A maintenance has named a pod of the shard since the person's failover. */
+    FAILOVER_IN_MAINTAINED_SHARD(Rule.OWNERS_LAYOUT_STAYS),
+    /** One worker has half of the primaries or more, so the operator spreads them. */
+    PRIMARIES_SHARE_WORKER(Rule.OWNERS_LAYOUT_STAYS),
+
+    /** A fault or the owner has changed the cluster in the last 15 seconds. */
+    CLUSTER_JUST_CHANGED(Rule.STATUS_IS_TRUE),
+    /** An operator pod was down, frozen or without the Lease in the last 15 seconds. */
+    OPERATOR_JUST_HINDERED(Rule.STATUS_IS_TRUE),
+    /** The pod has started on the released worker in the last 5 seconds. */
+    POD_JUST_ARRIVED(Rule.STATUS_IS_TRUE),
+
+    /** The verdict is False, and the drain moves a spare to another worker, where it can take a shard. */
+    SPARE_LEAVES_WORKER(Rule.VERDICT_IS_TRUE);
+
+    final Rule rule;
+
+    Exemption(Rule rule) {
+        this.rule = rule;
+    }
+}

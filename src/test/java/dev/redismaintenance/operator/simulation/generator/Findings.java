@@ -1,0 +1,56 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+
+/** What the oracles have found in one case. A case goes on after a violation, so that one fault does not hide another. */
+public final class Findings {
+    private final Map<Rule, String> violations = new EnumMap<>(Rule.class);
+    private final Set<Exemption> exemptions = EnumSet.noneOf(Exemption.class);
+    private final Set<State> reached = EnumSet.noneOf(State.class);
+    private final Story story;
+
+    Findings(Story story) {
+        this.story = story;
+    }
+
+    /** Returns the first violation of each rule. */
+    public Map<Rule, String> violations() {
+        return Collections.unmodifiableMap(violations);
+    }
+
+    public Set<Exemption> exemptions() {
+        return Set.copyOf(exemptions);
+    }
+
+    public Set<State> reached() {
+        return Set.copyOf(reached);
+    }
+
+    public String story() {
+        return story.toString();
+    }
+
+    void violated(Rule rule, String how) {
+        if (violations.putIfAbsent(rule, how) == null) {
+            story.tell("VIOLATED " + rule + ": " + how);
+        }
+    }
+
+    /** Returns whether the situation is the exempted one. */
+    boolean exempts(Exemption exemption, boolean applies) {
+        if (applies) {
+            exemptions.add(exemption);
+        }
+        return applies;
+    }
+
+    void reach(State state, boolean isSo) {
+        if (isSo) {
+            reached.add(state);
+        }
+    }
+}

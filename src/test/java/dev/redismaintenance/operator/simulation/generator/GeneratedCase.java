@@ -1,0 +1,233 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.cluster.pod.DisruptionApproval;
+import dev.redismaintenance.memory.Call;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Draws a whole case from a seed, and runs it twice: with the operator under all oracles, and without it. The operator gets only what it
+ * gets in production: resources, pods, workers and the webhook's requests.
+ */
+public final class GeneratedCase {
+    /** A crashed primary has been replaced by then. */
+    private static final int SETTLED = 15;
+
+    /** The longest wait of the operator for something that is asked for takes two minutes. */
+    private static final int STANDSTILL = 150;
+
+    private static final int MOST_STANDSTILLS = 8;
+    private static final int LONGEST_RUN = 2000;
+
+    /** The last eviction of a cancelled drain counts for up to 15 minutes. */
+    private static final Duration LONGEST_END = Duration.ofMinutes(30);
+
+    private static final int REST = 20;
+
+    private final Run run;
+    private final Dice events;
+    private final Administrator administrator;
+    private final VerdictIsTrue verdicts;
+    private final List<Oracle> oracles;
+    private final Map<String, String> nodeIds = new HashMap<>();
+    private int progress;
+    private int progressAt;
+
+    private GeneratedCase(long seed, boolean withOperator) {
+        Dice dice = new Dice(seed);
+        run = Layout.draw(dice.part());
+        events = dice.part();
+        run.withOperator = withOperator;
+        Refusals refusals = new Refusals(run);
+        administrator = new Administrator(run, refusals);
+        verdicts = new VerdictIsTrue(run);
+        oracles = withOperator
+                ? List.of(
+                        new Invariants(run),
+                        new NeededPodStays(run, refusals),
+                        new SafePodGoes(run, refusals),
+                        new NoNeedlessCopies(run, refusals),
+                        new OwnersLayoutStays(run),
+                        new StatusIsTrue(run),
+                        verdicts,
+                        administrator)
+                : List.of();
+        if (!withOperator) {
+            run.namespace.removeOperator();
+        }
+        run.namespace.checkWith(() -> oracles.forEach(Oracle::afterStep));
+        run.namespace.pods.scheduler().beforeEviction(this::stops);
+        run.clusters.forEach(cluster -> cluster.servers.onCall(call -> called(cluster, call)));
+    }
+
+    public static Findings run(long seed) {
+        GeneratedCase ours = new GeneratedCase(seed, true);
+        GeneratedCase control = new GeneratedCase(seed, false);
+        control.play();
+        try {
+            if (ours.play()) {
+                ours.compareWith(control.run);
+            }
+        } catch (AssertionError | RuntimeException e) {
+            ours.run.findings.violated(
+                    Rule.INVARIANTS,
+                    e + " at " + Stream.of(e.getStackTrace()).limit(6).toList());
+        }
+        return ours.run.findings;
+    }
+
+    private void stops(String pod) {
+        TrueCluster cluster = run.clusterOf(pod);
+        run.story.tell(pod + " stops");
+        if (!cluster.volumes.keepsNodeId()
+                && (run.isForcing() || !cluster.servers.up(pod) || run.workloads.crashes(pod))) {
+            cluster.lostFiles.add(pod);
+        }
+        if (!run.isForcing()) {
+            oracles.forEach(oracle -> oracle.beforeStop(cluster, pod));
+        }
+    }
+
+    private void called(TrueCluster cluster, Call call) {
+        if (call.changes()) {
+            cluster.podAt(call.host())
+                    .ifPresent(pod -> oracles.forEach(oracle -> oracle.beforeCommand(cluster, pod, call)));
+        }
+    }
+
+    /** Returns whether everything has ended. */
+    private boolean play() {
+        seconds(SETTLED);
+        if (run.withOperator) {
+            verdicts.takeVerdicts();
+        }
+        Events.draw(run, events);
+        progressAt = run.story.now();
+        if (!finishEvents()) {
+            run.findings.violated(Rule.EVERYTHING_ENDS, "the events do not end\n" + run.namespace);
+            return false;
+        }
+        repair();
+        if (!finishMaintenances()) {
+            run.findings.violated(Rule.EVERYTHING_ENDS, "the maintenances do not end\n" + run.namespace);
+            return false;
+        }
+        seconds(REST / 2);
+        int changes = progress;
+        seconds(REST);
+        if (changes != progress) {
+            run.findings.violated(Rule.EVERYTHING_ENDS, "the operator does not come to rest");
+        }
+        oracles.forEach(Oracle::atEnd);
+        return true;
+    }
+
+    private boolean finishEvents() {
+        int standstills = 0;
+        while (!run.isFinished() && standstills <= MOST_STANDSTILLS && run.story.now() < LONGEST_RUN && !isStuck()) {
+            second();
+            if (run.story.now() - progressAt > STANDSTILL && run.story.now() > run.pausesUntil() + SETTLED) {
+                oracles.forEach(Oracle::atStandstill);
+                run.firstRequestIsOver = true;
+                run.begun.add("standstill");
+                administrator.act();
+                progressAt = run.story.now();
+                standstills++;
+            }
+        }
+        return run.isFinished();
+    }
+
+    /** Returns whether even a cancellation of all requests has changed nothing. */
+    private boolean isStuck() {
+        return run.cancelled && run.story.now() - progressAt >= STANDSTILL;
+    }
+
+    private void repair() {
+        run.story.tell("all events are over");
+        administrator.repairServers().ifPresent(run.story::tell);
+        run.withShards().stream()
+                .filter(cluster -> cluster.hasNewPassword)
+                .forEach(cluster -> run.workloads.acceptNewPassword(cluster.name + "-0"));
+    }
+
+    /** Nobody asks for anything now, so the clock may jump while the operator only waits. */
+    private boolean finishMaintenances() {
+        var end = run.namespace.world.clock().instant().plus(LONGEST_END);
+        while (!isAtRest() && run.namespace.world.clock().instant().isBefore(end)) {
+            second();
+            if (run.story.now() - progressAt > REST && run.story.now() % 16 == 0) {
+                run.namespace.world.skip(Duration.ofMinutes(2));
+            }
+        }
+        return isAtRest();
+    }
+
+    private boolean isAtRest() {
+        return run.maintenances().isEmpty()
+                && run.namespace.operators.failingClosed().isEmpty()
+                && run.namespace.pods.all().stream()
+                        .allMatch(pod -> pod.ip().isPresent()
+                                && !pod.terminating()
+                                && pod.leave().equals(DisruptionApproval.NONE));
+    }
+
+    private void seconds(int count) {
+        IntStream.range(0, count).forEach(i -> second());
+    }
+
+    private void second() {
+        run.second();
+        oracles.forEach(Oracle::afterSecond);
+        int now = run.begun.size()
+                + run.namespace.pods.scheduler().evictions().size()
+                + run.clusters.stream()
+                        .mapToInt(cluster -> cluster.servers.changeCount())
+                        .sum();
+        if (now != progress || run.story.now() == run.pausesUntil()) {
+            progress = now;
+            progressAt = run.story.now();
+        }
+        if (run.withOperator) {
+            run.withShards().forEach(this::observe);
+        }
+    }
+
+    private void observe(TrueCluster cluster) {
+        run.story.tellChange(cluster.name, cluster.roles());
+        for (String pod : cluster.pods()) {
+            if (cluster.isCopy(pod)) {
+                String id = cluster.servers.id(pod).value();
+                run.findings.reach(State.EMPTY_POD_JOINED, !id.equals(nodeIds.computeIfAbsent(pod, first -> id)));
+            }
+        }
+    }
+
+    private void compareWith(Run control) {
+        for (TrueCluster cluster : run.withShards()) {
+            TrueCluster without = control.clusters.get(run.clusters.indexOf(cluster));
+            int lost = cluster.servers.keysWithLostWrites();
+            int lostWithout = without.servers.keysWithLostWrites();
+            run.findings.reach(
+                    State.HARM_WITHOUT_OPERATOR,
+                    lostWithout > lost
+                            || without.missingCopies().size()
+                                    > cluster.missingCopies().size());
+            if (cluster.missingCopies().size() > without.missingCopies().size()) {
+                run.findings.violated(
+                        Rule.NO_WORSE_THAN_WITHOUT,
+                        cluster.missingCopies() + " have no copy, and without the operator " + without.missingCopies());
+            }
+            if (lost > lostWithout) {
+                run.findings.violated(
+                        Rule.NO_WORSE_THAN_WITHOUT,
+                        lost + " keys of " + cluster.name + " have lost writes, and without the operator "
+                                + lostWithout);
+            }
+        }
+    }
+}

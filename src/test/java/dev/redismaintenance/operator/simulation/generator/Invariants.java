@@ -1,0 +1,50 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.memory.Call;
+import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The servers' part of {@link Rule#INVARIANTS}, and what {@link Rule#EVERYTHING_ENDS} forbids to leave behind. */
+record Invariants(Run run) implements Oracle {
+
+    @Override
+    public void afterStep() {
+        for (TrueCluster cluster : run.withShards()) {
+            cluster.servers.broken(List.of()).stream()
+                    .findFirst()
+                    .ifPresent(broken -> run.findings.violated(Rule.INVARIANTS, broken));
+        }
+    }
+
+    @Override
+    public void beforeCommand(TrueCluster cluster, String pod, Call call) {
+        if (call.what().equals("failover") && cluster.servers.operatorFailsOverBeside(pod)) {
+            run.findings.violated(Rule.INVARIANTS, "a failover to " + pod + " is requested during another one");
+        }
+    }
+
+    @Override
+    public void atEnd() {
+        SharedNamespace namespace = run.namespace;
+        List<String> left = new ArrayList<>(namespace.kubernetes.snapshotNames());
+        namespace.pods.marks().keySet().forEach(pod -> left.add("the label of " + pod));
+        run.workers.stream()
+                .filter(worker -> namespace.pods.cordoned(worker)
+                        || !namespace
+                                .kubernetes
+                                .cordon(worker)
+                                .orElseThrow()
+                                .holders()
+                                .isEmpty())
+                .forEach(worker -> left.add("the cordon of " + worker));
+        for (TrueCluster cluster : run.withShards()) {
+            cluster.pods()
+                    .forEach(pod ->
+                            cluster.servers.changedSettings(pod).forEach(setting -> left.add(setting + " on " + pod)));
+        }
+        if (!left.isEmpty()) {
+            run.findings.violated(Rule.EVERYTHING_ENDS, "left behind: " + left);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** {@link Rule#NEEDED_POD_STAYS}. A replica does not vote, so the majority stays as long as no running primary stops. */
+final class NeededPodStays implements Oracle {
+    /** The operator needs a moment to select a pod: here the lag of its caches, and one check. */
+    private static final int SELECTION_TIME = 5;
+
+    private final Run run;
+    private final Refusals refusals;
+
+    /** For how many seconds a running operator has known of a pod's request, or of a cluster's maintenance. */
+    private final Map<String, Integer> known = new HashMap<>();
+
+    NeededPodStays(Run run, Refusals refusals) {
+        this.run = run;
+        this.refusals = refusals;
+        run.namespace.operators.guarantee(this::isGuaranteed);
+    }
+
+    private boolean isGuaranteed(String pod) {
+        return !run.findings.exempts(
+                Exemption.WEBHOOK_FAILS_AT_REST, !isKnown(pod) && !isKnown(run.clusterOf(pod).name));
+    }
+
+    private boolean isKnown(String podOrCluster) {
+        return known.getOrDefault(podOrCluster, 0) > SELECTION_TIME;
+    }
+
+    @Override
+    public void afterSecond() {
+        Set<String> now = new HashSet<>();
+        for (PodFacts pod : run.namespace.pods.all()) {
+            pod.leave().request().ifPresent(request -> now.add(pod.name()));
+            pod.mark().ifPresent(mark -> now.add(run.clusterOf(pod.name()).name));
+        }
+        run.maintenances().stream()
+                .filter(m -> run.namespace.isReleased(m.getMetadata().getName()))
+                .flatMap(m -> m.getStatus().getNodes().stream())
+                .forEach(node -> now.add(run.clusterOf(node.getPodName()).name));
+        known.keySet().retainAll(now);
+        if (!run.operatorWasHinderedWithin(1)) {
+            now.forEach(name -> known.merge(name, 1, Integer::sum));
+        }
+        run.findings.reach(
+                State.SECOND_CONFIGURATION_DECIDES, run.namespace.operators.decidedBySecondConfiguration() > 0);
+    }
+
+    @Override
+    public void beforeStop(TrueCluster cluster, String pod) {
+        if (!cluster.servers.up(pod)) {
+            boolean repair = refusals.isUpdated(pod) && cluster.volumes != Volumes.NONE;
+            if (cluster.hasLastFiles(pod)
+                    && !run.findings.exempts(Exemption.UPDATE_OF_CRASHED_POD_WITH_CLAIM, repair)) {
+                violated(pod + " stops with the last files of its shard");
+            }
+        } else if (cluster.ownsSlots(pod)) {
+            violated("the primary " + pod + " stops");
+        } else if (cluster.primaryFor(pod).isPresent()
+                && cluster.servers.holdsKeys(pod)
+                && cluster.otherCopies(pod).isEmpty()) {
+            violated(pod + " stops with the last copy that would stay");
+        }
+    }
+
+    private void violated(String how) {
+        run.findings.violated(Rule.NEEDED_POD_STAYS, how);
+    }
+}

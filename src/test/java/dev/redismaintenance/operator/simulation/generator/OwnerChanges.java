@@ -1,0 +1,189 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.memory.InMemoryCluster;
+import dev.redismaintenance.operator.simulation.world.Activity;
+import dev.redismaintenance.operator.simulation.world.Owner;
+import dev.redismaintenance.operator.simulation.world.Workloads;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Draws a change by the owner of a cluster, and notes it in the {@link TrueCluster}. The owner does not look at the operator. */
+final class OwnerChanges {
+    /** The owner waits so long for a cluster in which {@code --cluster check} finds nothing, and otherwise leaves it. */
+    private static final int PATIENCE = 40;
+
+    private final Run run;
+    private final Dice dice;
+    private final TrueCluster cluster;
+    private final InMemoryCluster servers;
+    private final Owner owner;
+
+    /** The order in which the owner considers the first pods. */
+    private final List<String> preferred;
+
+    private final int shard;
+
+    OwnerChanges(Run run, Dice dice) {
+        this.run = run;
+        this.dice = dice;
+        cluster = dice.any(run.withShards());
+        servers = cluster.servers;
+        owner = new Owner(cluster.watched);
+        preferred = dice.shuffled(cluster.pods());
+        shard = dice.any(List.copyOf(cluster.slotsOf.keySet()));
+    }
+
+    Activity any() {
+        return switch (dice.between(0, 9)) {
+            case 0, 1 -> addShard();
+            case 2 -> addReplica();
+            case 3 -> scaleUp(pod -> Activity.pause(0));
+            case 4, 5 -> withReplica(pod -> true, this::delNode);
+            case 6 -> scaleDown();
+            case 7 -> withReplica(pod -> cluster.shardOf.get(pod) != shard, this::replicate);
+            default ->
+                withReplica(pod -> !servers.cannotSave(pod), this::failOver).then(() -> !servers.failoverRunning());
+        };
+    }
+
+    /** The node joins before the first request, and gets its slots at the moment of this event. */
+    private Activity addShard() {
+        run.start(scaleUp(this::addNode));
+        return whenSound(
+                () -> cluster.shardOf.containsValue(TrueCluster.SPARE) && emptyPrimariesAreSpares(),
+                Activity.once(this::rebalance));
+    }
+
+    private Activity addReplica() {
+        return scaleUp(pod -> addNode(pod)
+                .then(whenSound(
+                        () -> cluster.shardOf.containsKey(pod) && !cluster.ownsSlots(pod),
+                        Activity.once(() -> replicate(pod)))));
+    }
+
+    private Activity scaleUp(Function<String, Activity> next) {
+        List<String> places = dice.shuffled(run.workers);
+        return Activity.once(() -> places.stream()
+                .filter(worker -> !run.namespace.pods.cordoned(worker) && run.namespace.scaledDown.isEmpty())
+                .findFirst()
+                .ifPresent(worker -> {
+                    String pod = highestSet().scaleUp(worker);
+                    cluster.giveVolume(pod);
+                    cluster.applyBudgets();
+                    if (cluster.full) {
+                        servers.memory(pod, 64 << 20, 65 << 20);
+                    }
+                    tell("scale-up: " + pod + " starts on " + worker);
+                    run.start(next.apply(pod));
+                }));
+    }
+
+    private Workloads.StatefulSet highestSet() {
+        return cluster.statefulSets.get(cluster.statefulSets.size() - 1);
+    }
+
+    private Activity addNode(String pod) {
+        Activity note = Activity.once(() -> {
+            tell("add-node " + pod);
+            cluster.shardOf.put(pod, TrueCluster.SPARE);
+        });
+        return whenSound(
+                () -> servers.up(pod) && !run.namespace.pods.isTerminating(pod), note.then(owner.addNode(pod)));
+    }
+
+    private boolean emptyPrimariesAreSpares() {
+        return cluster.shardOf.keySet().stream()
+                .allMatch(pod -> cluster.primaryFor(pod).isPresent() || cluster.shardOf.get(pod) == TrueCluster.SPARE);
+    }
+
+    private void rebalance() {
+        Map<Integer, String> primaries = new TreeMap<>();
+        cluster.slotsOf
+                .keySet()
+                .forEach(one -> primaries.put(one, cluster.primaryOf(one).orElseThrow()));
+        List<String> takers = owner.rebalance();
+        tell("rebalance, which gives slots to " + takers);
+        for (String taker : takers) {
+            cluster.shardOf.put(taker, primaries.size());
+            primaries.put(primaries.size(), taker);
+        }
+        primaries.forEach((one, primary) -> cluster.slotsOf.put(one, servers.slots(primary)));
+    }
+
+    private void delNode(String pod) {
+        tell("del-node " + pod);
+        cluster.shardOf.remove(pod);
+        owner.delNode(pod);
+    }
+
+    private Activity scaleDown() {
+        Supplier<String> highest = () -> cluster.pods().get(cluster.pods().size() - 1);
+        return whenSound(() -> isReplica(highest.get()), Activity.once(() -> {
+            delNode(highest.get());
+            tell("scale-down");
+            highestSet().scaleDown();
+            cluster.applyBudgets();
+        }));
+    }
+
+    private void replicate(String pod) {
+        String primary = cluster.primaryOf(shard).orElseThrow();
+        tell("CLUSTER REPLICATE " + primary + " on " + pod);
+        cluster.shardOf.put(pod, shard);
+        owner.replicate(pod, primary);
+    }
+
+    private void failOver(String pod) {
+        tell("CLUSTER FAILOVER on " + pod);
+        cluster.chosenPrimaries.put(cluster.shardOf.get(pod), pod);
+        servers.personFailsOver(pod);
+    }
+
+    /** The owner takes a replica that has been evicted, if there is one, because a maintenance may still care for that. */
+    private Activity withReplica(Predicate<String> suits, Consumer<String> change) {
+        Supplier<Optional<String>> choice = () -> preferred.stream()
+                .filter(this::isReplica)
+                .filter(suits)
+                .min(Comparator.comparing(pod -> !run.namespace.wasEvicted(pod)));
+        return whenSound(
+                () -> choice.get().isPresent(),
+                Activity.once(() -> change.accept(choice.get().orElseThrow())));
+    }
+
+    private boolean isReplica(String pod) {
+        return cluster.shardOf.getOrDefault(pod, TrueCluster.SPARE) != TrueCluster.SPARE
+                && servers.inSync(pod)
+                && !run.namespace.pods.isTerminating(pod);
+    }
+
+    private Activity whenSound(BooleanSupplier possible, Activity change) {
+        BooleanSupplier now = () -> isSound() && possible.getAsBoolean();
+        Activity patience = Activity.pause(PATIENCE);
+        Activity wait = () -> now.getAsBoolean() || patience.act();
+        return wait.then(Activity.onlyIf(now, change));
+    }
+
+    private boolean isSound() {
+        return cluster.faulty.isEmpty()
+                && !servers.failoverRunning()
+                && servers.membersAgree()
+                && cluster.shardOf.keySet().stream().allMatch(pod -> servers.up(pod) && servers.isMember(pod))
+                && cluster.slotsOf.keySet().stream()
+                        .allMatch(one -> cluster.primaryOf(one).isPresent());
+    }
+
+    private void tell(String change) {
+        run.begin(change).act();
+        cluster.changes();
+        run.findings.reach(
+                State.OWNER_ACTS_DURING_MAINTENANCE, !run.maintenances().isEmpty());
+    }
+}

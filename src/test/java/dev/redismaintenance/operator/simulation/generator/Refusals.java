@@ -1,0 +1,75 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.memory.Scheduler;
+import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.simulation.world.OperatorPods;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The pods that the webhook keeps refusing. */
+final class Refusals {
+    /** VPA has the longest pause between two requests. */
+    private static final int REPEATED_WITHIN = 61;
+
+    private final Run run;
+    private final Map<String, Held> byPod = new TreeMap<>();
+    private final Map<String, Disruption.Kind> kinds = new HashMap<>();
+
+    /** @param since the second of the first refusal of an unbroken series */
+    record Held(String pod, String uid, boolean update, String message, int since, int last) {}
+
+    Refusals(Run run) {
+        this.run = run;
+        run.namespace.onAnswer(this::answered);
+    }
+
+    private void answered(Disruption request, Optional<String> refusal) {
+        String pod = request.pod();
+        kinds.put(pod, request.kind());
+        if (!refusal.equals(OperatorPods.FAILED)) {
+            run.story.tellChange("webhook for " + pod, refusal.orElse("admitted"));
+        }
+        noteStates(pod, request.kind());
+        if (refusal.isEmpty()) {
+            byPod.remove(pod);
+        } else if (!refusal.equals(OperatorPods.FAILED)) {
+            int since = Optional.ofNullable(byPod.get(pod))
+                    .filter(this::lasts)
+                    .map(Held::since)
+                    .orElse(run.story.now());
+            byPod.put(pod, new Held(pod, uid(pod), isUpdated(pod), refusal.get(), since, run.story.now()));
+        }
+    }
+
+    private void noteStates(String pod, Disruption.Kind kind) {
+        Scheduler scheduler = run.namespace.pods.scheduler();
+        TrueCluster cluster = run.clusterOf(pod);
+        run.findings.reach(State.BUDGET_REFUSES, kind == Disruption.Kind.EVICTION && !scheduler.budgetsAllow(pod));
+        run.findings.reach(State.POD_OUTSIDE_CLUSTER_ASKED, !cluster.servers.isMember(pod));
+        run.findings.reach(
+                State.REQUEST_WHILE_POD_IS_AWAY, cluster.pods().stream().anyMatch(scheduler::stuck));
+    }
+
+    /** Returns whether the latest request for the pod came from the StatefulSet controller. */
+    boolean isUpdated(String pod) {
+        return kinds.get(pod) == Disruption.Kind.CONTROLLER_DELETION;
+    }
+
+    List<Held> held() {
+        return byPod.values().stream().filter(this::lasts).toList();
+    }
+
+    private boolean lasts(Held held) {
+        return run.story.now() - held.last() <= REPEATED_WITHIN
+                && held.uid().equals(uid(held.pod()))
+                && !run.namespace.pods.isTerminating(held.pod());
+    }
+
+    private String uid(String pod) {
+        return run.namespace.pods.find(pod).map(PodFacts::uid).orElse("");
+    }
+}

@@ -1,0 +1,161 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceSpec;
+import dev.redismaintenance.operator.simulation.world.Activity;
+import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
+import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.WatchedCluster;
+import dev.redismaintenance.operator.simulation.world.Workloads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** One run of a case: its namespace, the true state of its clusters, and the events that are still going on. */
+final class Run {
+    /** After so many seconds in which nothing has changed, the operator's passes are as many seconds apart. That saves most of the time. */
+    private static final int QUIET = 8;
+
+    final SharedNamespace namespace;
+    final Workloads workloads;
+    final List<String> workers;
+    final List<TrueCluster> clusters = new ArrayList<>();
+    final Story story = new Story();
+    final Findings findings = new Findings(story);
+
+    /** The workers that a tool or a person is servicing. */
+    final Set<String> serviced = new TreeSet<>();
+
+    /** The workers that a tool or a person has cordoned. */
+    final Set<String> cordoned = new TreeSet<>();
+
+    /** The workers that go down at a deadline, whatever runs on them. */
+    final Set<String> doomed = new TreeSet<>();
+
+    /** The specs of the maintenances that people have created, by name. */
+    final Map<String, NodeMaintenanceSpec> personsMaintenances = new TreeMap<>();
+
+    /** The events that have begun. */
+    final List<String> begun = new ArrayList<>();
+
+    boolean withOperator = true;
+    boolean failsOpen;
+    boolean leaseTaken;
+
+    /** A request has been granted, or has come to a standstill. */
+    boolean firstRequestIsOver;
+
+    /** The people who wait for a request have given up. */
+    boolean cancelled;
+
+    private boolean forcing;
+    private int unfinished;
+    private int pausesUntil;
+    private int hinderedAt = Integer.MIN_VALUE / 2;
+
+    Run(SharedNamespace namespace, List<String> workers) {
+        this.namespace = namespace;
+        this.workers = workers;
+        workers.forEach(namespace::addWorker);
+        workloads = new Workloads(namespace);
+    }
+
+    TrueCluster add(WatchedCluster watched, Volumes volumes) {
+        TrueCluster cluster = new TrueCluster(this, watched, volumes);
+        clusters.add(cluster);
+        return cluster;
+    }
+
+    TrueCluster clusterOf(String pod) {
+        WatchedCluster watched = namespace.clusterOf(pod);
+        return clusters.stream()
+                .filter(cluster -> cluster.name.equals(watched.name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    List<TrueCluster> withShards() {
+        return clusters.stream().filter(cluster -> !cluster.slotsOf.isEmpty()).toList();
+    }
+
+    List<NodeMaintenance> maintenances() {
+        return namespace.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE);
+    }
+
+    void start(Activity activity) {
+        unfinished++;
+        namespace.start(activity.then(Activity.once(() -> unfinished--)));
+    }
+
+    boolean isFinished() {
+        return unfinished == 0;
+    }
+
+    /** Returns the beginning of an event. */
+    Activity begin(String event) {
+        return Activity.once(() -> {
+            begun.add(event);
+            story.tell(event);
+        });
+    }
+
+    /** Returns a pause that does not count as a standstill. */
+    Activity pause(int seconds) {
+        return Activity.once(() -> pausesUntil = Math.max(pausesUntil, story.now() + seconds))
+                .then(Activity.pause(seconds));
+    }
+
+    int pausesUntil() {
+        return pausesUntil;
+    }
+
+    /** Stops a pod without asking the webhook, like {@code kubectl delete pod}. */
+    void delete(String pod) {
+        if (namespace.pods.exists(pod) && !namespace.pods.isTerminating(pod)) {
+            story.tell(pod + " is deleted");
+            clusterOf(pod).changes();
+            forcing = true;
+            namespace.pods.scheduler().evict(pod);
+            forcing = false;
+        }
+    }
+
+    /** Returns whether the pod that stops right now does so without having asked. */
+    boolean isForcing() {
+        return forcing;
+    }
+
+    void second() {
+        namespace.second(story.quietFor() < QUIET || story.now() % QUIET == 0);
+        if (withOperator && (leaseTaken || !namespace.operators.allRun())) {
+            operatorIsHindered();
+        }
+        story.nextSecond();
+    }
+
+    void operatorIsHindered() {
+        hinderedAt = story.now();
+    }
+
+    boolean operatorWasHinderedWithin(int seconds) {
+        return story.now() - hinderedAt <= seconds;
+    }
+
+    /** Returns whether a maintenance names the pod, or the worker on which it runs or ran last. */
+    boolean names(NodeMaintenanceSpec spec, String pod) {
+        return pod.equals(spec.getPodName()) || namespace.pods.machineOf(pod).equals(spec.getNodeName());
+    }
+
+    /** Returns the workers whose maintenance says that they may go down. */
+    Set<String> releasedWorkers() {
+        return maintenances().stream()
+                .filter(m -> m.getSpec().getNodeName() != null
+                        && namespace.isReleased(m.getMetadata().getName()))
+                .map(m -> m.getSpec().getNodeName())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

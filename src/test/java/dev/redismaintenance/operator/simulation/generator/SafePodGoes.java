@@ -1,0 +1,97 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.memory.Pods;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** {@link Rule#SAFE_POD_GOES}. The pods of a cluster take turns, so it is enough that one of them goes. */
+final class SafePodGoes implements Oracle {
+    /** The longest turn that another request can keep unused is that of a single eviction, with 90 seconds. */
+    private static final int LONGEST_HOLD = 130;
+
+    private final Run run;
+    private final Refusals refusals;
+    private final Map<String, Integer> heldFor = new HashMap<>();
+
+    SafePodGoes(Run run, Refusals refusals) {
+        this.run = run;
+        this.refusals = refusals;
+    }
+
+    @Override
+    public void beforeStop(TrueCluster cluster, String pod) {
+        heldFor.remove(cluster.name);
+    }
+
+    @Override
+    public void afterSecond() {
+        List<Refusals.Held> all = refusals.held();
+        for (TrueCluster cluster : run.clusters) {
+            List<Refusals.Held> held = all.stream()
+                    .filter(one -> cluster.pods().contains(one.pod()))
+                    .toList();
+            boolean needless = !held.isEmpty()
+                    && !run.operatorWasHinderedWithin(1)
+                    && held.stream().allMatch(one -> isSafe(cluster, one))
+                    && !held.stream().allMatch(one -> isExempt(cluster, one));
+            if (!needless) {
+                heldFor.remove(cluster.name);
+            } else if (heldFor.merge(cluster.name, 1, Integer::sum) > LONGEST_HOLD) {
+                run.findings.violated(
+                        Rule.SAFE_POD_GOES,
+                        held.get(0).pod() + " is held for nothing: "
+                                + held.get(0).message());
+            }
+        }
+    }
+
+    /** A primary counts if a replica on an open worker can take over. A pod that a budget would keep anyway does not. */
+    private boolean isSafe(TrueCluster cluster, Refusals.Held held) {
+        String pod = held.pod();
+        if (!held.update() && !run.namespace.pods.scheduler().budgetsAllow(pod)) {
+            return false;
+        }
+        if (cluster.primaryFor(pod).isEmpty()) {
+            return true;
+        }
+        List<String> copies = cluster.otherCopies(pod).stream()
+                .filter(other -> !cluster.isBroken(other))
+                .toList();
+        if (!cluster.servers.up(pod)) {
+            return !copies.isEmpty() || (held.update() && cluster.volumes != Volumes.NONE);
+        }
+        if (!cluster.ownsSlots(pod)) {
+            return !copies.isEmpty();
+        }
+        return cluster.hasMajority()
+                && !cluster.isBroken(pod)
+                && copies.stream().anyMatch(this::isOpen);
+    }
+
+    private boolean isOpen(String pod) {
+        return !run.namespace.pods.cordoned(run.namespace.pods.machineOf(pod))
+                && run.personsMaintenances.values().stream().noneMatch(spec -> run.names(spec, pod));
+    }
+
+    private boolean isExempt(TrueCluster cluster, Refusals.Held held) {
+        Pods pods = run.namespace.pods;
+        Set<String> released = run.releasedWorkers();
+        List<String> others = cluster.pods().stream()
+                .filter(other -> !other.equals(held.pod()))
+                .toList();
+        boolean away = cluster.primaryFor(held.pod()).isPresent()
+                && others.stream()
+                        .anyMatch(other -> !pods.exists(other)
+                                || pods.isTerminating(other)
+                                || released.contains(pods.machineOf(other)));
+        boolean badUpdate = held.update()
+                && others.stream()
+                        .anyMatch(other -> refusals.isUpdated(other)
+                                && run.namespace.wasEvicted(other)
+                                && cluster.isBroken(other));
+        return run.findings.exempts(Exemption.ANOTHER_POD_IS_AWAY, away)
+                || run.findings.exempts(Exemption.UPDATED_POD_IS_BROKEN, badUpdate);
+    }
+}

@@ -1,0 +1,205 @@
+package dev.redismaintenance.operator.simulation.generator;
+
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.memory.InMemoryCluster;
+import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.WatchedCluster;
+import dev.redismaintenance.operator.simulation.world.Workloads;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** A cluster as its owner has laid it out, and as its servers really are. Nothing here comes from the operator. */
+final class TrueCluster {
+    /** The shard of a member without slots. */
+    static final int SPARE = -1;
+
+    final String name;
+    final WatchedCluster watched;
+    final InMemoryCluster servers;
+    final Volumes volumes;
+    final List<Workloads.StatefulSet> statefulSets = new ArrayList<>();
+
+    /** The shard that the owner has given each member. */
+    final Map<String, Integer> shardOf = new TreeMap<>();
+
+    final Map<Integer, SlotRanges> slotsOf = new TreeMap<>();
+
+    /** The limit of each budget that selects all pods. */
+    final Map<String, Integer> budgets = new TreeMap<>();
+
+    /** The members that have lost their files, or may have, in a way that the operator does not answer for. */
+    final Set<String> lostFiles = new TreeSet<>();
+
+    /** The servers that are silent, cannot save, or cannot reach their primary because of a fault. */
+    final Set<String> faulty = new TreeSet<>();
+
+    /** The primary that a person has chosen for a shard. */
+    final Map<Integer, String> chosenPrimaries = new TreeMap<>();
+
+    /** No server has room for the slots of another shard. */
+    boolean full;
+
+    boolean hasNewPassword;
+
+    private final SharedNamespace namespace;
+    private final Workloads workloads;
+    private final Story story;
+    private int changedAt = Integer.MIN_VALUE / 2;
+
+    TrueCluster(Run run, WatchedCluster watched, Volumes volumes) {
+        this.namespace = run.namespace;
+        this.workloads = run.workloads;
+        this.story = run.story;
+        this.name = watched.name;
+        this.watched = watched;
+        this.servers = watched.servers;
+        this.volumes = volumes;
+        List<List<String>> shards = watched.topology.shards();
+        for (int shard = 0; shard < shards.size(); shard++) {
+            slotsOf.put(shard, servers.slots(shards.get(shard).get(0)));
+            for (String pod : shards.get(shard)) {
+                shardOf.put(pod, shard);
+            }
+        }
+        watched.topology.spares().forEach(pod -> shardOf.put(pod, SPARE));
+        servers.replaceLostPrimaries();
+    }
+
+    /** Returns the pods that the StatefulSets have now, members or not. */
+    List<String> pods() {
+        return watched.pods().stream()
+                .filter(pod -> !namespace.scaledDown.contains(pod))
+                .toList();
+    }
+
+    List<String> members(int shard) {
+        return shardOf.keySet().stream()
+                .filter(pod -> shardOf.get(pod) == shard)
+                .toList();
+    }
+
+    void giveVolume(String pod) {
+        switch (volumes) {
+            case NONE -> namespace.pods.withoutVolume(pod);
+            case LOCAL -> namespace.pods.scheduler().bind(pod, namespace.pods.machineOf(pod));
+            case HOST_PATH -> namespace.pods.onHostPath(pod);
+            case MOVABLE -> {}
+        }
+    }
+
+    /** Lets the budgets select the present pods. */
+    void applyBudgets() {
+        budgets.forEach((budget, limit) -> namespace.pods.scheduler().addBudget(budget, pods(), limit));
+    }
+
+    /** Notes that a fault or the owner changes the cluster now. */
+    void changes() {
+        changedAt = story.now();
+        story.tellChange("last change of " + name, "at " + changedAt);
+    }
+
+    boolean changedWithin(int seconds) {
+        return story.now() - changedAt <= seconds;
+    }
+
+    boolean ownsSlots(String pod) {
+        return watched.ownsSlots(pod);
+    }
+
+    /** Returns the primary whose slots the pod serves or copies. */
+    Optional<String> primaryFor(String pod) {
+        return Optional.of(servers.primaryOf(pod).orElse(pod)).filter(this::ownsSlots);
+    }
+
+    /** Returns the shard that a primary serves. Slots that it only keeps for another shard do not count. */
+    int servedBy(String primary) {
+        SlotRanges slots = servers.slots(primary);
+        return slotsOf.keySet().stream()
+                .max(Comparator.comparing((Integer shard) ->
+                                shardOf.getOrDefault(primary, SPARE).equals(shard)
+                                        && slots.intersects(slotsOf.get(shard)))
+                        .thenComparing(shard ->
+                                slots.count() - slots.minus(slotsOf.get(shard)).count()))
+                .orElseThrow();
+    }
+
+    Optional<String> primaryOf(int shard) {
+        return pods().stream()
+                .filter(pod -> servers.slots(pod).equals(slotsOf.get(shard)))
+                .findFirst();
+    }
+
+    /** Returns whether the pod runs, and has all writes of a shard. */
+    boolean isCopy(String pod) {
+        return servers.up(pod) && primaryFor(pod).isPresent() && (ownsSlots(pod) || servers.inSync(pod));
+    }
+
+    /** Returns the other pods that have all writes of this pod's shard, and will keep them. */
+    List<String> otherCopies(String pod) {
+        Optional<String> primary = primaryFor(pod);
+        return pods().stream()
+                .filter(other -> !other.equals(pod) && primaryFor(other).equals(primary) && isCopy(other))
+                .filter(other -> !namespace.pods.isTerminating(other) && !servers.cannotSave(other))
+                .toList();
+    }
+
+    /** Returns whether the pod has keys of a shard of which no running server has any. */
+    boolean hasLastFiles(String pod) {
+        Optional<String> primary = primaryFor(pod);
+        return primary.isPresent()
+                && servers.holdsKeys(pod)
+                && pods().stream()
+                        .noneMatch(other -> servers.up(other)
+                                && servers.holdsKeys(other)
+                                && primaryFor(other).equals(primary));
+    }
+
+    /** Returns whether the member has no working copy because of a fault, as opposed to a drain, an update or a maintenance. */
+    boolean isBroken(String pod) {
+        return faulty.contains(pod)
+                || workloads.crashes(pod)
+                || ((lostFiles.contains(pod) || hasNewPassword) && !isCopy(pod));
+    }
+
+    /** Returns whether the member runs empty and alone, and waits for a person to join it. */
+    boolean runsOutside(String pod) {
+        return lostFiles.contains(pod) && shardOf.containsKey(pod) && servers.up(pod) && !servers.isMember(pod);
+    }
+
+    boolean hasMajority() {
+        return servers.majorityWithout(List.of());
+    }
+
+    /** Returns the members of shards that have no working copy. */
+    List<String> missingCopies() {
+        return shardOf.keySet().stream()
+                .filter(pod -> shardOf.get(pod) != SPARE && !isCopy(pod))
+                .toList();
+    }
+
+    Optional<String> podAt(String ip) {
+        return pods().stream()
+                .filter(pod -> servers.up(pod) && servers.ip(pod).equals(ip))
+                .findFirst();
+    }
+
+    /** Returns the role of each pod in one line. */
+    String roles() {
+        return pods().stream().map(this::role).collect(Collectors.joining(", "));
+    }
+
+    private String role(String pod) {
+        String role = servers.primaryOf(pod)
+                .map(primary -> "of " + primary + (servers.inSync(pod) ? "" : " unsynced"))
+                .orElseGet(() -> servers.isMember(pod) ? servers.slots(pod).count() + " slots" : "alone");
+        String place = namespace.pods.exists(pod) ? namespace.pods.machineOf(pod) : "pending";
+        return pod + " (" + place + (servers.up(pod) ? "" : ", down") + ") " + role;
+    }
+}
