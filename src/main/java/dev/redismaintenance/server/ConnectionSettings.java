@@ -29,6 +29,9 @@ public record ConnectionSettings(Optional<String> user, Optional<String> passwor
      */
     public record Tls(Optional<String> caPem, Optional<String> certPem, Optional<String> keyPem, Optional<String> serverName,
             Optional<PasswordRecipient> recipient) {
+        /** Trusts the public authorities, and has no client certificate. */
+        public static final Tls PUBLIC = new Tls(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
         public Tls(Optional<String> caPem, Optional<String> certPem, Optional<String> keyPem, Optional<String> serverName) {
             this(caPem, certPem, keyPem, serverName, Optional.empty());
         }

@@ -2,8 +2,17 @@ package dev.redismaintenance.app;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.client.DrainSource;
 import dev.redismaintenance.kubernetes.client.Fabric8Kubernetes;
 import dev.redismaintenance.kubernetes.watch.Informers;
+import dev.redismaintenance.operator.drains.AdmissionChecks;
+import dev.redismaintenance.operator.drains.AutomaticDrains;
+import dev.redismaintenance.operator.drains.DisruptionPolicy;
+import dev.redismaintenance.operator.drains.DrainLoop;
+import dev.redismaintenance.operator.drains.DrainSettings;
+import dev.redismaintenance.operator.drains.LeaveRequestRecorder;
+import dev.redismaintenance.operator.drains.PodProtection;
+import dev.redismaintenance.operator.loop.DrainPreview;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.loop.OperatorSettings;
 import dev.redismaintenance.operator.loop.Pace;
@@ -26,6 +35,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
@@ -36,6 +47,8 @@ public final class RunningOperator implements AutoCloseable {
     /** How many snapshots that were made ahead of one pod it keeps, of those that nobody names. */
     public static final int SNAPSHOTS_KEPT = 2;
     private final Operator operator;
+    private final Informers informers;
+    private final Kubernetes port;
     private final MaintenanceLoop loop;
     private final List<String> steps = new CopyOnWriteArrayList<>();
     private final List<BiConsumer<NodeMaintenance, Decision>> listeners = new CopyOnWriteArrayList<>();
@@ -61,8 +74,14 @@ public final class RunningOperator implements AutoCloseable {
 
     public RunningOperator(KubernetesClient client, String namespace, UnaryOperator<Kubernetes> kubernetes, UnaryOperator<Servers> servers, Pace pace,
             boolean heals, Duration lease) {
-        Informers informers = new Informers(client, List.of(namespace), false);
-        Kubernetes port = kubernetes.apply(new Fabric8Kubernetes(client, informers));
+        this(client, new Informers(client, List.of(namespace), false), kubernetes, servers, pace, heals, lease);
+    }
+
+    private RunningOperator(KubernetesClient client, Informers informers, UnaryOperator<Kubernetes> kubernetes,
+            UnaryOperator<Servers> servers, Pace pace, boolean heals, Duration lease) {
+        String namespace = informers.namespaces().get(0);
+        this.informers = informers;
+        port = kubernetes.apply(new Fabric8Kubernetes(client, informers));
         loop = new MaintenanceLoop(port, servers.apply(JedisServers.keepingConnections()),
                 new JedisSlotWork(), questions, labour, this::decided, Clock.systemUTC(), pace, new OperatorSettings(true, heals, SNAPSHOTS_KEPT),
                 NamespaceLease.Candidate.named("test", lease, System::nanoTime));
@@ -76,6 +95,31 @@ public final class RunningOperator implements AutoCloseable {
         PassRunner passes = new PassRunner(loop, client, metrics, missing, 8);
         operator.register(new NodeMaintenanceReconciler(loop, passes, source, timer), c -> c.settingNamespace(namespace));
         operator.start();
+    }
+
+    /** Starts one that also runs automatic maintenances, for the requests that {@link #webhook} has recorded. */
+    public static RunningOperator automatic(KubernetesClient client, String namespace, Pace pace) {
+        RunningOperator started = new RunningOperator(client, new Informers(client, List.of(namespace), true), k -> k, s -> s, pace, false,
+                Duration.ofSeconds(15));
+        DrainSettings settings = new DrainSettings(Set.of(DrainSettings.Trigger.values()), Duration.ofSeconds(5),
+                Optional.of(new DrainSettings.Webhook(Duration.ofMinutes(6), Set.of())));
+        DrainLoop drains = new DrainLoop(started.port, started.loop.memory(), settings, Clock.systemUTC());
+        AutomaticDrains checks = new AutomaticDrains(new DrainSource(started.informers), drains, started.loop.memory(), waiting -> { });
+        started.timer.every(Duration.ofMillis(300), "the check for drains", checks::check);
+        return started;
+    }
+
+    /** Returns what decides about the calls of the webhook. A test calls it in place of the API server. */
+    public DisruptionPolicy webhook(KubernetesClient client) {
+        DrainSource source = new DrainSource(informers);
+        Clock clock = Clock.systemUTC();
+        return new PodProtection(source, port, loop.memory(),
+                new LeaveRequestRecorder(port, source.freshWorkers(client), Runnable::run, () -> { }, clock), loop.releases()::objection,
+                new AdmissionChecks(Runnable::run, clock), clock);
+    }
+
+    public DrainPreview preview() {
+        return loop.preview();
     }
 
     /** From now on this one is told each decision, before its step is carried out. */

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
  *
  * <ol>
  * <li>Servers that know nobody else (reset, or without memory) have no view of the cluster and are set aside as isolated.</li>
+ * <li>A server that is cut off from a working cluster suspects all others, and learns of no change. Its view does not count.</li>
  * <li>Nodes that own nothing and that somebody holds for failed are left out of the comparison: their last known role is
  *     hearsay, and views learn of a failure at different moments. So are handshakes with addresses at which no server answers.</li>
  * <li>Every two views must name the same role, primary and slots for each node; each difference is told, with both views.</li>
@@ -50,7 +51,8 @@ public final class ViewBuilder {
     }
 
     private ClusterView build() {
-        List<NodeReport> views = probes.stream().flatMap(p -> p.report().stream()).filter(r -> !r.alone()).toList();
+        List<NodeReport> all = probes.stream().flatMap(p -> p.report().stream()).filter(r -> !r.alone()).toList();
+        List<NodeReport> views = all.stream().filter(view -> !isCutOff(view, all)).toList();
         // servers of one cluster say nearly the same, so most rows are the same objects
         Set<NodeRow> rows = Collections.newSetFromMap(new IdentityHashMap<>());
         Set<NodeId> ids = new TreeSet<>();
@@ -84,6 +86,13 @@ public final class ViewBuilder {
                 .ifPresent(r -> members.put(r.id(), member(r.own(), failing))));
 
         return new ClusterView(members, shared.disagreements(), openSlots(views));
+    }
+
+    /** Returns whether the server reaches no other primary, while one that has the majority reports it as failed. */
+    private static boolean isCutOff(NodeReport view, List<NodeReport> all) {
+        return !view.stateOk() && view.rows().stream().allMatch(row -> row.myself() || row.slots().isEmpty() || row.failing())
+                && all.stream().anyMatch(other -> other.stateOk() && !other.own().slots().isEmpty()
+                        && other.row(view.id()).filter(NodeRow::failed).isPresent());
     }
 
     /** The view that most have; none when nobody has one. */

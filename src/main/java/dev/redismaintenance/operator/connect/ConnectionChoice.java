@@ -32,11 +32,12 @@ import java.util.stream.Collectors;
  * @param where   port and TLS and where they are from, in words
  * @param guessed whether nobody says the port, and the pod's spec does not either
  * @param unread  an annotation that may not be read, in words
+ * @param hasPort whoever speaks has said {@code port}
  * @param hasTls  whoever speaks has said {@code tls}; else {@link FoundTls} finds the certificates
  * @param bearer  what has or would get the annotation, as arguments of kubectl; empty where the request speaks
  */
 public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, String where, boolean guessed, Optional<String> unread,
-        boolean hasTls, Optional<String> bearer) {
+        boolean hasPort, boolean hasTls, Optional<String> bearer) {
     private static final int DEFAULT_PORT = 6379;
     /** Each read costs a request, and a cluster may have a StatefulSet for each pod. So an earlier read serves for the others. */
     private static final int FRESH_OWNERS = 3;
@@ -107,7 +108,17 @@ public record ConnectionChoice(ConnectionSpec spec, Optional<String> source, Str
         String withTls = tls.isPresent() ? "with TLS to" : "with TLS, as the pod's spec says, to";
         return new ConnectionChoice(whole, said.source(), (whole.getTls() == null ? "in plain text to" : withTls) + " port "
                 + whole.getPort()
-                + (port.isPresent() ? "" : ofThePod), port.isEmpty() && plain.port().isEmpty(), said.unread(), tls.isPresent(), bearer);
+                + (port.isPresent() ? "" : ofThePod), port.isEmpty() && plain.port().isEmpty(), said.unread(), port.isPresent(),
+                tls.isPresent(), bearer);
+    }
+
+    /** Returns the choice for another pod, whose own spec gives what nobody has said. */
+    ConnectionChoice at(Listening other) {
+        ConnectionSpec said = new ConnectionSpec();
+        said.setAuth(spec.getAuth());
+        said.setPort(hasPort ? spec.getPort() : null);
+        said.setTls(hasTls ? spec.getTls() : null);
+        return complete(new Said(Optional.of(said), source, unread), other, bearer);
     }
 
     /** A pod with hostNetwork shares its address with all programs of its machine, so only its own port counts. */

@@ -13,6 +13,8 @@ import dev.redismaintenance.operator.connect.FoundPasswords;
 import dev.redismaintenance.operator.connect.InvalidConnection;
 import dev.redismaintenance.operator.connect.Logins;
 import dev.redismaintenance.operator.connect.PasswordFinder;
+import dev.redismaintenance.operator.connect.PodRoutes;
+import dev.redismaintenance.operator.connect.Route;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
@@ -36,7 +38,7 @@ import java.util.stream.Collectors;
  * Finds the pods of a cluster and asks their servers. Maintenances, reports and the placement monitor all read clusters through it.
  *
  * <ol>
- * <li>It chooses the connection settings and passwords from the request and the first pods.
+ * <li>It chooses the connection settings from the request and the first pods. Each pod adds its own ({@link PodRoutes}).
  * <li>A {@link MemberSearch} follows what the servers say of each other.
  * <li>The pods that the answers point to are read ({@link PodSearch}), and the servers are asked again if there are new ones.
  * </ol>
@@ -73,7 +75,7 @@ public final class ClusterDiscovery {
         record NotAsked(Trouble invalid) implements Reply {}
     }
 
-    private record Route(ConnectionChoice chosen, ConnectionSettings settings, Optional<Trouble> invalid) {}
+    private record Settings(ConnectionChoice chosen, ConnectionSettings values, Optional<Trouble> invalid) {}
 
     /** @param executor runs the questions to the servers side by side */
     public ClusterDiscovery(Kubernetes kubernetes, Servers servers, Executor executor) {
@@ -92,21 +94,19 @@ public final class ClusterDiscovery {
         do {
             Map<String, PodFacts> pods =
                     search.pods().stream().collect(Collectors.toMap(PodFacts::name, p -> p, (a, b) -> a, TreeMap::new));
-            Route route = route(namespace, requested, start.begin(pods));
-            Collection<PodFacts> asked = route.invalid().isPresent() ? List.of() : pods.values();
-            MemberSearch members = new MemberSearch(
-                    servers,
-                    executor,
-                    asked,
-                    route.chosen().port(),
-                    route.settings(),
-                    answers,
-                    passwords.with(route.chosen()));
-            if (route.invalid().isEmpty()) {
-                start.ask(members, route.chosen());
+            List<PodFacts> speakers = start.begin(pods);
+            Settings given = settings(namespace, requested, speakers);
+            Collection<PodFacts> asked = given.invalid().isPresent() ? List.of() : pods.values();
+            Route route = new Route(given.chosen(), given.values(), passwords.with(given.chosen()));
+            PodRoutes routes = new PodRoutes(
+                    kubernetes, namespace, passwords, route, requested.isPresent() ? List.of() : speakers);
+            MemberSearch members = new MemberSearch(servers, executor, asked, routes, answers);
+            if (given.invalid().isEmpty()) {
+                start.ask(members, given.chosen());
                 passwords.requireSecretsRead();
+                routes.requireRead();
             }
-            found = new Found(pods, members, route.chosen(), route.invalid());
+            found = new Found(pods, members, given.chosen(), given.invalid());
         } while (search.widen(start.leads(found.members())));
         return found;
     }
@@ -116,7 +116,7 @@ public final class ClusterDiscovery {
             String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods, ServerAnswers answers)
             throws KubernetesException {
         FoundPasswords passwords = passwordFinder.in(namespace);
-        Map<List<Object>, Route> routes = new HashMap<>();
+        Map<List<Object>, Settings> known = new HashMap<>();
         List<CompletableFuture<Reply>> replies = new ArrayList<>();
         for (PodFacts pod : pods) {
             List<Object> alike = List.of(
@@ -124,24 +124,24 @@ public final class ClusterDiscovery {
                     pod.reach().controller(),
                     pod.reach().listening(),
                     pod.connection().map(own -> pod.name()));
-            if (!routes.containsKey(alike)) {
-                routes.put(alike, route(namespace, requested, List.of(pod)));
+            if (!known.containsKey(alike)) {
+                known.put(alike, settings(namespace, requested, List.of(pod)));
             }
-            Route route = routes.get(alike);
-            replies.add(CompletableFuture.supplyAsync(() -> ask(pod, route, passwords, answers), executor));
+            Settings given = known.get(alike);
+            replies.add(CompletableFuture.supplyAsync(() -> ask(pod, given, passwords, answers), executor));
         }
         List<Reply> all = replies.stream().map(CompletableFuture::join).toList();
         passwords.requireSecretsRead();
         return all;
     }
 
-    private Reply ask(PodFacts pod, Route route, FoundPasswords passwords, ServerAnswers answers) {
-        if (route.invalid().isPresent()) {
-            return new Reply.NotAsked(route.invalid().get());
+    private Reply ask(PodFacts pod, Settings given, FoundPasswords passwords, ServerAnswers answers) {
+        if (given.invalid().isPresent()) {
+            return new Reply.NotAsked(given.invalid().get());
         }
         // the annotation is the owner's way to keep a server's password from the operator
-        Logins logins = pod.reach().ignored() ? Logins.CONFIGURED : passwords.with(route.chosen());
-        Endpoint place = new Endpoint(pod.ip().orElseThrow(), route.chosen().port(), route.settings());
+        Logins logins = pod.reach().ignored() ? Logins.CONFIGURED : passwords.with(given.chosen());
+        Endpoint place = new Endpoint(pod.ip().orElseThrow(), given.chosen().port(), given.values());
         try {
             return new Reply.Report(logins.ask(
                     pod,
@@ -150,18 +150,18 @@ public final class ClusterDiscovery {
                             ? ServerIdentifier.of(servers, answers, login)
                             : answers.report(servers, login)));
         } catch (ServerException e) {
-            return new Reply.Failure(e, route.chosen());
+            return new Reply.Failure(e, given.chosen());
         }
     }
 
-    private Route route(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods)
+    private Settings settings(String namespace, Optional<ConnectionSpec> requested, List<PodFacts> pods)
             throws KubernetesException {
         try {
             ConnectionChoice chosen = ConnectionChoice.of(kubernetes, namespace, requested, pods);
-            return new Route(chosen, connections.read(namespace, chosen), Optional.empty());
+            return new Settings(chosen, connections.read(namespace, chosen), Optional.empty());
         } catch (InvalidConnection e) {
             Trouble invalid = new Trouble(Reason.ConnectionSettingsInvalid, e.getMessage());
-            return new Route(ConnectionChoice.defaults(), ConnectionSettings.PLAIN, Optional.of(invalid));
+            return new Settings(ConnectionChoice.defaults(), ConnectionSettings.PLAIN, Optional.of(invalid));
         }
     }
 

@@ -117,7 +117,8 @@ public final class ClusterOverview {
             return new Trouble(Reason.PodNotFound, "the namespace has no pod of this cluster");
         }
         for (PodFacts pod : selected) {
-            Optional<Trouble> error = members.error(pod.name()).map(chosen::trouble);
+            Optional<Trouble> error =
+                    members.error(pod.name()).map(members.chosen(pod.name()).orElse(chosen)::trouble);
             if (error.isPresent()) {
                 return new Trouble(
                         error.get().reason(),

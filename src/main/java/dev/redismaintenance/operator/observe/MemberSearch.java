@@ -11,9 +11,11 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.Logins;
+import dev.redismaintenance.operator.connect.Route;
+import dev.redismaintenance.operator.connect.Routes;
 import dev.redismaintenance.operator.memory.ServerAnswers;
-import dev.redismaintenance.server.ConnectionSettings;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.Servers;
@@ -44,7 +46,7 @@ import java.util.stream.Stream;
  * Follows the answers of servers from one pod to all pods of its cluster, for {@link ClusterDiscovery}. It needs no label.
  *
  * <ol>
- * <li>A pod whose IP is in {@code CLUSTER NODES} is asked at the port named there. If nothing listens, the configured port is tried,
+ * <li>A pod whose IP is in {@code CLUSTER NODES} is asked at the port named there. If nothing listens, the pod's own port is tried,
  *     because an announced port may be only for clients.</li>
  * <li>A node may announce an address that no pod has. The other pods of the members' controllers are then asked for their node IDs, and so
  *     is the pod that its hostname names. An answer counts only if the cluster knows the ID.</li>
@@ -52,19 +54,20 @@ import java.util.stream.Stream;
  *     get the login only if they demand one ({@link ServerIdentifier}).</li>
  * <li>A pod with its worker's address (hostNetwork) comes last, unless its port or controller matches. The address may also be a NodePort
  *     of another pod's server.</li>
+ * <li>A pod that answers with the node ID of another pod is no cluster node ({@link SharedNodeIds}).</li>
  * </ol>
  */
 final class MemberSearch {
     /** A pod's address is gone before its status says so, and a connection to it waits for the whole timeout. */
     private static final Duration STOPPING = Duration.ofMillis(150);
+    private static final Set<ServerException.Kind> OF_SETTINGS = Set.of(ServerException.Kind.TlsMismatch,
+            ServerException.Kind.AuthenticationFailed, ServerException.Kind.SettingsInvalid, ServerException.Kind.NotRedis);
 
     private final Servers servers;
     private final Executor executor;
     private final Collection<PodFacts> pods;
-    private final int port;
-    private final ConnectionSettings settings;
+    private final Routes routes;
     private final ServerAnswers answers;
-    private final Logins logins;
     /** The pods by address. Every node names every other, so each address is looked up once. */
     private final Map<String, List<PodFacts>> places = new HashMap<>();
     private final Map<String, Asked> asked = new LinkedHashMap<>();
@@ -73,39 +76,41 @@ final class MemberSearch {
     /** Answers that do not count, as nobody of the cluster knows whose they are; one that is asked later may. */
     private final Map<String, Asked> strangers = new LinkedHashMap<>();
 
+    /** The pods that have answered with the node ID of another pod. */
+    private final Map<String, Asked> borrowed = new HashMap<>();
     /** The controller of the silent pod whose cluster was looked for. */
     private Optional<Reach.Controller> around = Optional.empty();
 
     /** The nodes that are sought. */
     private Predicate<NodeRow> sought = row -> true;
 
-    private record Asked(Probe probe, Endpoint endpoint, Optional<ServerException> error) {
+    private record Asked(Probe probe, Endpoint endpoint, ConnectionChoice chosen, Optional<ServerException> error) {
         Optional<NodeReport> report() {
             return probe.report();
         }
     }
 
     /**
-     * @param expected who has to answer, for the answer to count at a place that was guessed
+     * @param named    the node that is listed there; it has to answer, for the answer to count at a place that was guessed
      * @param stranger it may be anybody's
      */
-    private record Question(PodFacts pod, List<String> hosts, List<Integer> ports, Optional<NodeId> expected, boolean stranger) {
+    private record Question(PodFacts pod, List<String> hosts, Optional<NodeRow> named, boolean stranger) {
+        List<Integer> ports(Route route) {
+            return Stream.of(named.map(row -> row.address().port()), Optional.of(route.chosen().port()),
+                    pod.reach().listening().port().filter(own -> stranger)).flatMap(Optional::stream).filter(p -> p > 0).distinct().toList();
+        }
+
+        Endpoint first(Route route) {
+            return route.to(hosts.stream().findFirst().orElse(""), ports(route).get(0));
+        }
     }
 
-    /** @param port of those of which no other is known */
-    MemberSearch(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings) {
-        this(servers, executor, pods, port, settings, new ServerAnswers(), Logins.CONFIGURED);
-    }
-
-    MemberSearch(Servers servers, Executor executor, Collection<PodFacts> pods, int port, ConnectionSettings settings,
-            ServerAnswers answers, Logins logins) {
-        this.logins = logins;
+    MemberSearch(Servers servers, Executor executor, Collection<PodFacts> pods, Routes routes, ServerAnswers answers) {
         this.answers = answers;
         this.servers = servers;
         this.executor = executor;
         this.pods = pods;
-        this.port = port;
-        this.settings = settings;
+        this.routes = routes;
     }
 
     void ask(List<PodFacts> some) {
@@ -114,7 +119,6 @@ final class MemberSearch {
 
     private void ask(List<PodFacts> some, boolean strangers) {
         askAll(some.stream().map(p -> new Question(p, Stream.concat(p.ip().stream(), p.reach().ips().stream()).distinct().toList(),
-                Stream.concat(Stream.of(port), p.reach().listening().port().filter(own -> strangers).stream()).distinct().toList(),
                 Optional.empty(), strangers)).toList());
     }
 
@@ -123,7 +127,7 @@ final class MemberSearch {
      * where its data is.
      */
     boolean followShardOf(String pod) {
-        Optional<NodeId> primary = report(pod).filter(r -> !r.alone())
+        Optional<NodeId> primary = report(pod).filter(r -> !r.alone() && !mayForward(asked.get(pod)))
                 .flatMap(r -> r.row(r.own().primary().orElse(r.id())).filter(row -> !row.slots().isEmpty() || r.keys() == 0))
                 .map(NodeRow::id);
         if (primary.isPresent()) {
@@ -141,12 +145,60 @@ final class MemberSearch {
             if (questions.isEmpty() && !askKin() && !askLikely()) {
                 questions = byAddress(true);
                 if (questions.isEmpty()) {
+                    askForOriginals();
+                    dropBorrowedAnswers();
                     return;
                 }
             }
             askAll(questions);
             sift(questions.stream().map(Question::pod).toList());
         }
+    }
+
+    /** Returns whether a pod may only pass on the answer of another one: the server does not name it, and no maintenance has marked it. */
+    private boolean mayForward(Asked one) {
+        PodFacts pod = one.probe().pod();
+        return pod.mark().isEmpty() && one.report().filter(r -> !r.alone() || !r.own().slots().isEmpty()).map(NodeReport::own)
+                .filter(own -> !SharedNodeIds.names(own, pod))
+                .filter(own -> !pod.reach().listening().server() || pods.stream().anyMatch(other -> SharedNodeIds.names(own, other)))
+                .isPresent();
+    }
+
+    /** A node that has answered is not looked for. So its own pod is still unknown if no address has led there. */
+    private void askForOriginals() {
+        List<NodeRow> doubtful = asked.values().stream().filter(one -> mayForward(one) && !isConfirmed(one))
+                .map(one -> one.report().orElseThrow().own()).toList();
+        if (doubtful.isEmpty()) {
+            return;
+        }
+        Set<Reach.Controller> controllers = controllers();
+        List<PodFacts> likely = pods.stream().filter(p -> isNew(p) && p.running() && !p.reach().ignored())
+                .filter(p -> p.reach().listening().server() || p.reach().controller().filter(controllers::contains).isPresent()
+                        || doubtful.stream().anyMatch(row -> SharedNodeIds.names(row, p))).toList();
+        ask(likely, true);
+        likely.stream().map(PodFacts::name)
+                .filter(name -> report(name).filter(r -> doubtful.stream().anyMatch(row -> row.id().equals(r.id()))).isEmpty())
+                .forEach(asked::remove);
+        told = Optional.empty();
+    }
+
+    /** Returns whether the cluster lists the pod, or another pod of its controller has another node. */
+    private boolean isConfirmed(Asked one) {
+        PodFacts pod = one.probe().pod();
+        NodeId id = one.report().orElseThrow().id();
+        return rows().stream().anyMatch(row -> row.id().equals(id) && SharedNodeIds.names(row, pod))
+                || asked.values().stream().filter(other -> other.report().filter(r -> !r.id().equals(id)).isPresent())
+                        .flatMap(other -> other.probe().pod().reach().controller().stream())
+                        .anyMatch(controller -> pod.reach().controller().equals(Optional.of(controller)));
+    }
+
+    private void dropBorrowedAnswers() {
+        SharedNodeIds.among(probes()).forEach((pod, why) -> {
+            Asked one = asked.remove(pod);
+            borrowed.put(pod, new Asked(Probe.silent(one.probe().pod(), why), one.endpoint(), one.chosen(),
+                    Optional.of(new ServerException(ServerException.Kind.NotClusterMode, why + ", so it is no cluster node"))));
+            told = Optional.empty();
+        });
     }
 
     /**
@@ -196,7 +248,7 @@ final class MemberSearch {
     /** Keeps the first answer that fits, and those of its cluster. Returns whether there is one. */
     private boolean askForOne(Predicate<PodFacts> whom, List<Predicate<PodFacts>> fitting) {
         List<PodFacts> some = pods.stream().filter(p -> isNew(p) && p.running() && whom.test(p)).toList();
-        askAll(some.stream().map(p -> new Question(p, p.ip().stream().toList(), List.of(port), Optional.empty(), true)).toList());
+        askAll(some.stream().map(p -> new Question(p, p.ip().stream().toList(), Optional.empty(), true)).toList());
         Optional<PodFacts> first = fitting.stream().flatMap(fits -> some.stream().filter(fits)).findFirst();
         // one that has not answered is asked again if the cluster names it, then at the port that the cluster names
         some.stream().map(PodFacts::name).filter(name -> report(name).isEmpty()).forEach(asked::remove);
@@ -288,13 +340,12 @@ final class MemberSearch {
     }
 
     private Question question(PodFacts pod, NodeRow row) {
-        List<Integer> ports = Stream.of(row.address().port(), port).filter(p -> p > 0).distinct().toList();
-        return new Question(pod, List.of(row.address().host()), ports, Optional.of(row.id()), false);
+        return new Question(pod, List.of(row.address().host()), Optional.of(row), false);
     }
 
     /** Returns whether the pod has not been asked yet. */
     private boolean isNew(PodFacts pod) {
-        return !asked.containsKey(pod.name()) && !strangers.containsKey(pod.name());
+        return !asked.containsKey(pod.name()) && !strangers.containsKey(pod.name()) && !borrowed.containsKey(pod.name());
     }
 
     /** Several pods have one IP where they share their worker's, or one of them has ended. */
@@ -368,7 +419,8 @@ final class MemberSearch {
         if (!q.pod().terminating() || !q.pod().closed() || q.hosts().isEmpty()) {
             return answer;
         }
-        Endpoint place = new Endpoint(q.hosts().get(0), q.ports().get(0), settings);
+        Route route = routes.of(q.pod());
+        Endpoint place = q.first(route);
         return answer.orTimeout(STOPPING.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> {
             if (!(late instanceof TimeoutException)) {
                 throw new CompletionException(late);
@@ -376,26 +428,41 @@ final class MemberSearch {
             ServerException silence = new ServerException(ServerException.Kind.Unreachable,
                     place + " does not answer, and its pod is being deleted");
             answers.noteSilence(place, silence);
-            return new Asked(Probe.silent(q.pod(), silence.getMessage()), place, Optional.of(silence));
+            return new Asked(Probe.silent(q.pod(), silence.getMessage()), place, route.chosen(), Optional.of(silence));
         });
     }
 
     private Asked answer(Question q) {
-        Endpoint first = new Endpoint(q.hosts().stream().findFirst().orElse(""), q.ports().get(0), settings);
+        Asked first = answer(q, routes.of(q.pod()));
+        if (first.error().filter(MemberSearch::isTurnedDown).isEmpty()) {
+            return first;
+        }
+        return routes.alternatives(q.pod()).stream().map(route -> answer(q, route))
+                .filter(other -> other.report().isPresent() || other.error().filter(e -> e.kind() == ServerException.Kind.Loading).isPresent())
+                .findFirst().orElse(first);
+    }
+
+    /** Other settings do not help against silence, and would cost another timeout. */
+    private static boolean isTurnedDown(ServerException e) {
+        return e.nothingListens() || e.turnedAway() || OF_SETTINGS.contains(e.kind());
+    }
+
+    private Asked answer(Question q, Route route) {
+        Endpoint first = q.first(route);
         if (q.hosts().isEmpty() || !q.pod().running()) {
             String why = q.pod().reach().standstill().map(words -> ": " + words).orElse("");
-            return new Asked(Probe.silent(q.pod(), "its pod is not running" + why), first, Optional.empty());
+            return new Asked(Probe.silent(q.pod(), "its pod is not running" + why), first, route.chosen(), Optional.empty());
         }
-        Logins allowed = q.stranger() && q.pod().reach().ignored() ? Logins.CONFIGURED : logins;
+        Logins logins = q.stranger() && q.pod().reach().ignored() ? Logins.CONFIGURED : route.logins();
         Set<Endpoint> places = new LinkedHashSet<>();
-        q.ports().forEach(p -> q.hosts().forEach(h -> places.add(new Endpoint(h, p, settings))));
+        q.ports(route).forEach(p -> q.hosts().forEach(h -> places.add(route.to(h, p))));
         Optional<ServerException> error = Optional.empty();
         for (Endpoint place : places) {
             try {
-                NodeReport report = allowed.ask(q.pod(), place, login -> q.stranger() && ServerIdentifier.hasLoginOf(place, login)
+                NodeReport report = logins.ask(q.pod(), place, login -> q.stranger() && ServerIdentifier.hasLoginOf(place, login)
                         ? ServerIdentifier.of(servers, answers, login) : answers.report(servers, login));
-                if (place.equals(first) || q.expected().filter(id -> !id.equals(report.id())).isEmpty()) {
-                    return new Asked(Probe.answered(q.pod(), report), logins.used(q.pod(), place), Optional.empty());
+                if (place.equals(first) || q.named().filter(row -> !row.id().equals(report.id())).isEmpty()) {
+                    return new Asked(Probe.answered(q.pod(), report), logins.used(q.pod(), place), route.chosen(), Optional.empty());
                 }
             } catch (ServerException e) {
                 error = error.or(() -> Optional.of(e));
@@ -406,7 +473,7 @@ final class MemberSearch {
             }
         }
         return new Asked(Probe.silent(q.pod(), error.map(ServerException::getMessage).orElse("another node answers in its place")),
-                logins.used(q.pod(), first), error);
+                logins.used(q.pod(), first), route.chosen(), error);
     }
 
     /**
@@ -420,7 +487,7 @@ final class MemberSearch {
         List<String> addresses = absent.stream().filter(r -> !r.addressUnknown() && !recorded.contains(r.id()))
                 .filter(r -> at(r.address().host(), r.address().port()).filter(PodFacts::running).isEmpty())
                 .map(r -> r.address().host()).toList();
-        return PodQuery.named(asked.keySet()).and(PodQuery.ownedBy(controllers())).and(PodQuery.at(addresses))
+        return PodQuery.named(asked.keySet()).and(PodQuery.named(borrowed.keySet())).and(PodQuery.ownedBy(controllers())).and(PodQuery.at(addresses))
                 .and(PodQuery.ownedBy(around.stream().toList()))
                 .and(PodQuery.named(absent.stream().flatMap(r -> r.podByHostname().stream()).toList()));
     }
@@ -430,7 +497,12 @@ final class MemberSearch {
     }
 
     Optional<ServerException> error(String pod) {
-        return Optional.ofNullable(asked.get(pod)).flatMap(Asked::error);
+        return Optional.ofNullable(asked.getOrDefault(pod, borrowed.get(pod))).flatMap(Asked::error);
+    }
+
+    /** Returns the settings with which the pod was asked. */
+    Optional<ConnectionChoice> chosen(String pod) {
+        return Optional.ofNullable(asked.get(pod)).map(Asked::chosen);
     }
 
     /** Redis answers nothing while it reads its data. */

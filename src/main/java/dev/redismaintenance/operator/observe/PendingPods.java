@@ -139,7 +139,10 @@ public final class PendingPods {
                 Stream.concat(found.nodes().stream(), found.suspects().stream()).toList()) {
             Look look = looks.containsKey(pod) ? looks.get(pod) : look(e, pod, answers);
             Situation s = look.observation().situation();
-            if (!found.suspects().contains(pod) || s.target().isPresent()) {
+            if (isOfAnotherPod(s)) {
+                looks.remove(pod);
+                ignored.add(pod);
+            } else if (!found.suspects().contains(pod) || s.target().isPresent()) {
                 looks.put(pod, look);
             } else if (SilentPod.isRuledOut(s)) {
                 ignored.add(pod);
@@ -153,6 +156,14 @@ public final class PendingPods {
             }
         }
         return rehearse(e, looks, ignored, troubles);
+    }
+
+    /** The answer of a proxy looks like that of a member. Only the search of the whole cluster finds the pod whose answer it is. */
+    private static boolean isOfAnotherPod(Situation s) {
+        return s.target().isEmpty()
+                && s.trouble()
+                        .filter(cause -> cause.reason() == Reason.NotAClusterMember)
+                        .isPresent();
     }
 
     private static Found with(Found found, List<String> waiting) {
@@ -233,6 +244,7 @@ public final class PendingPods {
         for (String pod : classifier.members(e.resource(), workload, answers)) {
             looks.put(pod, look(e, pod, answers));
         }
+        looks.values().removeIf(look -> isOfAnotherPod(look.observation().situation()));
         return looks;
     }
 

@@ -99,7 +99,8 @@ record ReadFailure(
     private Trouble of(PodFacts silent) {
         PodHints known = hints.apply(silent.name());
         Trouble trouble = members.error(silent.name())
-                .map(e -> ConnectionDiagnosis.of(e, chosen, known))
+                .map(e ->
+                        ConnectionDiagnosis.of(e, members.chosen(silent.name()).orElse(chosen), known))
                 .orElseGet(() -> ConnectionDiagnosis.notRunning(silent.name(), known));
         return new Trouble(trouble.reason(), PodText.about(silent.name(), trouble.message()));
     }

@@ -121,6 +121,10 @@ public enum DeletionCost {
 
     private static DeletionCost ofRunning(Situation s, Member node) {
         Optional<NodeRow> own = node.report().map(NodeReport::own);
+        Optional<Member> successor = own.flatMap(row -> successor(s.view(), node, row));
+        if (successor.isPresent()) {
+            return ofReplica(s, node, successor.get().id());
+        }
         if (node.voter() || own.filter(row -> !row.slots().isEmpty()).isPresent()) {
             return ofPrimary(s.view(), node);
         }
@@ -128,6 +132,16 @@ public enum DeletionCost {
                 .orElse(node.primary())
                 .map(primary -> ofReplica(s, node, primary))
                 .orElseGet(() -> ofEmpty(s, node));
+    }
+
+    /** A primary that is cut off does not learn that it was replaced. It accepts no writes, and would follow its successor. */
+    private static Optional<Member> successor(ClusterView view, Member node, NodeRow own) {
+        boolean cutOff = node.failing()
+                && !node.voter()
+                && node.report().filter(NodeReport::stateOk).isEmpty();
+        return view.ownersOf(own.slots()).stream()
+                .filter(owner -> cutOff && owner.slots().equals(own.slots()) && owner.configEpoch() > own.configEpoch())
+                .findFirst();
     }
 
     /** A silent server whose address no node has is at most a replica, if all primaries of its siblings' cluster answer. */

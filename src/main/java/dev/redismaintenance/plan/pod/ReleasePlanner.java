@@ -104,16 +104,18 @@ public final class ReleasePlanner {
         Optional<Revision> own = s.pod()
                 .flatMap(PodFacts::revision)
                 .filter(old -> s.target().filter(Member::receivesStream).isPresent());
+        Optional<Member> cutOff = TlsSplit.cutOff(s.view());
         return own.flatMap(old -> s.view().all().stream()
-                .filter(m -> m.role() == Role.REPLICA && !m.receivesStream())
+                .filter(m -> (m.role() == Role.REPLICA && !m.receivesStream()) || cutOff.equals(Optional.of(m)))
                 .filter(m -> m.pod()
                         .flatMap(PodFacts::revision)
                         .filter(r -> r.owner().equals(old.owner()) && !r.equals(old))
                         .isPresent())
-                .filter(m -> s.view()
-                        .primaryOf(m.id())
-                        .filter(p -> p.voter() && p.reachable())
-                        .isPresent())
+                .filter(m -> cutOff.equals(Optional.of(m))
+                        || s.view()
+                                .primaryOf(m.id())
+                                .filter(p -> p.voter() && p.reachable())
+                                .isPresent())
                 .findFirst());
     }
 }

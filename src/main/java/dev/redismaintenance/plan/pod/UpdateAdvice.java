@@ -33,6 +33,10 @@ final class UpdateAdvice {
     private UpdateAdvice() {}
 
     static Decision addTo(Decision decision, Situation s) {
+        return TlsSplit.explain(decision, s).orElseGet(() -> withCommands(decision, s));
+    }
+
+    private static Decision withCommands(Decision decision, Situation s) {
         if (!decision.holds()) {
             return decision;
         }

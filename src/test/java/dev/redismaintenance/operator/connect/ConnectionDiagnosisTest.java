@@ -30,6 +30,7 @@ class ConnectionDiagnosisTest {
                 false,
                 Optional.empty(),
                 true,
+                true,
                 Optional.empty());
     }
 

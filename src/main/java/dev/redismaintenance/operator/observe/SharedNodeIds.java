@@ -1,0 +1,101 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Probe;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the pods that answer with the node ID of another pod. The server's {@code run_id} tells two kinds apart:
+ *
+ * <ul>
+ * <li>The same process answers at both pods, so one only forwards. It is a TCP proxy, or shares its worker's address with the server.</li>
+ * <li>Two processes have the same ID, because a volume was copied. The cluster's node is the one whose address the other nodes list.</li>
+ * </ul>
+ *
+ * Pods that nothing tells apart both keep their answers.
+ */
+final class SharedNodeIds {
+    private final List<Probe> answered;
+    private final Map<NodeId, List<Probe>> byId;
+
+    private SharedNodeIds(List<Probe> probes) {
+        this.answered = probes.stream().filter(p -> p.report().isPresent()).toList();
+        this.byId =
+                answered.stream().collect(Collectors.groupingBy(p -> report(p).id()));
+    }
+
+    /** Returns, by pod, why its answer is not that of a node of the cluster. */
+    static Map<String, String> among(List<Probe> probes) {
+        SharedNodeIds ids = new SharedNodeIds(probes);
+        Map<String, String> causes = new TreeMap<>();
+        ids.byId.values().stream()
+                .filter(same -> same.size() > 1)
+                .forEach(same -> same.forEach(one -> ids.cause(one, same)
+                        .ifPresent(why -> causes.put(one.pod().name(), why))));
+        return causes;
+    }
+
+    /** Returns whether the line has the pod's address or hostname. A pod with its worker's address needs the port too. */
+    static boolean names(NodeRow row, PodFacts pod) {
+        boolean ownPort = !pod.reach().ofMachine() || listensAtPortOf(row, pod);
+        return (pod.at(row.address().host()) && ownPort) || row.podByHostname().equals(Optional.of(pod.name()));
+    }
+
+    private static boolean listensAtPortOf(NodeRow row, PodFacts pod) {
+        return pod.reach().listening().port().equals(Optional.of(row.address().port()));
+    }
+
+    private Optional<String> cause(Probe one, List<Probe> same) {
+        Comparator<Probe> evidence = Comparator.comparing(
+                        (Probe p) -> p.pod().reach().listening().server())
+                .thenComparing(this::isListed)
+                .thenComparing(this::hasMemberAsSibling)
+                .thenComparing(p -> names(report(p).own(), p.pod()));
+        // such a pod may have a server of its own at another port, if it shares its worker's address
+        boolean server = one.pod().reach().listening().server() || hasMemberAsSibling(one);
+        String pod = "pod " + one.pod().name();
+        return same.stream()
+                .filter(other -> !server && isSameProcess(one, other) && evidence.compare(other, one) > 0)
+                .max(evidence)
+                .map(node -> pod + " only forwards to the server of pod "
+                        + node.pod().name())
+                .or(() -> same.stream()
+                        .filter(other -> !isSameProcess(one, other) && isListed(other) && !isListed(one))
+                        .findFirst()
+                        .map(node -> pod + " runs a copy of the node that the cluster knows in pod "
+                                + node.pod().name()));
+    }
+
+    private static boolean isSameProcess(Probe one, Probe other) {
+        return report(one).runId().equals(report(other).runId());
+    }
+
+    private boolean isListed(Probe probe) {
+        NodeId id = report(probe).id();
+        return answered.stream()
+                .flatMap(other -> report(other).row(id).stream())
+                .anyMatch(row -> !row.myself() && names(row, probe.pod()));
+    }
+
+    private boolean hasMemberAsSibling(Probe probe) {
+        return probe.pod().reach().controller().isPresent()
+                && answered.stream()
+                        .filter(other -> byId.get(report(other).id()).size() == 1)
+                        .anyMatch(other -> other.pod()
+                                .reach()
+                                .controller()
+                                .equals(probe.pod().reach().controller()));
+    }
+
+    private static NodeReport report(Probe probe) {
+        return probe.report().orElseThrow();
+    }
+}

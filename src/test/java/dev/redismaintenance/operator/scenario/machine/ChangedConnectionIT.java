@@ -1,0 +1,126 @@
+package dev.redismaintenance.operator.scenario.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.ground.ClusterSpec;
+import dev.redismaintenance.ground.RedisCluster;
+import dev.redismaintenance.ground.TestCertificates;
+import dev.redismaintenance.operator.drains.Disruption;
+import dev.redismaintenance.operator.support.Ground;
+import dev.redismaintenance.operator.support.HeldStatefulSet;
+import dev.redismaintenance.operator.support.Maintenances;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
+
+/** Protected updates that change how the servers are reached, on real servers. */
+class ChangedConnectionIT {
+
+    private static RedisCluster cluster(Ground ground, UnaryOperator<ClusterSpec> more) {
+        RedisCluster cluster = more.apply(RedisCluster.on(ground.client, ground.kubelet)
+                        .namespace(ground.namespace)
+                        .pods(HeldStatefulSet::member)
+                        .args("--cluster-node-timeout", "3000", "--repl-diskless-sync-delay", "0"))
+                .create();
+        cluster.loadData(100_000);
+        return cluster;
+    }
+
+    private static Pod withArguments(Pod pod, String arguments) {
+        return new PodBuilder(pod)
+                .editSpec()
+                .editFirstContainer()
+                .addToArgs(arguments.split(" ", -1))
+                .endContainer()
+                .endSpec()
+                .build();
+    }
+
+    private static Pod withTls(Pod pod) {
+        Pod mounting = new PodBuilder(pod)
+                .editSpec()
+                .addNewVolume()
+                .withName("tls")
+                .withNewSecret()
+                .withSecretName("cache-tls")
+                .endSecret()
+                .endVolume()
+                .editFirstContainer()
+                .addNewVolumeMount()
+                .withName("tls")
+                .withMountPath("/tls")
+                .endVolumeMount()
+                .endContainer()
+                .endSpec()
+                .build();
+        return withArguments(
+                mounting,
+                "--port 0 --tls-port 6379 --tls-replication yes --tls-cluster yes --tls-cert-file /tls/tls.crt "
+                        + "--tls-key-file /tls/tls.key --tls-ca-cert-file /tls/ca.crt");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_update_that_switches_tls_on_is_held_with_its_cause_and_can_be_rolled_back(boolean volumes) {
+        try (Ground ground = new Ground();
+                RedisCluster cluster = cluster(ground, spec -> volumes ? spec : spec.withoutVolumes());
+                HeldStatefulSet set = new HeldStatefulSet(ground)) {
+            long keys = cluster.keys();
+            ground.client
+                    .resource(new SecretBuilder()
+                            .withNewMetadata()
+                            .withNamespace(ground.namespace)
+                            .withName("cache-tls")
+                            .endMetadata()
+                            .withData(TestCertificates.forNames("cache.test").secretData())
+                            .build())
+                    .create();
+            set.wants("tls");
+            set.update("cache-5", "tls", ChangedConnectionIT::withTls);
+
+            String hold = set.ask("cache-4", Disruption.Kind.CONTROLLER_DELETION, answer -> answer.contains("TLS"));
+            assertTrue(hold.contains("kubectl rollout undo statefulset/cache -n " + ground.namespace), hold);
+            Awaitility.await("the hold outlasts the node timeout")
+                    .during(Duration.ofSeconds(8))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> set.ask("cache-4", Disruption.Kind.CONTROLLER_DELETION, any -> true)
+                            .contains("TLS"));
+
+            set.wants(HeldStatefulSet.FIRST);
+            set.update("cache-5", HeldStatefulSet.FIRST, pod -> pod);
+
+            Maintenances maintenances = new Maintenances(ground.client, ground.namespace);
+            List.of("cache-4", "cache-5", "cache-5-automatic").forEach(maintenances::awaitGone);
+            cluster.awaitHealthy(Duration.ofSeconds(60));
+            assertEquals(keys, cluster.keys());
+        }
+    }
+
+    @Test
+    void an_update_that_changes_the_port_goes_on_to_a_primary() {
+        try (Ground ground = new Ground();
+                RedisCluster cluster = cluster(ground, spec -> spec);
+                HeldStatefulSet set = new HeldStatefulSet(ground)) {
+            set.wants("port");
+
+            for (String pod : List.of("cache-5", "cache-2")) {
+                set.update(pod, "port", old -> withArguments(old, "--port 7000"));
+            }
+
+            new Maintenances(ground.client, ground.namespace).awaitGone("cache-2");
+            try (Jedis updated = new Jedis(cluster.ip("cache-2"), 7000)) {
+                assertEquals("master", updated.role().get(0));
+                assertTrue(updated.dbSize() > 0);
+            }
+        }
+    }
+}
