@@ -14,9 +14,15 @@ import java.util.Set;
  * @param guests slots that other maintenances migrate away, and will migrate back when they end
  * @param rollouts running updates of the cluster's pods by their owner
  * @param takeovers running or recent failovers that this operator did not start
+ * @param away the replicas of the maintenance's own node that other maintenances or drains keep away
  */
 public record OtherOperations(
-        List<Peer> peers, Set<NodeId> lent, SlotRanges guests, List<Rollout> rollouts, List<Takeover> takeovers) {
+        List<Peer> peers,
+        Set<NodeId> lent,
+        SlotRanges guests,
+        List<Rollout> rollouts,
+        List<Takeover> takeovers,
+        List<AwayReplica> away) {
     public static final OtherOperations NONE =
             new OtherOperations(List.of(), Set.of(), SlotRanges.NONE, List.of(), List.of());
 
@@ -25,10 +31,25 @@ public record OtherOperations(
         lent = Set.copyOf(lent);
         rollouts = List.copyOf(rollouts);
         takeovers = List.copyOf(takeovers);
+        away = List.copyOf(away);
+    }
+
+    public OtherOperations(
+            List<Peer> peers, Set<NodeId> lent, SlotRanges guests, List<Rollout> rollouts, List<Takeover> takeovers) {
+        this(peers, lent, guests, rollouts, takeovers, List.of());
+    }
+
+    /** Returns a copy with other maintenances, and with what these have taken. */
+    public OtherOperations with(List<Peer> others, Set<NodeId> spares, SlotRanges movedSlots) {
+        return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away);
+    }
+
+    public OtherOperations withAway(List<AwayReplica> replicas) {
+        return new OtherOperations(peers, lent, guests, rollouts, takeovers, replicas);
     }
 
     /** Returns a copy with these failovers. */
     public OtherOperations after(List<Takeover> failovers) {
-        return new OtherOperations(peers, lent, guests, rollouts, failovers);
+        return new OtherOperations(peers, lent, guests, rollouts, failovers, away);
     }
 }

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  * @param removal  a description of what announces its removal, such as a taint of an autoscaler
  * @param declined namespaces in which a person has ended the automatic maintenance for the present cordon
  * @param deadline whoever removes it waits only for minutes
+ * @param forced   it then goes down whether or not its pods have left, as after the notice of a spot instance
  */
 public record Machine(
         String name,
@@ -20,14 +21,15 @@ public record Machine(
         Set<String> holders,
         Optional<String> removal,
         Set<String> declined,
-        boolean deadline) {
+        boolean deadline,
+        boolean forced) {
     public Machine {
         holders = Set.copyOf(holders);
         declined = Set.copyOf(declined);
     }
 
     public Machine(String name, boolean cordoned, Set<String> holders, Optional<String> removal, Set<String> declined) {
-        this(name, cordoned, holders, removal, declined, false);
+        this(name, cordoned, holders, removal, declined, false, false);
     }
 
     /** Returns whether an eviction from this Node counts as a drain. */

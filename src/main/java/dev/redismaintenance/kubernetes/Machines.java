@@ -45,6 +45,9 @@ public interface Machines {
     /** Could this pod run on another Kubernetes Node? What cannot be told, such as free memory there, counts as possible. */
     ReschedulingVerdict elsewhere(String namespace, String pod) throws KubernetesException;
 
+    /** Returns the cordoned Kubernetes Nodes that an unscheduled pod waits for; none if another one can take the pod. */
+    List<String> awaitedWorkers(String namespace, String pod) throws KubernetesException;
+
     /** Returns the PodDisruptionBudgets that select pods of servers. */
     List<DisruptionBudget> budgets(String namespace) throws KubernetesException;
 

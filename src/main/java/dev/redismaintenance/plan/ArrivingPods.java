@@ -22,8 +22,7 @@ public record ArrivingPods(Situation s) {
     /** Returns the maintenance of a pod that may soon be a replica of this primary. The wait for an absent server has its usual limit. */
     public Optional<Peer> toShardOf(Member primary) {
         return s.peers().stream()
-                .filter(peer -> (isArriving(peer) || isAboutToLeave(peer))
-                        && !peer.node().equals(Optional.of(primary.id())))
+                .filter(peer -> isArriving(peer) && !peer.node().equals(Optional.of(primary.id())))
                 .filter(peer -> member(peer)
                         .flatMap(Member::primary)
                         .filter(id -> !id.equals(primary.id()))
@@ -58,22 +57,6 @@ public record ArrivingPods(Situation s) {
                 .filter(request -> hasLeft && !bound)
                 .filter(request ->
                         peer.node().filter(request.awaited()::contains).isPresent() || peer.is(Peer.Is.REJOINING))
-                .isPresent();
-    }
-
-    /** A drain that continues an ending maintenance skips the checks of a start, and may so release the replica of one that has begun. */
-    private boolean isAboutToLeave(Peer peer) {
-        return s.begun()
-                && peer.released()
-                && peer.is(Peer.Is.HAS_TURN)
-                && member(peer)
-                        .filter(node -> node.machine().isPresent() && isAwaited(node))
-                        .isPresent();
-    }
-
-    private boolean isAwaited(Member node) {
-        return s.automatic()
-                .filter(request -> request.awaited().contains(node.id()))
                 .isPresent();
     }
 

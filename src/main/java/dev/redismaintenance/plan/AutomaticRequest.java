@@ -3,6 +3,7 @@ package dev.redismaintenance.plan;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Member;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +17,8 @@ import java.util.Set;
  * @param overdue those that were awaited for long enough
  * @param failedShards the primaries that stay down without a successor, while a majority can still vote
  * @param moving the replicas of the pod that share its worker, and that the drain is about to move to another one
+ * @param unjoined the empty servers that run outside the cluster, while it misses a copy of the pod's shard
+ * @param copy whether the pod's eviction needs and justifies a copy
  */
 public record AutomaticRequest(
         String namespace,
@@ -24,7 +27,9 @@ public record AutomaticRequest(
         Set<NodeId> awaited,
         Set<NodeId> overdue,
         Set<NodeId> failedShards,
-        Set<NodeId> moving) {
+        Set<NodeId> moving,
+        List<Member> unjoined,
+        CopyNeed copy) {
 
     public boolean isUpdate() {
         return kind.equals(Optional.of(LeaveRequest.Kind.Update));

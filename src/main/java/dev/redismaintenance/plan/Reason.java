@@ -182,8 +182,9 @@ public enum Reason {
             "Wait: after 10 seconds the operator deletes the pod. In an automatic maintenance, or if deleting is switched off, it does "
                     + "not: bring back the other pods that the budget counts, or delete the pod yourself."),
     BudgetTooSmall(Hold.NOTHING,
-            "A PodDisruptionBudget of yours would keep a drain from ending. Usually an evicted pod cannot start elsewhere, and uses it up.",
-            "Set maxUnavailable to the value in the message, or remove the budget. "
+            "A PodDisruptionBudget of yours would keep a drain from ending. Usually an evicted pod cannot start elsewhere, and uses it up. "
+                    + "No data is copied for such a drain.",
+            "Change the budget as the message says, or remove it. "
                     + "The operator still releases only what the cluster can spare."),
     BudgetsOverlap(Hold.NOTHING, "Several PodDisruptionBudgets select one pod, so Kubernetes refuses each eviction of it.",
             "Keep one of the budgets."),
@@ -225,6 +226,18 @@ public enum Reason {
     NoEligibleReplica(Hold.SHARD,
             "The node must hand over its primary role, and no replica or spare node on an available worker can take it.",
             "Add a replica or an empty node on another worker, or remove demoteNode: true so that the slots may move."),
+    ReplicaAway(Hold.SHARD,
+            "The replica that could take over is in another maintenance, or its pod waits for a drained worker. The operator waits for "
+                    + "it, because a slot migration is slower and can lose keys.",
+            "End the other maintenance, or uncordon the drained worker when it is ready. The maintenance continues automatically. To "
+                    + "move the slots instead, set demoteNode: false."),
+    ReplicaNotJoined(Hold.SHARD,
+            "The replica that could take over has lost its data. An empty server runs outside the cluster in its place.",
+            "Join that server with the commands in the message. To move the slots instead, set demoteNode: false."),
+    NothingCanTakeOver(Hold.SHARD,
+            "The node is the only one of its cluster.",
+            "Add a replica on another worker. Or accept that the cluster stops, and let the pod go with the label "
+                    + "redis-maintenance.dev/drainable=true."),
     NoEligibleTaker(Hold.SHARD,
             "Slots must move, but no other primary can serve them: its version cannot read the keys, it refuses writes, or it lacks a "
                     + "user or module that is in use.",

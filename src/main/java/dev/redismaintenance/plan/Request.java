@@ -23,7 +23,7 @@ public record Request(String name, String uid, String podName, String reason, St
     public enum Relief {
         /** Where there is one: the shard has as many copies as before. */
         ALWAYS,
-        /** Only where the shard would have no other replica: a copy takes time, and programs that drain machines do not wait for ever. */
+        /** Only where the shard would have no other replica until the worker is back. A copy takes time, and the spare may have a purpose. */
         WHEN_LAST,
         /** Somebody else gives it back each time. */
         NEVER

@@ -99,6 +99,11 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
         return others.takeovers();
     }
 
+    /** Returns whether another maintenance or a drain keeps this replica away. */
+    public boolean isAway(NodeId replica) {
+        return others.away().stream().anyMatch(one -> one.node().equals(replica));
+    }
+
     public List<Rollout> rollouts() {
         return others.rollouts();
     }
@@ -179,7 +184,7 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
     /** The same node, in its cluster as others would leave it. */
     public Situation leftBy(ClusterView after, List<Peer> peers, Set<NodeId> spares, SlotRanges itsGuests) {
         Optional<PodFacts> itsPod = node().flatMap(after::member).flatMap(Member::pod).or(subject::pod);
-        return with(after).with(subject.in(itsPod)).with(new OtherOperations(peers, spares, itsGuests, others.rollouts(), others.takeovers()));
+        return with(after).with(subject.in(itsPod)).with(others.with(peers, spares, itsGuests));
     }
 
     /**

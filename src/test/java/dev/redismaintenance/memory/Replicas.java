@@ -29,8 +29,12 @@ final class Replicas {
         return replica.up && !replica.linkCut && replica.loading == 0 && replica.role() == Role.REPLICA
                 ? replica.primary().flatMap(bus::node)
                         .filter(p -> p.up && (p.role() == Role.PRIMARY || replica.clings) && !bus.misses(replica, p))
-                        .filter(p -> p.passwords.isEmpty() || p.passwords.contains(replica.settings.getOrDefault("masterauth", "")))
+                        .filter(p -> logsIn(replica, p))
                 : Optional.empty();
+    }
+
+    static boolean logsIn(MemoryNode replica, MemoryNode primary) {
+        return primary.passwords.isEmpty() || primary.passwords.contains(replica.settings.getOrDefault("masterauth", ""));
     }
 
     boolean linkUp(MemoryNode replica) {

@@ -119,16 +119,20 @@ public final class Scheduler {
                         e.getKey(),
                         e.getValue().pods(),
                         false,
-                        Optional.of(counts(e.getValue())),
+                        Optional.of(counts(e.getKey())),
                         false,
                         Optional.empty()))
                 .toList();
     }
 
-    private DisruptionBudget.Counts counts(Budget one) {
+    private DisruptionBudget.Counts counts(String name) {
+        Budget one = budgets.get(name);
         int healthy = (int) one.pods().stream().filter(this::isHealthy).count();
+        int desired = Math.max(0, one.pods().size() - one.maxUnavailable());
+        Optional<String> failure = Optional.of("jobs.batch does not implement the scale subresource")
+                .filter(text -> unsynced.contains(name));
         return new DisruptionBudget.Counts(
-                one.pods().size(), healthy, Math.max(0, one.pods().size() - one.maxUnavailable()));
+                one.pods().size(), healthy, desired, failure.isPresent() ? 0 : Math.max(0, healthy - desired), failure);
     }
 
     private boolean isHealthy(String pod) {
@@ -148,8 +152,8 @@ public final class Scheduler {
 
     /** A budget whose sync fails keeps its last counts, and only {@code disruptionsAllowed} becomes 0 ({@code failSafe}). */
     private boolean allows(String budget, boolean healthy) {
-        int spare = counts(budgets.get(budget)).allowed();
-        return healthy ? spare >= 1 && !unsynced.contains(budget) : spare >= 0;
+        DisruptionBudget.Counts counts = counts(budget);
+        return healthy ? counts.allowed() >= 1 : counts.healthy() >= counts.desired();
     }
 
     /** Adds a worker without pods. */
@@ -216,6 +220,16 @@ public final class Scheduler {
         return eligibleMachines(pod)
                 .filter(machine -> !machine.equals(pods.machineOf(pod)))
                 .findFirst();
+    }
+
+    /** Returns the cordoned workers that would take a pod which no other worker takes. */
+    public List<String> awaitedWorkers(String pod) {
+        return Stream.concat(pods.machines().stream(), emptyMachines.stream())
+                .distinct()
+                .filter(machine -> stuck(pod)
+                        && pods.cordoned(machine)
+                        && bound.getOrDefault(pod, machine).equals(machine))
+                .toList();
     }
 
     public boolean isBound(String pod) {

@@ -24,12 +24,13 @@ public record DisruptionBudget(
         pods = Set.copyOf(pods);
     }
 
-    /** The numbers of pods in the status of the budget. */
-    public record Counts(int expected, int healthy, int desired) {
-        public int allowed() {
-            return healthy - desired;
-        }
-
+    /**
+     * The numbers of pods in the status of the budget.
+     *
+     * @param allowed {@code disruptionsAllowed}, which alone decides about the eviction of a ready pod ({@code checkAndDecrement})
+     * @param failure the message of the condition SyncFailed. The other numbers are outdated then
+     */
+    public record Counts(int expected, int healthy, int desired, int allowed, Optional<String> failure) {
         public int unhealthy() {
             return Math.max(0, expected - healthy);
         }

@@ -20,6 +20,11 @@ public record ReschedulingVerdict(Kind kind, String message, boolean fitsNewMach
         NO_MACHINE
     }
 
+    /** Returns whether a present Kubernetes Node takes the pod, or an autoscaler will add one that does. */
+    public boolean expected() {
+        return possible() || (fitsNewMachine && autoscaled);
+    }
+
     public boolean possible() {
         return kind == Kind.POSSIBLE;
     }

@@ -32,7 +32,8 @@ final class BudgetReader {
                 .collect(Collectors.toSet());
         ObjectMeta meta = budget.getMetadata();
         Optional<DisruptionBudget.Counts> counts = Optional.ofNullable(budget.getStatus())
-                .filter(status -> Objects.equals(status.getObservedGeneration(), meta.getGeneration()))
+                .filter(status -> failure(status).isPresent()
+                        || Objects.equals(status.getObservedGeneration(), meta.getGeneration()))
                 .map(BudgetReader::counts);
         return Optional.of(new DisruptionBudget(
                         meta.getNamespace(),
@@ -56,6 +57,16 @@ final class BudgetReader {
         return new DisruptionBudget.Counts(
                 Objects.requireNonNullElse(status.getExpectedPods(), 0),
                 Objects.requireNonNullElse(status.getCurrentHealthy(), 0),
-                Objects.requireNonNullElse(status.getDesiredHealthy(), 0));
+                Objects.requireNonNullElse(status.getDesiredHealthy(), 0),
+                Objects.requireNonNullElse(status.getDisruptionsAllowed(), 0),
+                failure(status));
+    }
+
+    /** The controller does not advance {@code observedGeneration} when it fails ({@code failSafe} in {@code disruption.go}). */
+    private static Optional<String> failure(PodDisruptionBudgetStatus status) {
+        return status.getConditions().stream()
+                .filter(condition -> "SyncFailed".equals(condition.getReason()))
+                .map(condition -> Objects.requireNonNullElse(condition.getMessage(), ""))
+                .findFirst();
     }
 }

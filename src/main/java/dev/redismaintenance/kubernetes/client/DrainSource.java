@@ -191,6 +191,7 @@ public record DrainSource(Informers informers, Set<String> removalTaints) implem
                 Fabric8Machines.words(notes.get(Machines.CORDONED_FOR)),
                 RemovalTaints.of(node, removalTaints),
                 Fabric8Machines.words(notes.get(Machines.DECLINED)),
-                RemovalTaints.hasDeadline(node, removalTaints));
+                RemovalTaints.hasDeadline(node, removalTaints),
+                RemovalTaints.isForced(node, removalTaints));
     }
 }

@@ -202,11 +202,21 @@ class Fabric8Machines implements Machines {
     public ReschedulingVerdict elsewhere(String namespace, String pod) throws KubernetesException {
         Pod found = wholePod(namespace, pod)
                 .orElseThrow(() -> new KubernetesException("there is no pod " + pod + " any more", false, null));
+        return scheduling(namespace, found).verdictWithNewNodes();
+    }
+
+    @Override
+    public List<String> awaitedWorkers(String namespace, String pod) throws KubernetesException {
+        Optional<Pod> found = wholePod(namespace, pod);
+        return found.isPresent() ? scheduling(namespace, found.get()).awaitedWorkers() : List.of();
+    }
+
+    private ReschedulingCheck scheduling(String namespace, Pod found) throws KubernetesException {
         Map<String, PersistentVolume> volumes = new HashMap<>();
         for (String claim : PodReader.claims(found)) {
             volume(namespace, claim).ifPresent(volume -> volumes.put(claim, volume));
         }
-        return new ReschedulingCheck(found, allNodes(), new AffinityPods(client, informers).of(found), volumes).verdictWithNewNodes();
+        return new ReschedulingCheck(found, allNodes(), new AffinityPods(client, informers).of(found), volumes);
     }
 
     @Override

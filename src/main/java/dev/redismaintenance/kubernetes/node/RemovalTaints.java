@@ -14,12 +14,14 @@ import java.util.stream.Stream;
  * count. Taints of candidates, and of Nodes that wait for their turn, are often taken back.
  */
 public final class RemovalTaints {
+    private static final String AUTOSCALER = "ToBeDeletedByClusterAutoscaler";
+
     /**
      * The keys of the taints; values and effects vary. {@code aws-node-termination-handler/rebalance-recommendation} is left out: by
      * default that handler then only cordons the Node, which may run for hours more.
      */
     static final Set<String> TAINTS = Set.of(
-            "ToBeDeletedByClusterAutoscaler",
+            AUTOSCALER,
             "karpenter.sh/disrupted",
             "karpenter.sh/disruption",
             "aws-node-termination-handler/spot-itn",
@@ -55,6 +57,11 @@ public final class RemovalTaints {
                 Objects.requireNonNullElse(node.getMetadata().getLabels(), Map.of());
         boolean spot = "spot".equals(labels.get("karpenter.sh/capacity-type"));
         return keys(node, further).anyMatch(key -> spot || !key.startsWith("karpenter.sh/"));
+    }
+
+    /** Returns whether the Node goes down even if its pods are held. cluster-autoscaler gives up instead. */
+    public static boolean isForced(Node node, Set<String> further) {
+        return hasDeadline(node, further) && !keys(node, further).allMatch(AUTOSCALER::equals);
     }
 
     private static Stream<String> keys(Node node, Set<String> further) {

@@ -68,6 +68,13 @@ public final class NodeFilter {
                 .findFirst();
     }
 
+    /** Returns whether a cordoned Node takes the pod once it is back. While it reboots, it is not ready and has the taints for that. */
+    boolean fitsAfterMaintenance(Node node) {
+        return !passes(SchedulingObstacle.CORDONED, node)
+                && Stream.of(SchedulingObstacle.LABELS, SchedulingObstacle.VOLUME, SchedulingObstacle.ANTI_AFFINITY)
+                        .allMatch(rule -> passes(rule, node));
+    }
+
     private boolean passes(SchedulingObstacle obstacle, Node node) {
         return switch (obstacle) {
             case NOT_READY -> Readiness.isNodeReady(node);

@@ -82,6 +82,16 @@ public final class ReschedulingCheck {
                 : new ReschedulingVerdict(Kind.POSSIBLE, "pod " + name(pod) + " can run on " + abbreviated(free));
     }
 
+    /** Returns the cordoned Kubernetes Nodes that an unscheduled pod waits for; none if another one can take the pod. */
+    public List<String> awaitedWorkers() {
+        boolean waits = PodReader.machine(pod).isEmpty()
+                && others.stream().allMatch(n -> filter.obstacle(n).isPresent());
+        return others.stream()
+                .filter(n -> waits && filter.fitsAfterMaintenance(n))
+                .map(ReschedulingCheck::name)
+                .toList();
+    }
+
     /** Returns whether this Kubernetes Node is the only one that reaches the volume. */
     public static boolean isOnlyOn(PersistentVolume volume, String machine, List<Node> nodes) {
         return nodes.stream()

@@ -128,6 +128,12 @@ public final class DrainLoop {
 
     public void reconcile(String name, Asking asking, List<Machine> machines) throws KubernetesException {
         NamespaceMemory namespace = memory.of(name);
+        namespace
+                .drains()
+                .setForced(machines.stream()
+                        .filter(Machine::forced)
+                        .map(Machine::name)
+                        .collect(Collectors.toSet()));
         if (!namespace.drains().follows(asking.statefulSets())) {
             // this read makes the cache follow their pods, also those that do not look like servers
             kubernetes.pods(name, asking.query());

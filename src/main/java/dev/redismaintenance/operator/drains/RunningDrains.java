@@ -16,6 +16,7 @@ import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.DrainTarget;
+import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.DrainPlanner;
@@ -89,7 +90,16 @@ record RunningDrains(
                 m.getMetadata().getDeletionTimestamp() != null,
                 known().fruitlessTurns().getOrDefault(target(m), 0),
                 lapsed,
-                turns);
+                turns,
+                awaitingReplica(m));
+    }
+
+    private Set<ClusterId> awaitingReplica(NodeMaintenance besides) {
+        return all.stream()
+                .filter(m -> StageReader.holds(m) && Reported.stalledBy(m, Reason.ReplicaAway))
+                .filter(m -> !uid(m).equals(uid(besides)) && !Children.ownedBy(m, besides))
+                .flatMap(m -> clustersOf(target(m)).stream())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the known clusters of the pods of a worker, or of one pod. */

@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.gate.OtherOperations;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.operator.report.PodDecision;
 import dev.redismaintenance.operator.resource.StageReader;
@@ -79,7 +78,7 @@ final class ClusterPlanner {
         Situation s = wish.situation();
         List<Peer> peers =
                 s.peers().stream().filter(peer -> !ended.contains(peer.name())).toList();
-        return wish.in(s.with(new OtherOperations(peers, s.lent(), s.guests(), s.rollouts(), s.takeovers())));
+        return wish.in(s.with(s.others().with(peers, s.lent(), s.guests())));
     }
 
     private static boolean ends(PodPlan plan) {

@@ -18,6 +18,7 @@ public final class DrainMemory {
     private final Map<String, Instant> lastRequest = new HashMap<>();
     private final Map<String, Instant> heldSince = new HashMap<>();
     private volatile Set<String> withoutTurn = Set.of();
+    private volatile Set<String> forced = Set.of();
     private volatile Map<String, String> causes = Map.of();
     private volatile Optional<String> obstacle = Optional.empty();
     private Set<String> followedSets = Set.of();
@@ -56,6 +57,15 @@ public final class DrainMemory {
 
     public void setWithoutTurn(Set<String> uids) {
         withoutTurn = Set.copyOf(uids);
+    }
+
+    /** Returns the workers that go down whether or not their pods have left. Reconciliations read this. */
+    public Set<String> forced() {
+        return forced;
+    }
+
+    public void setForced(Set<String> workers) {
+        forced = Set.copyOf(workers);
     }
 
     /** Forgets all maintenances but these. */

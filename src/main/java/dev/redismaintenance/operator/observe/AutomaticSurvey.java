@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.ViewBuilder;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
@@ -20,8 +21,8 @@ import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Stage;
-import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.plan.replica.BrokenLink;
+import dev.redismaintenance.plan.replica.ShardCopies;
 import dev.redismaintenance.server.ServerException;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,13 +36,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Adds to the observation of an automatic maintenance which servers are stopped, and for which it still waits. */
+/**
+ * Adds to the observation of an automatic maintenance which servers are stopped, and for which it still waits.
+ *
+ * @param forced the worker goes down whether or not its pods have left, so nothing waits for a person
+ */
 record AutomaticSurvey(
         Kubernetes kubernetes,
         NodeMaintenance self,
         List<NodeMaintenance> all,
         MemberSearch members,
-        ConnectionChoice chosen) {
+        ConnectionChoice chosen,
+        boolean forced) {
     /** A restarting pod has to be scheduled, get its volume and pull its image. The time is an estimate, not a measurement. */
     private static final Duration REPLICA_TIME = Duration.ofMinutes(2);
     /** cluster-autoscaler and the notice of a spot instance leave two minutes, most of which the slots then need. */
@@ -55,14 +61,18 @@ record AutomaticSurvey(
         }
         ClusterView view = s.view();
         List<PodFacts> stopped = stopped(s, pods);
-        Set<NodeId> excused =
-                ids(view, m -> isWorking(m) || hasKnownRepair(view, m) || awaitsSilentDrain(view, m, now));
+        List<Member> unjoined = forced ? List.of() : unjoined(s, stopped);
+        Predicate<Member> awaitsRepair =
+                m -> (!forced && hasKnownRepair(view, m)) || (!unjoined.isEmpty() && isLost(m));
+        Set<NodeId> excused = ids(
+                view, m -> isWorking(view, m) || s.isAway(m.id()) || awaitsEviction(view, m) || awaitsRepair.test(m));
         Map<NodeId, Duration> absent =
                 view.blind() ? Map.of() : absences.observe(ids(view, m -> isAbsent(s, m, stopped)), excused, now);
-        Duration patience = Automatic.hasDeadline(Children.owner(self, all).orElse(self))
-                ? REPLICA_TIME_WITH_DEADLINE
-                : REPLICA_TIME;
-        Set<NodeId> replicas = ids(view, m -> absent.containsKey(m.id()) && !m.voter());
+        Duration patience =
+                forced || Automatic.hasDeadline(Children.owner(self, all).orElse(self))
+                        ? REPLICA_TIME_WITH_DEADLINE
+                        : REPLICA_TIME;
+        Set<NodeId> replicas = ids(view, m -> absent.containsKey(m.id()) && !m.voter() && !s.isAway(m.id()));
         Set<NodeId> overdue = ids(
                 view,
                 m -> replicas.contains(m.id())
@@ -76,7 +86,9 @@ record AutomaticSurvey(
                 replicas.stream().filter(id -> !overdue.contains(id)).collect(Collectors.toSet()),
                 overdue,
                 failed,
-                moving(s, overdue));
+                moving(s, overdue),
+                unjoined,
+                new CopyNeedSurvey(kubernetes, self).of(s, forced));
         Permissions rights = s.rights();
         // with cluster-require-full-coverage every server reports the failed shard as its own failure, but it still
         // votes
@@ -110,8 +122,8 @@ record AutomaticSurvey(
             Optional<PodFacts> asked = replica.pod()
                     .filter(this::isToLeave)
                     .filter(pod -> replica.onMachineOf(primary.orElseThrow()) && !overdue.contains(replica.id()))
-                    .filter(pod ->
-                            !replica.available() || (waits && !hasReplicaElsewhere(s.view(), primary.orElseThrow())));
+                    .filter(pod -> !replica.available()
+                            || (waits && !ShardCopies.worksElsewhere(s.view(), primary.orElseThrow())));
             if (asked.isPresent() && canRunElsewhere(asked.get())) {
                 moving.add(replica.id());
             }
@@ -124,10 +136,6 @@ record AutomaticSurvey(
         return pod.terminating()
                 || pod.leave().request().isPresent()
                 || (pod.closed() && Automatic.requestedBy(self).isPresent());
-    }
-
-    private static boolean hasReplicaElsewhere(ClusterView view, Member primary) {
-        return view.replicasOf(primary.id()).stream().anyMatch(m -> m.available() && !m.onMachineOf(primary));
     }
 
     /** An operator that may not check this moves the slots, as {@link PendingPods} does. */
@@ -157,30 +165,59 @@ record AutomaticSurvey(
         return m.voter() ? s.view().down(m) : s.view().suspected(m) && mayReturn;
     }
 
-    private boolean isWorking(Member m) {
+    private boolean isWorking(ClusterView view, Member m) {
         return m.report().filter(r -> r.loading() || r.replication().syncing()).isPresent()
+                || m.primary()
+                        .flatMap(view::member)
+                        .filter(primary -> ShardCopies.isCopying(primary, m))
+                        .isPresent()
                 || members.error(m.name())
                         .filter(e -> e.kind() == ServerException.Kind.Loading)
                         .isPresent();
     }
 
-    /** A released replica on its primary's worker needs only its eviction. No slots are moved for a drain that has stopped asking. */
-    private static boolean awaitsSilentDrain(ClusterView view, Member replica, Instant now) {
-        return replica.pod()
+    /** A released replica on its primary's worker needs only its eviction, however long the drain or a budget takes for that. */
+    private boolean awaitsEviction(ClusterView view, Member replica) {
+        return !forced
+                && replica.pod()
                         .filter(pod -> pod.leave().released() && !pod.terminating())
                         .isPresent()
                 && replica.primary()
                         .flatMap(view::member)
                         .filter(replica::onMachineOf)
-                        .flatMap(Member::pod)
-                        .flatMap(pod -> pod.leave().request())
-                        .filter(request -> request.at().plus(DrainPlanner.TURN).isBefore(now))
                         .isPresent();
+    }
+
+    /** Returns the empty servers that may be the successors of a lost copy of the pod's shard, and that no maintenance will join. */
+    private List<Member> unjoined(Situation s, List<PodFacts> stopped) {
+        boolean lacksCopy = s.target().filter(Member::voter).stream()
+                .flatMap(primary -> ShardCopies.of(s.view(), primary).stream())
+                .anyMatch(m -> isLost(m)
+                        && !s.isAway(m.id())
+                        && s.peers().stream()
+                                .noneMatch(p -> p.begun() && p.node().equals(Optional.of(m.id()))));
+        List<Member> empty = members.emptySiblings().stream()
+                .filter(probe -> lacksCopy
+                        && probe.pod().mark().isEmpty()
+                        && !probe.pod().terminating())
+                .filter(probe -> s.peers().stream()
+                        .noneMatch(
+                                p -> p.begun() && p.podName().equals(probe.pod().name())))
+                .flatMap(probe -> ViewBuilder.build(List.of(probe), Map.of()).all().stream())
+                .toList();
+        // the lost copy may also be in a pod that is down, and the empty servers belong to a scale-up
+        boolean explainsAll = stopped.isEmpty()
+                || empty.size() >= ids(s.view(), AutomaticSurvey::isLost).size();
+        return explainsAll ? empty : List.of();
+    }
+
+    private static boolean isLost(Member m) {
+        return !m.voter() && !m.reachable() && m.pod().isEmpty();
     }
 
     /** Another password or version fails a slot migration too, or its way back. */
     private static boolean hasKnownRepair(ClusterView view, Member replica) {
-        return replica.available()
+        return replica.reachable()
                 && replica.primary()
                         .flatMap(view::member)
                         .flatMap(primary -> BrokenLink.cause(replica, primary))

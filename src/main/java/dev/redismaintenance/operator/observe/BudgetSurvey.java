@@ -2,7 +2,6 @@ package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.pod.DisruptionBudget;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.plan.machine.BudgetForecast;
@@ -30,12 +29,16 @@ public final class BudgetSurvey {
         this.forecast = new BudgetForecast(budgets.isEmpty() ? List.of() : kubernetes.pods(namespace), budgets);
     }
 
+    /** Returns how the budgets hold up the eviction of a pod that leaves its worker alone, if they do. */
+    Optional<DrainForecast> of(String worker, PodFacts pod) {
+        return forecast.of(worker, Set.of(pod.name()), Set.of());
+    }
+
     /** Returns how the budgets of these pods hold the drain of the worker up, if they do. */
     public Optional<DrainForecast> of(String worker, Collection<PodFacts> pods) throws KubernetesException {
         Set<String> stuck = new HashSet<>();
         for (PodFacts pod : forecast.toReschedule(worker)) {
-            ReschedulingVerdict verdict = kubernetes.elsewhere(namespace, pod.name());
-            if (!verdict.possible() && !(verdict.fitsNewMachine() && verdict.autoscaled())) {
+            if (!kubernetes.elsewhere(namespace, pod.name()).expected()) {
                 stuck.add(pod.name());
             }
         }

@@ -28,7 +28,7 @@ final class CredentialSurvey {
         });
         List<String> allPasswords = passwords.values().stream().distinct().toList();
         List<String> allAuthorities = authorities.values().stream().distinct().toList();
-        if (allPasswords.size() < 2 && allAuthorities.size() < 2) {
+        if (allPasswords.stream().allMatch(String::isEmpty) && allAuthorities.size() < 2) {
             return s;
         }
         return s.with(s.view()

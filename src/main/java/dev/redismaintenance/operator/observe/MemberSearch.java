@@ -512,6 +512,14 @@ final class MemberSearch {
                 asked.values().stream().anyMatch(a -> a.report().filter(NodeReport::loading).isPresent() || a.error().filter(e -> e.kind() == ServerException.Kind.Loading).isPresent()));
     }
 
+    /** Returns the answers of the servers that have the controller of a member, but know no other node and have no data. */
+    List<Probe> emptySiblings() {
+        Set<Reach.Controller> controllers = controllers();
+        return strangers.values().stream()
+                .filter(a -> a.report().filter(r -> r.alone() && r.keys() == 0 && r.own().slots().isEmpty()).isPresent())
+                .map(Asked::probe).filter(probe -> probe.pod().reach().controller().filter(controllers::contains).isPresent()).toList();
+    }
+
     List<Probe> probes() {
         return asked.values().stream().map(Asked::probe).toList();
     }

@@ -215,8 +215,12 @@ public final class Observer {
                     Intent.keyLoss(self));
             SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> memory.workers().seen(podName, left, now));
             Situation plain = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
-            Situation situation = new AutomaticSurvey(kubernetes, self, all, members, chosen)
-                    .addTo(CredentialSurvey.addTo(plain, endpoints), pods.values(),
+            boolean forced = pod.flatMap(PodFacts::kubernetesNode).filter(memory.drains().forced()::contains).isPresent();
+            // a worker that goes down regardless cannot wait for another one
+            Situation withAway = forced || purpose == Purpose.RELEASE ? plain
+                    : new AwayReplicaSurvey(kubernetes, self, pods, going()).addTo(plain);
+            Situation situation = new AutomaticSurvey(kubernetes, self, all, members, chosen, forced)
+                    .addTo(CredentialSurvey.addTo(withAway, endpoints), pods.values(),
                             purpose == Purpose.PREVIEW ? new Absences(FOR_LONG) : cluster.absences(), now);
             return new Observation(purpose == Purpose.RELEASE ? situation : withClients(situation, memory, endpoints), pods, endpoints, ofOtherPods(),
                     going(), guests(view), requested.look(self, all), members.copies(),
@@ -375,10 +379,10 @@ public final class Observer {
         }
 
         private List<Rollout> rollouts(ClusterView view) throws KubernetesException {
-            if (Automatic.ofSinglePod(self)) {
+            // the webhook holds an update for as long as a drain has its turn, and an evicted pod returns updated
+            if (Automatic.ofSinglePod(self) || (Automatic.requestedBy(self).isPresent() && Intent.wants(self))) {
                 return Rollout.paced(view, pods.values(), plans(Rollout.owners(view, pods.values())));
             }
-            // the webhook holds an update for as long as a drain has its turn
             return Automatic.requestedBy(self).isPresent() ? List.of()
                     : Rollout.of(view, pods.values(), serviced(), plans(Rollout.doubtful(view, pods.values(), serviced()))).stream()
                             .filter(rollout -> Intent.wants(self) || !isHeld(rollout)).toList();

@@ -299,7 +299,9 @@ public final class PendingPods {
         WorkerRehearsal plain = WorkerRehearsal.of(candidates);
         boolean awaited =
                 Automatic.is(e.resource()) && candidates.stream().anyMatch(c -> isAwaitedByPrimary(c.situation()));
-        if (!e.evicting().whenNeeded() || !(awaited || plain.movesSlotsOrFails())) {
+        // a drain evicts the replica anyway, which can then take over instead of a spare
+        boolean borrows = Automatic.is(e.resource()) && plain.promotesSpare();
+        if (!e.evicting().whenNeeded() || !(awaited || borrows || plain.movesSlotsOrFails())) {
             return plain;
         }
         boolean refused = plain.refused();

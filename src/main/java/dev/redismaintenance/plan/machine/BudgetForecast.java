@@ -103,8 +103,18 @@ public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets
         Optional<String> bound =
                 ready.stream().map(PodFacts::name).filter(stuck::contains).findFirst();
         int atOnce = bound.isPresent() ? ready.size() : Math.min(1, ready.size());
-        if (counts.allowed() >= atOnce || (ready.isEmpty() && budget.evictsUnready())) {
+        // an unready pod goes while the budget has the healthy pods that it demands
+        boolean unreadyGo = budget.evictsUnready() || counts.healthy() >= counts.desired();
+        if (ready.isEmpty() ? unreadyGo : counts.allowed() >= atOnce) {
             return Optional.empty();
+        }
+        Optional<String> defect = defect(budget, counts).filter(why -> !ready.isEmpty());
+        if (defect.isPresent()) {
+            return defect.map(why -> new DrainForecast(
+                    worker,
+                    DrainForecast.Outcome.REFUSED,
+                    Reason.BudgetTooSmall,
+                    subject + " allows no eviction, because " + why));
         }
         int whenHealthy = Math.max(0, counts.expected() - counts.desired());
         String cause = subject + " allows " + Plural.of(whenHealthy, "unavailable pod")
@@ -118,6 +128,20 @@ public record BudgetForecast(List<PodFacts> pods, List<DisruptionBudget> budgets
                 whenHealthy < atOnce ? DrainForecast.Outcome.REFUSED : DrainForecast.Outcome.WAITS,
                 Reason.BudgetTooSmall,
                 cause + ". " + raise(budget, needed)));
+    }
+
+    /** Returns why the budget allows nothing however healthy its pods are, with the next step. */
+    private static Optional<String> defect(DisruptionBudget budget, DisruptionBudget.Counts counts) {
+        String fix =
+                ". Let its selector match only the pods of the servers, or give minAvailable as a number of pods, also in its "
+                        + "chart or manifest: kubectl edit pdb " + ShellText.quote(budget.name()) + " -n "
+                        + budget.namespace();
+        boolean expectsNone = counts.expected() == 0 && counts.healthy() > 0;
+        return counts.failure()
+                .map(message -> "Kubernetes cannot count its pods (SyncFailed: " + message + ")")
+                .or(() -> Optional.of("it expects no pod: its pods have no controller that tells their number")
+                        .filter(why -> expectsNone))
+                .map(why -> why + fix);
     }
 
     private int mostOnOneWorker(DisruptionBudget budget) {

@@ -2,6 +2,7 @@ package dev.redismaintenance.plan.machine;
 
 import dev.redismaintenance.cluster.text.PodText;
 import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Trouble;
@@ -98,6 +99,11 @@ public record DrainForecast(String worker, Outcome outcome, Reason reason, Strin
     /** Returns the other forecast if it is worse. */
     public DrainForecast orWorse(DrainForecast other) {
         return outcome != Outcome.NO_CLUSTER_NODE && other.outcome.compareTo(outcome) < 0 ? other : this;
+    }
+
+    /** Returns the decision of a maintenance that this forecast holds. */
+    public Decision hold(String text) {
+        return outcome == Outcome.REFUSED ? Decisions.refuse(reason, text) : Decisions.wait(reason, text);
     }
 
     public DrainForecast saying(String other) {

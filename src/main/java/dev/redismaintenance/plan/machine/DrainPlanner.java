@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  * <li>Drain tools choose their own order of workers and do not publish it. So if no pod is evicted for {@link #TURN} while a real request
  * waits in the same cluster, the maintenance ends. Each fruitless turn of a worker doubles the length of its next one.
  * A drain that has paused ({@link Signal#PAUSE}) gives its first turn up at once.</li>
+ * <li>A maintenance whose request nobody has repeated for {@link #TURN} ends when a primary of its cluster waits for a replica, whoever has
+ * asked for that primary.</li>
  * </ol>
  */
 public final class DrainPlanner {
@@ -140,6 +142,7 @@ public final class DrainPlanner {
      * @param ending whether it is being deleted
      * @param fruitless how many earlier turns of the worker have ended without an eviction
      * @param lapsed why it ends when its target is not leaving any more
+     * @param awaited the clusters in which another maintenance waits for a replica that is away
      */
     public record Running(
             String maintenance,
@@ -151,7 +154,8 @@ public final class DrainPlanner {
             boolean ending,
             int fruitless,
             String lapsed,
-            List<PodTurn> turns) {}
+            List<PodTurn> turns,
+            Set<ClusterId> awaited) {}
 
     private DrainPlanner(List<Leaving> leaving, List<Running> running, Set<String> declined) {
         this.leaving = leaving;
@@ -211,7 +215,18 @@ public final class DrainPlanner {
             return Stream.of(new DrainAction.End(r.maintenance(), why, true));
         }
         List<DrainAction> moved = endMovedPods(r);
-        return moved.isEmpty() ? endUnusedTurn(r, target.get().signal()).stream() : moved.stream();
+        return moved.isEmpty() ? endUnusedTurn(r, target.get().signal()).or(() -> endIdle(r)).stream() : moved.stream();
+    }
+
+    private static Optional<DrainAction> endIdle(Running r) {
+        boolean needed = r.turns().stream()
+                .anyMatch(turn -> turn.begun()
+                        && turn.where() == Pods.HERE
+                        && turn.ordinary()
+                        && r.awaited().contains(turn.cluster()));
+        String why = "nobody has repeated its request, and a primary of its cluster needs its replica";
+        return Optional.<DrainAction>of(new DrainAction.End(r.maintenance(), why, false, true))
+                .filter(end -> needed && r.silence().compareTo(TURN) >= 0);
     }
 
     /** These pods must serve before the next ones of their cluster can leave. Those of other clusters may still return to their worker. */

@@ -216,6 +216,16 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
         return slots || refused();
     }
 
+    /** Returns whether a spare is borrowed to take over from a primary. */
+    public boolean promotesSpare() {
+        return parts.stream()
+                .map(One::rehearsal)
+                .anyMatch(one -> one.steps().stream()
+                        .anyMatch(step -> step.step() instanceof Step.Handover handover
+                                && one.last().loans().stream()
+                                        .anyMatch(loan -> loan.spare().equals(handover.to()))));
+    }
+
     /** Returns whether a person has to act before the worker can be released. */
     public boolean refused() {
         return stop().filter(One::refused).isPresent();

@@ -32,7 +32,8 @@ import java.util.TreeSet;
  * Plans how a primary gives up its slots. It chooses the safest way that the request allows and that leaves the shard enough copies.
  *
  * <ol>
- * <li>The best replica takes over. A briefly unavailable replica is waited for, because any other way copies the whole shard.</li>
+ * <li>The best replica takes over. A briefly unavailable replica is waited for, because any other way copies the whole shard.
+ * So is one that another maintenance keeps away, or that a person can repair ({@link ReplicaHold}).</li>
  * <li>A spare becomes a replica first ({@link StandIn}), if the shard has no replica or would have too few after the failover. An
  * update borrows none: its empty nodes may be those of a scale-up, which a job is about to join.</li>
  * <li>The slots migrate ({@link SlotsOut}), which leaves fewer voters. Once a migration is recorded, all slots go this way.</li>
@@ -78,7 +79,7 @@ final class DemotionPlanner {
     /** Runs the checks before the first change. Returns empty if the gates pass. */
     Optional<Decision> admit() {
         Way way = way();
-        return diskFull(way).or(() -> admit(way));
+        return diskFull(way).or(() -> admit(way)).or(() -> budget(way));
     }
 
     private Optional<Decision> admit(Way way) {
@@ -106,7 +107,18 @@ final class DemotionPlanner {
     /** Returns the next step after the pod is marked, or empty if the node has no slots left to give up. */
     Optional<Decision> next() {
         Way way = way();
-        return awaitFailedNode(way).or(() -> diskFull(way)).or(() -> next(way));
+        return awaitFailedNode(way)
+                .or(() -> diskFull(way))
+                .or(() -> budget(way))
+                .or(() -> next(way));
+    }
+
+    /** Nothing is copied for an eviction that a PodDisruptionBudget would refuse, unless a person has chosen the way. */
+    private Optional<Decision> budget(Way way) {
+        return s.automatic()
+                .filter(automatic -> (way == Way.SPARE || way == Way.SLOTS)
+                        && request.demoteNode().isEmpty())
+                .flatMap(automatic -> automatic.copy().budget());
     }
 
     /** Delays every way except a failover, because the others copy the whole shard from what may be its only copy. */
@@ -156,6 +168,9 @@ final class DemotionPlanner {
             return Way.SLOTS;
         }
         Optional<Member> replacement = replacement();
+        if (brokenLink().isPresent()) {
+            return Way.AWAIT_REPLICA;
+        }
         if (replacement.isPresent()
                 && tooFewCopies(inSync(s.view()), replacement.get()).isEmpty()) {
             boolean copying = standIn.loading().isPresent()
@@ -165,12 +180,18 @@ final class DemotionPlanner {
         if (candidates.returning().isPresent() || arriving().isPresent()) {
             return Way.AWAIT_REPLICA;
         }
+        boolean canReturn = request.demoteNode().isEmpty()
+                && ReplicaHold.ofAbsent(s, target).isPresent();
+        boolean borrows = s.automatic().isEmpty() || !(s.forUpdate() || canReturn);
         if (standIn.loading().isPresent()
-                || (s.forUpdate() ? standIn.lent() : standIn.candidate())
+                || (borrows ? standIn.candidate() : standIn.lent())
                         .filter(spare -> tooFewCopies(inSync(withSpare(spare)), replacement.orElse(spare))
                                 .isEmpty())
                         .isPresent()) {
             return Way.SPARE;
+        }
+        if (canReturn) {
+            return Way.AWAIT_REPLICA;
         }
         // the slots could not return to a pod that the update gives the lower limit of its replica
         if (request.demoteNode().isEmpty()
@@ -256,13 +277,21 @@ final class DemotionPlanner {
                 .or(() -> new ArrivingPods(s).toShardOf(target).map(Peer::podName));
     }
 
+    /** Returns the hold if the replica that would take over cannot replicate. */
+    private Optional<Decision> brokenLink() {
+        return replacement().or(candidates::returning).flatMap(replica -> ReplicaHold.ofBrokenLink(s, target, replica));
+    }
+
     private Decision await() {
-        return candidates.returning().isPresent()
-                ? candidates.awaitReturning()
-                : Decisions.wait(
-                        Reason.WaitingForReplica,
-                        "pod " + arriving().orElseThrow() + " is moving to another worker, and may then take over from "
-                                + target.name());
+        return brokenLink()
+                .or(() -> candidates.returning().map(replica -> candidates.awaitReturning()))
+                .or(() -> arriving()
+                        .map(pod -> Decisions.wait(
+                                Reason.WaitingForReplica,
+                                "pod " + pod + " is moving to another worker, and may then take over from "
+                                        + target.name())))
+                .or(() -> ReplicaHold.ofAbsent(s, target))
+                .orElseThrow();
     }
 
     private Decision handOver(Member to) {

@@ -228,13 +228,18 @@ public final class EnterPlanner {
                 && !diskSeemsFull(m));
         // a primary without slots has no data that a copy would be of
         Optional<Member> primary = replica.flatMap(Member::primary).flatMap(s.view()::member).filter(Member::voter);
-        if (primary.isEmpty() || (request.relief() == Relief.WHEN_LAST && hasOther(primary.get(), replica.get()))) {
+        if (primary.isEmpty() || (request.relief() == Relief.WHEN_LAST && !needsSpare(primary.get(), replica.get()))) {
             return Optional.empty();
         }
         Member target = replica.get();
         Member source = primary.get();
         StandIn standIn = new StandIn(s, departure.steps(), source, target.id(),
                 "replace " + target.name() + " as a replica of " + source.name());
+        Optional<Decision> budget = s.automatic().flatMap(automatic -> automatic.copy().budget());
+        if (budget.isPresent()) {
+            // a budget that refuses until a person acts holds the pod by itself
+            return budget.filter(wait -> wait instanceof Decision.Wait && standIn.candidate().isPresent());
+        }
         Optional<Decision> next = standIn.next();
         if (next.isPresent() || standIn.lent().isEmpty() || !target.reachable()) {
             return next;
@@ -242,6 +247,13 @@ public final class EnterPlanner {
         return Optional.of(Decisions.gated(s, s.view().afterReplicate(target.id(), Optional.empty()), departure.steps(),
                 new TreeSet<>(List.of(source.id(), target.id())), new Step.LetGo(target.id()), Reason.MovingReplicaDuty,
                 target.name() + " stops replicating; " + standIn.lent().get().name() + " has replaced it as a replica"));
+    }
+
+    /** A pod that starts on another worker is the replica again within seconds, so only min-replicas-to-write needs a spare for it. */
+    private boolean needsSpare(Member primary, Member replica) {
+        boolean bound = s.automatic().map(automatic -> automatic.copy().bound()).orElse(true);
+        boolean demanded = primary.setting(Setting.MIN_REPLICAS_TO_WRITE).filter(count -> !count.equals("0")).isPresent();
+        return !hasOther(primary, replica) && (bound || demanded || !s.loans().isEmpty());
     }
 
     private boolean hasOther(Member primary, Member replica) {

@@ -28,6 +28,9 @@ final class HoldAdvice {
             Reason.WaitingForPod,
             Reason.WaitingForTurn);
 
+    private static final Set<Reason> NAMES_REPAIR =
+            Set.of(Reason.WaitingForReplica, Reason.ReplicaAway, Reason.ReplicaNotJoined);
+
     private final Situation s;
     private final AutomaticRequest request;
 
@@ -47,7 +50,11 @@ final class HoldAdvice {
 
     private Decision addTo(Decision decision) {
         if (decision instanceof Decision.Refuse) {
-            String advice = sentences(repair(true).or(this::brokenLink), unusedSpare(decision.reason()), cost());
+            boolean namesRepair = NAMES_REPAIR.contains(decision.reason());
+            String advice = sentences(
+                    repair(!namesRepair).or(() -> brokenLink().filter(cause -> !namesRepair)),
+                    unusedSpare(decision.reason()),
+                    withoutSuccessor(decision.reason()).or(this::cost));
             return new Decision.Refuse(decision.reason(), decision.message() + advice, decision.gates());
         }
         if (WAITS_FOR_SERVERS.contains(decision.reason()) && decision instanceof Decision.Wait) {
@@ -139,6 +146,18 @@ final class HoldAdvice {
                         .findFirst()
                         .map(spare -> "An update borrows no empty node. To use " + spare.name()
                                 + ", run CLUSTER REPLICATE " + node.id().value() + " on it"));
+    }
+
+    /** No wait and no repair lets such a pod go, so its owner has to know the price and the command. */
+    private Optional<String> withoutSuccessor(Reason reason) {
+        PodFacts pod = s.pod().orElseThrow();
+        String data = pod.volumes().isEmpty()
+                ? "all its keys are lost, because it has no volume claim"
+                : "only the data on " + String.join(" and ", pod.volumes()) + " is kept";
+        return Optional.of("If the pod stops, its slots are not served until it is back, and " + data
+                        + ". To accept that: kubectl label pod " + pod.name() + " -n " + request.namespace()
+                        + " redis-maintenance.dev/drainable=true")
+                .filter(text -> reason == Reason.NothingCanTakeOver);
     }
 
     private Optional<String> cost() {

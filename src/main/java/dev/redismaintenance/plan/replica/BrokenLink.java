@@ -1,6 +1,8 @@
 package dev.redismaintenance.plan.replica;
 
+import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import java.util.List;
 import java.util.Optional;
 
 /** Explains why a replica cannot replicate from its primary. */
@@ -11,6 +13,9 @@ public final class BrokenLink {
     public static String advice(Member replica, Member primary) {
         if (!isDown(replica, primary)) {
             return "";
+        }
+        if (PrimaryLogin.lacksPassword(replica, primary) && !PrimaryLogin.passwordsDiffer(replica, primary)) {
+            return ". " + PrimaryLogin.setPassword(List.of(replica, primary), replica, primary);
         }
         String log = ". If the link stays down, the log of pod " + replica.name() + " gives the reason";
         String prefix = PrimaryLogin.prefix(replica);
@@ -26,6 +31,19 @@ public final class BrokenLink {
                                 && !r.replication().linkUp()
                                 && !r.replication().syncing())
                         .isPresent();
+    }
+
+    /** Returns the cause and the next step, if the link is down and cannot come up by itself. */
+    public static Optional<String> repair(ClusterView view, Member replica, Member primary) {
+        if (!isDown(replica, primary) || ShardCopies.isCopying(primary, replica)) {
+            return Optional.empty();
+        }
+        boolean certain = PrimaryLogin.passwordsDiffer(replica, primary)
+                || authoritiesDiffer(replica, primary)
+                || !TakeoverChecks.canReplicate(replica, primary);
+        return PrimaryLogin.lacksPassword(replica, primary) && !certain
+                ? Optional.of(PrimaryLogin.setPassword(view.all(), replica, primary))
+                : cause(replica, primary).filter(why -> certain);
     }
 
     /** Returns the cause that the two servers show, with the next step, as sentences without the last full stop. */

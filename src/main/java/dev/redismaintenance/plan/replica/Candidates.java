@@ -46,6 +46,8 @@ public final class Candidates {
     private final boolean forGood;
     private final KeyLoss keyLoss;
     private final Set<NodeId> awaited;
+    /** A node without a pod has a successor outside the cluster, so it does not return by itself. */
+    private final boolean unjoined;
     private final Set<NodeId> overdue;
 
     /** @param forGood also one whose copy the others of the shard, the primary among them, could not load as they are now */
@@ -58,6 +60,7 @@ public final class Candidates {
         this.lent = s.lent();
         this.avoided = s.avoided();
         this.awaited = s.automatic().map(AutomaticRequest::awaited).orElse(Set.of());
+        this.unjoined = s.automatic().filter(request -> !request.unjoined().isEmpty()).isPresent();
         this.overdue = s.automatic().map(AutomaticRequest::overdue).orElse(Set.of());
     }
 
@@ -84,7 +87,7 @@ public final class Candidates {
                 .filter(m -> replicas.isEmpty() && m.role() == Role.PRIMARY);
         return Stream.concat(replicas.stream(), failedOver).filter(m -> !m.available() && !gone.contains(m.id()))
                 .filter(m -> awaited.contains(m.id()) || (mayServeSoon(m) && !overdue.contains(m.id())))
-                .filter(m -> unable(m).isEmpty()).findFirst();
+                .filter(m -> unable(m).isEmpty() && !(unjoined && m.pod().isEmpty())).findFirst();
     }
 
     /** Returns the wait for the one that is {@link #returning}. */
@@ -209,13 +212,6 @@ public final class Candidates {
     private static boolean listed(ClusterView view, Member from, Member replica) {
         List<ReplicaLink> online = from.report().stream().flatMap(r -> r.replication().replicas().stream()).filter(ReplicaLink::online).toList();
         long alive = view.replicasOf(from.id()).stream().filter(r -> !r.failing()).count();
-        return online.size() >= alive || online.stream().anyMatch(link -> leadsTo(link, replica));
-    }
-
-    /** Does a line of a primary's list name this node, by any of the addresses that are known of it? */
-    static boolean leadsTo(ReplicaLink link, Member replica) {
-        String host = link.address().host();
-        return replica.pod().filter(p -> p.at(host)).isPresent() || replica.address().host().equals(host)
-                || replica.report().map(NodeReport::own).filter(own -> own.address().host().equals(host)).isPresent();
+        return online.size() >= alive || online.stream().anyMatch(link -> ShardCopies.leadsTo(link, replica));
     }
 }

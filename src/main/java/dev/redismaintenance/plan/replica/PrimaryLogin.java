@@ -3,6 +3,9 @@ package dev.redismaintenance.plan.replica;
 import dev.redismaintenance.cluster.node.Profile;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.CliCommand;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,10 +22,14 @@ final class PrimaryLogin {
             return Optional.empty();
         }
         if (!hasAuth(node)) {
+            if (!hasAuth(primary)) {
+                return Optional.of("has no " + prefix(node) + "auth, and " + primary.name()
+                                + " demands a password: set it with CONFIG SET and in its configuration")
+                        .filter(text -> lacksPassword(node, primary));
+            }
             return Optional.of("has no " + prefix(node) + "auth, unlike " + primary.name()
-                            + ", so it will probably be unable to replicate " + primary.name()
-                            + ": set it with CONFIG SET and in its configuration")
-                    .filter(text -> hasAuth(primary));
+                    + ", so it will probably be unable to replicate " + primary.name()
+                    + ": set it with CONFIG SET and in its configuration");
         }
         return node.setting(Setting.PRIMARY_USER)
                 .filter(user -> !user.isEmpty())
@@ -41,6 +48,31 @@ final class PrimaryLogin {
         boolean byDefault = Set.of("", "default")
                 .contains(replica.setting(Setting.PRIMARY_USER).orElse(""));
         return byDefault && own != 0 && other != 0 && own != other;
+    }
+
+    /** Returns whether the node would log in without a password, although the operator needs one for the primary's default user. */
+    static boolean lacksPassword(Member node, Member primary) {
+        return node.reachable() && !hasAuth(node) && primary.credentials().password() > 0;
+    }
+
+    /** Names all servers without the setting, because a primary needs it after its handover. No text contains the password. */
+    static String setPassword(Collection<Member> nodes, Member replica, Member primary) {
+        String setting = prefix(replica) + "auth";
+        List<Member> servers = nodes.stream()
+                .filter(m -> m.pod().isPresent() && lacksPassword(m, primary))
+                .toList();
+        boolean known = servers.stream()
+                .allMatch(m -> CliCommand.source(m.pod().orElseThrow().reach()).isPresent());
+        String login = known ? "" : "export REDISCLI_AUTH=\"$(cat)\"; ";
+        return replica.name() + " cannot replicate, because it has no " + setting + " and " + primary.name()
+                + " demands a password. Add " + setting + " to the configuration of the servers, and set it now"
+                + (known ? ": " : " (with the password in the variable PASSWORD): ")
+                + CliCommand.script(
+                        servers,
+                        known ? "" : "printf %s \"$PASSWORD\"",
+                        true,
+                        cli -> login + cli + " CONFIG SET " + setting + " \"$REDISCLI_AUTH\"")
+                + " . The link then comes up within seconds";
     }
 
     private static boolean hasAuth(Member m) {

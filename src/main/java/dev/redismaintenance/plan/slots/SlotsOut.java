@@ -175,6 +175,10 @@ public final class SlotsOut {
     }
 
     private Optional<Decision> nobodyAble() {
+        if (s.view().all().size() == 1) {
+            return Optional.of(Decisions.refuse(Reason.NothingCanTakeOver, "nothing can take over from " + target.name()
+                    + ", because it is the only node of its cluster. A replica on another worker would allow a handover"));
+        }
         Map<NodeId, String> unable = unable(forGood);
         if (unable.isEmpty() || unable.size() < toCount().size() - 1) {
             return Optional.empty();

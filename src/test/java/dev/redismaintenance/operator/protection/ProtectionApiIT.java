@@ -376,7 +376,7 @@ class ProtectionApiIT {
                 "cache",
                 Set.of("cache-0"),
                 false,
-                Optional.of(new DisruptionBudget.Counts(6, 6, 5)),
+                Optional.of(new DisruptionBudget.Counts(6, 6, 5, 1, Optional.empty())),
                 false,
                 Optional.empty());
         assertEquals(Collections.nCopies(expected, read), new Fabric8Kubernetes(account, informers).budgets(namespace));

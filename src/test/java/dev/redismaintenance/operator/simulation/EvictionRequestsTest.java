@@ -177,7 +177,7 @@ class EvictionRequestsTest {
     }
 
     @Test
-    void a_refusal_names_its_cause_and_warns_against_deleting_the_only_copy() {
+    void a_refusal_names_its_cause_and_what_the_stop_of_the_only_copy_costs() {
         SingleCluster single = new SingleCluster(Topology.of(1, 0, 0));
         for (int i = 0; i < 30; i++) {
             single.evict("cache-0");
@@ -185,7 +185,9 @@ class EvictionRequestsTest {
         }
         String refusal = single.evict("cache-0").orElseThrow();
         assertTrue(refusal.contains("NodeMaintenance cache-0 is stalled"), refusal);
-        assertTrue(refusal.contains("Do not delete pod cache-0") && !refusal.contains("kubectl delete"), refusal);
+        assertTrue(
+                refusal.contains("its slots are not served until it is back") && !refusal.contains("kubectl delete"),
+                refusal);
         DrainLoop.Place place = new DrainLoop.Place("cache", single.world.pods.machineOf("cache-0"));
         assertTrue(single.waiting().get(place).compareTo(Duration.ofSeconds(25)) > 0);
         single.world.pods.label("cache-0", true);

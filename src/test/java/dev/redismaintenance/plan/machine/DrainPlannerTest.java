@@ -50,7 +50,17 @@ class DrainPlannerTest {
 
     private static Running running(String worker, Duration time, Pods pods, PodTurn... turns) {
         return new Running(
-                worker, new DrainTarget.Worker(worker), time, time, pods, time, false, 0, "it is over", List.of(turns));
+                worker,
+                new DrainTarget.Worker(worker),
+                time,
+                time,
+                pods,
+                time,
+                false,
+                0,
+                "it is over",
+                List.of(turns),
+                Set.of());
     }
 
     private static Running released(String worker, int quiet) {
@@ -204,7 +214,8 @@ class DrainPlannerTest {
                 true,
                 0,
                 "",
-                List.of());
+                List.of(),
+                Set.of());
         assertEquals(begins("b"), next(List.of(cordoned("a", 100), cordoned("b", 100)), ending));
     }
 }

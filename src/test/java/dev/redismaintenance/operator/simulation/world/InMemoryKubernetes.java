@@ -458,6 +458,11 @@ public final class InMemoryKubernetes implements Kubernetes {
     }
 
     @Override
+    public synchronized List<String> awaitedWorkers(String namespace, String pod) {
+        return pods.scheduler().awaitedWorkers(pod);
+    }
+
+    @Override
     public synchronized List<DisruptionBudget> budgets(String namespace) {
         return pods.scheduler().budgets(namespace);
     }

@@ -59,6 +59,7 @@ public final class SharedNamespace {
     private final Set<String> workers = new TreeSet<>();
     private final Set<String> tainted = new HashSet<>();
     private final Set<String> withDeadline = new HashSet<>();
+    private final Set<String> noticed = new HashSet<>();
     private final Map<String, String> refusals = new TreeMap<>();
     private final List<String> harm = new ArrayList<>();
     private final WaitCircles circles = new WaitCircles();
@@ -145,9 +146,15 @@ public final class SharedNamespace {
             List.of(tainted, withDeadline).forEach(workers -> workers.add(worker));
             pods.cordon(worker);
         } else {
-            List.of(tainted, withDeadline).forEach(workers -> workers.remove(worker));
+            List.of(tainted, withDeadline, noticed).forEach(workers -> workers.remove(worker));
             pods.uncordon(worker);
         }
+    }
+
+    /** Gives the worker the taint of a spot instance's notice. */
+    public void spotNotice(String worker) {
+        noticed.add(worker);
+        taintWithDeadline(worker, true);
     }
 
     /** From now on no operator runs. What would fail the test is noted as {@link #harm} instead. */
@@ -222,7 +229,13 @@ public final class SharedNamespace {
         Optional<String> removal =
                 Optional.of("has the taint karpenter.sh/disrupted").filter(text -> tainted.contains(name));
         return new Machine(
-                name, pods.cordoned(name), holders, removal, kubernetes.declined(name), withDeadline.contains(name));
+                name,
+                pods.cordoned(name),
+                holders,
+                removal,
+                kubernetes.declined(name),
+                withDeadline.contains(name),
+                noticed.contains(name));
     }
 
     public List<String> on(String worker) {

@@ -1,0 +1,138 @@
+package dev.redismaintenance.operator.observe;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.Reach;
+import dev.redismaintenance.cluster.text.ShellText;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.gate.AwayReplica;
+import dev.redismaintenance.gate.Peer;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.plan.Scope;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.replica.ShardCopies;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the replicas of a maintenance's primary that another maintenance or a drain keeps away. A replica that was down before its own
+ * maintenance is not among them, because it would not return with its worker.
+ *
+ * @param snapshots those of the other pods
+ */
+record AwayReplicaSurvey(
+        Kubernetes kubernetes, NodeMaintenance self, Map<String, PodFacts> pods, List<Placement> snapshots) {
+
+    Situation addTo(Situation s) throws KubernetesException {
+        Optional<Member> primary = s.target().filter(node -> node.voter() && Intent.wants(self));
+        List<AwayReplica> away = new ArrayList<>();
+        for (Member replica : primary.map(p -> ShardCopies.of(s.view(), p)).orElse(List.of())) {
+            if (!wasDown(replica) && !leavesWithPrimary(s, replica)) {
+                Optional<AwayReplica> found = inMaintenance(s, replica);
+                (found.isPresent() ? found : unscheduled(s, replica)).ifPresent(away::add);
+            }
+        }
+        return s.with(s.others().withAway(away));
+    }
+
+    private boolean wasDown(Member replica) {
+        return !replica.reachable() && snapshots.stream().anyMatch(p -> p.node().equals(replica.id()) && p.wasDown());
+    }
+
+    /** A primary that waited for such a replica would wait for the end of its own maintenance. */
+    private boolean leavesWithPrimary(Situation s, Member replica) {
+        return (Children.scope(self) != Scope.MOVE && s.machineOfTarget().contains(replica.id()))
+                || peersOf(s, replica).anyMatch(peer -> peer.is(Peer.Is.SIBLING));
+    }
+
+    private static Stream<Peer> peersOf(Situation s, Member replica) {
+        return s.peers().stream().filter(peer -> peer.node().equals(Optional.of(replica.id())));
+    }
+
+    /** No server knows the address of a pod that runs nowhere, but its maintenance knows its name. */
+    private static Optional<String> podName(Situation s, Member replica) {
+        return replica.pod()
+                .map(PodFacts::name)
+                .or(() -> peersOf(s, replica).map(Peer::podName).findFirst());
+    }
+
+    private Optional<AwayReplica> inMaintenance(Situation s, Member replica) {
+        return podName(s, replica)
+                .flatMap(pod -> s.peers().stream()
+                        .filter(peer -> peer.wants() && !peer.is(Peer.Is.SIBLING) && keepsAway(peer, replica, pod))
+                        .min(Comparator.comparing(peer -> !peer.podName().equals(pod)))
+                        .map(peer -> new AwayReplica(
+                                replica.id(),
+                                pod,
+                                "is out of service for NodeMaintenance " + peer.name(),
+                                peer.machine()
+                                        .filter(worker -> !peer.is(Peer.Is.ALONE))
+                                        .map(worker -> "End the maintenance or drain of worker " + worker + " first")
+                                        .orElse("Let that maintenance end first"))));
+    }
+
+    private boolean keepsAway(Peer peer, Member replica, String name) {
+        Optional<PodFacts> pod = Optional.ofNullable(pods.get(name));
+        Optional<String> worker = pod.flatMap(PodFacts::kubernetesNode);
+        boolean own = peer.podName().equals(name) && !peer.is(Peer.Is.AWAY) && !peer.is(Peer.Is.HOMEWARD);
+        boolean closed =
+                own && replica.reachable() && pod.filter(PodFacts::closed).isPresent();
+        boolean onReleasedWorker = worker.isEmpty() ? own : worker.equals(peer.machine());
+        return closed || (peer.released() && !peer.is(Peer.Is.ALONE) && onReleasedWorker);
+    }
+
+    /** A drain can leave a pod pending without a maintenance, as when the operator was down. */
+    private Optional<AwayReplica> unscheduled(Situation s, Member replica) throws KubernetesException {
+        Set<Reach.Controller> controllers = s.view().all().stream()
+                .flatMap(m -> m.pod().flatMap(pod -> pod.reach().controller()).stream())
+                .collect(Collectors.toSet());
+        Predicate<PodFacts> unknown =
+                pod -> pod.reach().controller().filter(controllers::contains).isPresent()
+                        && s.peers().stream().noneMatch(peer -> peer.podName().equals(pod.name()));
+        Optional<String> name = podName(s, replica);
+        Optional<PodFacts> pending = pods.values().stream()
+                .filter(pod -> !replica.reachable() && pod.kubernetesNode().isEmpty())
+                .filter(pod -> name.map(pod.name()::equals).orElseGet(() -> unknown.test(pod)))
+                .findFirst();
+        if (pending.isEmpty()) {
+            return Optional.empty();
+        }
+        return awaitedWorkers(pending.get()).stream()
+                .filter(worker -> !awaitsReplicaToo(s.view(), worker))
+                .findFirst()
+                .map(worker -> new AwayReplica(
+                        replica.id(),
+                        pending.get().name(),
+                        "is pending until worker " + worker + " is back",
+                        "When that worker is ready: kubectl uncordon " + ShellText.quote(worker) + " "));
+    }
+
+    /** The drain of that worker may be held in the same way, and the two would wait for each other. It may also be the own worker. */
+    private static boolean awaitsReplicaToo(ClusterView view, String worker) {
+        return view.voters()
+                .anyMatch(primary ->
+                        primary.machine().equals(Optional.of(worker)) && !ShardCopies.worksElsewhere(view, primary));
+    }
+
+    /** An operator that may not read the workers cannot tell this replica from a broken one. */
+    private List<String> awaitedWorkers(PodFacts pod) throws KubernetesException {
+        try {
+            return kubernetes.awaitedWorkers(self.getMetadata().getNamespace(), pod.name());
+        } catch (KubernetesException e) {
+            e.unlessForbidden();
+            return List.of();
+        }
+    }
+}
