@@ -94,6 +94,7 @@ public final class DrainLoop {
         this.settings = settings;
         this.clock = clock;
         this.signals = new DrainSignals(kubernetes, settings.triggers(), clock);
+        memory.expectDrainChecks();
     }
 
     /** Starts a check with all Kubernetes Nodes, before the namespaces are reconciled. */
@@ -243,6 +244,7 @@ public final class DrainLoop {
         if (automatic.isEmpty() && removals.isEmpty() && declined.isEmpty() && !asking.requested()) {
             known.drains().explain(Map.of());
             known.drains().heldSince().clear();
+            known.drains().setLeaving(Set.of());
             known.drains().keep(Set.of());
             return List.of();
         }
@@ -280,6 +282,10 @@ public final class DrainLoop {
         for (Machine m : machines) {
             signals.why(m, namespace).ifPresent(reason -> reasons.put(m, reason));
         }
+        known.drains()
+                .setLeaving(reasons.keySet().stream()
+                        .map(m -> new DrainTarget.Worker(m.name()))
+                        .collect(Collectors.toSet()));
         List<NodeMaintenance> all = kubernetes.maintenances(namespace);
         // one of a single pod is left from a time with the webhook, and ends at once
         List<NodeMaintenance> automatic =

@@ -62,6 +62,7 @@ final class RequestedDrains {
         this.removals = removals;
         this.deadlines = deadlines;
         this.paused = automatic.stream()
+                .filter(m -> hasStarted(m, all))
                 .filter(new PausedDrains(requests, running)::keeps)
                 .toList();
     }
@@ -72,6 +73,7 @@ final class RequestedDrains {
         removals.keySet().forEach(worker -> targets.add(new DrainTarget.Worker(worker)));
         asked.forEach(one -> targets.add(one.target()));
         automatic.stream().filter(this::continues).forEach(m -> targets.add(RunningDrains.target(m)));
+        known.setLeaving(targets);
         // a declined worker has to stay in the list until its cordon ends
         declined.stream()
                 .filter(requests.leaving()::contains)
@@ -118,8 +120,14 @@ final class RequestedDrains {
         Duration silence =
                 Duration.between(known.lastRequest().get(m.getMetadata().getUid()), requests.now());
         return paused.contains(m)
-                || (requests.leaving().contains(m.getSpec().getNodeName())
+                || (hasStarted(m, all)
+                        && requests.leaving().contains(m.getSpec().getNodeName())
                         && (left || silence.compareTo(requests.requestFor()) < 0));
+    }
+
+    /** Only a request starts a maintenance. A copy from a backup has none, even if its worker is cordoned. */
+    private static boolean hasStarted(NodeMaintenance worker, List<NodeMaintenance> all) {
+        return worker.getStatus() != null || !Children.of(worker, all).isEmpty();
     }
 
     /**

@@ -59,6 +59,7 @@ public final class MaintenanceLoop {
     private final ErrorReporter errors;
     private final LoopListener listener;
     private final Clock clock;
+    private final Pace pace;
     private volatile boolean stopping;
 
     /**
@@ -70,6 +71,7 @@ public final class MaintenanceLoop {
         this.kubernetes = kubernetes;
         this.listener = listener;
         this.clock = clock;
+        this.pace = pace;
         Supplier<OperatorMemory> emptyMemory = () -> new OperatorMemory(namespace -> {
             NamespaceLease lease = new NamespaceLease(kubernetes, namespace, process);
             SlotWorkers workers = new SlotWorkers(slotWork, LogContext.carriedBy(labour), clock, lease::holds);
@@ -153,10 +155,16 @@ public final class MaintenanceLoop {
 
     private void run(WorkItem item, Pass pass, List<Reconciliation> resources, PassResult result) {
         Map<String, Reconciliation> active = new LinkedHashMap<>();
+        ReasonCheck reasons = new ReasonCheck(kubernetes, pace, memory.checksDrains());
         for (Reconciliation r : resources) {
             if (StageReader.givenUp(r.resource())) {
                 result.finish(r, () -> restGivenUp(r));
-            } else {
+                continue;
+            }
+            Optional<Boolean> objects = result.attempt(r, () -> Optional.of(reasons.objects(r)));
+            if (objects.orElse(false)) {
+                result.finish(r, () -> reasons.end(r));
+            } else if (objects.isPresent()) {
                 active.put(r.name(), r);
             }
         }

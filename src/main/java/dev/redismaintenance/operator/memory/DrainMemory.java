@@ -19,6 +19,7 @@ public final class DrainMemory {
     private final Map<String, Instant> heldSince = new HashMap<>();
     private volatile Set<String> withoutTurn = Set.of();
     private volatile Set<String> forced = Set.of();
+    private volatile Set<DrainTarget> leaving = Set.of();
     private volatile Map<String, String> causes = Map.of();
     private volatile Optional<String> obstacle = Optional.empty();
     private Set<String> followedSets = Set.of();
@@ -66,6 +67,15 @@ public final class DrainMemory {
 
     public void setForced(Set<String> workers) {
         forced = Set.copyOf(workers);
+    }
+
+    /** Returns whether the last check has found a reason for a maintenance of this worker or pod. Reconciliations read this. */
+    public boolean isLeaving(DrainTarget target) {
+        return leaving.contains(target);
+    }
+
+    public void setLeaving(Set<DrainTarget> targets) {
+        leaving = Set.copyOf(targets);
     }
 
     /** Forgets all maintenances but these. */

@@ -17,6 +17,7 @@ public final class OperatorMemory {
     private final Clock clock;
     private final Map<String, Entry> namespaces = new HashMap<>();
     private boolean stopping;
+    private volatile boolean checksDrains;
 
     private record Entry(NamespaceMemory memory, Instant lastUse) {}
 
@@ -47,6 +48,15 @@ public final class OperatorMemory {
                 .values()
                 .removeIf(e -> e.lastUse().isBefore(limit) && e.memory().isUnused());
         all().forEach(memory -> memory.clusters().expire(limit));
+    }
+
+    /** Records that this process runs the check for drains, which fills the {@link DrainMemory} of each namespace. */
+    public void expectDrainChecks() {
+        checksDrains = true;
+    }
+
+    public boolean checksDrains() {
+        return checksDrains;
     }
 
     /** Keeps the process from taking or renewing any Lease from now on. */

@@ -86,6 +86,19 @@ public final class Children {
                 && Optional.ofNullable(child.getMetadata().getOwnerReferences()).orElse(List.of()).isEmpty();
     }
 
+    /**
+     * Returns whether it was created for a pod of a worker, is not being deleted, and has no owner. A person's maintenance that was
+     * restored from a backup is known by its name. It keeps these pods, so that they do not return while it creates their new resources.
+     */
+    public static boolean lacksOwner(NodeMaintenance child, List<NodeMaintenance> all) {
+        boolean forWorker = !annotation(child, OWNER).isEmpty() || Automatic.is(child) && !Automatic.ofSinglePod(child);
+        if (!forWorker || Intent.hasNodeName(child) || child.isMarkedForDeletion() || owner(child, all).isPresent()) {
+            return false;
+        }
+        return Automatic.is(child) || all.stream().noneMatch(m -> Intent.hasNodeName(m) && Intent.wants(m)
+                && child.getMetadata().getName().startsWith(m.getMetadata().getName() + "-" + child.getSpec().getPodName()));
+    }
+
     static OwnerReference referenceTo(NodeMaintenance owner) {
         return new OwnerReferenceBuilder().withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
                 .withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid()).withController(true).build();
