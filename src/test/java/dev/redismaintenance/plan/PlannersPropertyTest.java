@@ -3,7 +3,6 @@ package dev.redismaintenance.plan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.memory.Maintenance;
 import dev.redismaintenance.memory.Simulation;
 import dev.redismaintenance.tier.Seeds;
@@ -126,7 +125,6 @@ public class PlannersPropertyTest {
     private void withFaults(RandomWorld world) {
         var simulation = world.simulation();
         simulation.foreignHands();
-        List<NodeId> ids = world.nodeIds();
         List<Maintenance> all = new ArrayList<>(List.of(world.anyMaintenance("a")));
         if (world.oneIn(2)) {
             all.add(world.anyMaintenance("b"));
@@ -159,12 +157,10 @@ public class PlannersPropertyTest {
             // a while; who is behind that maintenance names it
             boolean waits = waitsForPerson(decision) || (decision.reason() == Reason.WaitingForTurn
                     && all.stream().anyMatch(other -> other.last().filter(PlannersPropertyTest::waitsForPerson).isPresent()));
-            // Servers that lost contact are not connected while a primary is missing, and one that lost its disk never returns.
-            boolean lacksPrimary = decision.reason() == Reason.Scattered && !ids.equals(world.nodeIds());
             // A borrowed node returns after its borrower, which names what a person has to do.
             boolean borrowed = decision.reason() == Reason.WaitingToReturn && all.stream().flatMap(other -> other.last().stream())
                     .anyMatch(last -> last instanceof Decision.Refuse || waitsForPerson(last));
-            assertTrue(decision instanceof Decision.Refuse || waits || borrowed || lacksPrimary || decision instanceof Decision.Done && open,
+            assertTrue(decision instanceof Decision.Refuse || waits || borrowed || decision instanceof Decision.Done && open,
                     m.name() + " ends open or says why not: " + decision + " " + simulation.pods().marks() + simulation.snapshots().keySet());
         }
     }

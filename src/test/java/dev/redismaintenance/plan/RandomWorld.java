@@ -1,6 +1,5 @@
 package dev.redismaintenance.plan;
 
-import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.memory.Faults;
@@ -168,10 +167,6 @@ public final class RandomWorld {
     /** All pods run again and all streams flow. */
     void repair() {
         faults.repair();
-    }
-
-    List<NodeId> nodeIds() {
-        return topology.pods().stream().map(cluster()::id).toList();
     }
 
     /** The settings of all servers, by pod. */

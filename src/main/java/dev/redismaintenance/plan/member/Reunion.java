@@ -2,10 +2,12 @@ package dev.redismaintenance.plan.member;
 
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -40,7 +42,7 @@ import java.util.stream.Collectors;
  * found by
  *     their controllers and by the ids that the others know.</li>
  * <li>Nobody is met before every primary that owns slots answers with its data loaded: a majority without it would give its shard to a
- *     replica, with whatever data that one has.</li>
+ *     replica, with whatever data that one has. A primary that has handed its shard over is not waited for.</li>
  * <li>The primaries come first. Replicas are met when no primary takes another for failed any more, so that none stands for election
  *     meanwhile; each by its own primary: redis 7.0 goes on replicating from the old address where it hears of the new one from others
  *     (seen). One that does so all the same is told its primary again.</li>
@@ -126,13 +128,41 @@ public final class Reunion {
                 + groups.stream().map(this::names).collect(Collectors.joining(" | "));
         Optional<Member> first = hub(groups);
         List<Member> silent = s.view().voters().filter(m -> members.contains(m.id()) && !here.contains(m) || !m.reachable() || m.isolated()
-                || m.report().filter(NodeReport::loading).isPresent()).toList();
+                || m.report().filter(NodeReport::loading).isPresent()).filter(m -> !isReplaced(m)).toList();
         if (first.isEmpty() || !silent.isEmpty()) {
-            return Optional.of(Decisions.wait(Reason.Scattered, what + ". They are only connected again when all primaries answer and "
-                    + "have loaded their data: otherwise a replica with older data could take over. Missing: "
-                    + (silent.isEmpty() ? "all primaries" : silent.stream().map(Member::name).collect(Collectors.joining(", ")))));
+            return Optional.of(await(silent, what));
         }
         return introduce(first.get(), groupOf(first.get(), groups), what);
+    }
+
+    /** Servers that are cut off remember a primary that has handed its shard over. The claim with the higher epoch wins when they meet. */
+    private boolean isReplaced(Member primary) {
+        SlotRanges claimed = SlotRanges.union(here.stream().filter(Reunion::claims).flatMap(m -> m.report().stream())
+                .filter(r -> !r.loading() && r.own().configEpoch() > primary.configEpoch()).map(r -> r.own().slots()));
+        return !primary.reachable() && primary.slots().minus(claimed).isEmpty();
+    }
+
+    /** Only a person can decide that a replica's data will do, because the lost files may still exist. */
+    private Decision await(List<Member> silent, String what) {
+        String meetings = byHand(s);
+        String byHand = meetings.isEmpty() ? "" : " connect the others by hand: " + meetings + ". If no replica is elected then, run CLUSTER "
+                + "FAILOVER FORCE on one of that shard";
+        List<String> lost = silent.stream().flatMap(m -> podWithAnotherId(m).stream()).sorted().toList();
+        if (!lost.isEmpty()) {
+            return Decisions.refuse(Reason.Scattered, "the servers returned with new addresses and lost contact, and these primaries have lost "
+                    + "their disks: " + String.join(", ", lost) + ". A replica may have older data. Restore their files"
+                    + (byHand.isEmpty() ? "" : ", or" + byHand));
+        }
+        return Decisions.wait(Reason.Scattered, what + ". They are only connected again when all primaries answer and "
+                + "have loaded their data: otherwise a replica with older data could take over. Missing: "
+                + (silent.isEmpty() ? "all primaries" : silent.stream().map(Member::name).collect(Collectors.joining(", ")))
+                + (byHand.isEmpty() ? "" : ". If a primary will not return," + byHand));
+    }
+
+    private Optional<String> podWithAnotherId(Member primary) {
+        return s.recorded().flatMap(r -> r.predecessors().contains(primary.id()) ? Optional.of(r.placement().own())
+                        : Optional.ofNullable(r.placement().positions().get(primary.id()))).map(Position::podName)
+                .filter(pod -> !primary.reachable() && s.view().all().stream().anyMatch(m -> m.reachable() && m.name().equals(pod)));
     }
 
     /**

@@ -177,6 +177,38 @@ class ReunionTest {
     }
 
     @Test
+    void a_primary_that_has_lost_its_disk_is_a_matter_for_a_person_who_gets_the_commands_at_once() {
+        Story story = Story.of(SMALL, "cache-0").enters();
+        story.pods().cutPower();
+        story.cluster().loseDisk("cache-1");
+        story.tick(2);
+
+        Decision next = Reunion.next(story.situation()).orElseThrow();
+
+        assertTrue(next instanceof Decision.Refuse && next.reason() == Reason.Scattered, next::toString);
+        assertTrue(next.message().contains("have lost their disks: cache-1"), next::message);
+        assertTrue(next.message().contains("CLUSTER MEET " + story.cluster().ip("cache-4") + " 6379"), next::message);
+    }
+
+    @Test
+    void a_lost_primary_whose_replica_has_taken_over_unnoticed_is_not_waited_for() {
+        Topology topology = Topology.of(4, 1, 0);
+        Story story = Story.of(topology, "cache-0").enters();
+        story.simulation().foreignHands();
+        story.cluster().kill("cache-1");
+        topology.pods().forEach(pod -> story.cluster().deafen(pod, true));
+        story.tick(8);
+        assertEquals(Role.PRIMARY, story.cluster().role("cache-5"));
+        story.pods().cutPower();
+        story.cluster().loseDisk("cache-1");
+        topology.pods().forEach(pod -> story.cluster().deafen(pod, false));
+
+        story.enters().leaves();
+
+        assertEquals(Role.PRIMARY, story.cluster().role("cache-5"));
+    }
+
+    @Test
     void whose_id_was_not_recorded_is_never_met() {
         Story story = Story.of(SMALL, "cache-0").enters();
         story.pods().cutPower();
