@@ -131,7 +131,7 @@ public enum Reason {
             "The pod has returned, but DNS does not know the name that its server announces, or still returns the old address.",
             "Wait: at most a minute after the start of the pod."),
     WaitingForMember(Hold.SHARD,
-            "The node was reset, or the other nodes have forgotten it. It is being added to the cluster again.",
+            "The node has restarted empty, was detached, or was forgotten while it was down. It is being added to the cluster again.",
             "Wait: after a CLUSTER FORGET it takes up to a minute. If the message says that no other node answers, bring one back."),
     TakingItsPlace(Hold.SHARD,
             "The node lost its disk. The empty server in its pod takes its place, and the old node ID is being removed from the cluster.",
@@ -153,14 +153,17 @@ public enum Reason {
                     + "A pod that another maintenance has borrowed returns to its shard when that one has ended.",
             "Wait. The message says what goes first."),
     // refused: someone has to change something
+    StaysElsewhere(Hold.NOTHING,
+            "The pod is not evicted for its return: it has another node ID, or somebody has removed it or given it another role.",
+            "Nothing to do. The maintenance ends, and the pod stays on its new worker."),
     UndoneByOthers(Hold.SHARD,
             "Another program, most likely the operator of the cluster, has undone a step of the maintenance twice: it has given "
                     + "the node slots again, or removed the label of its pod.",
             "Pause that program. Then change the NodeMaintenance, for example its reason, and it continues."),
     Scattered(Hold.SHARD,
             "All pods restarted with new addresses and lost contact.",
-            "Run CLUSTER MEET as the message says, for each server. Or set operator.healRestartedClusters: true in the chart, and the "
-                    + "operator does it."),
+            "Bring back a primary that the message names as missing. Run CLUSTER MEET as the message says, for each server. With "
+                    + "operator.healRestartedClusters: true in the chart, the operator does that if no primary is missing."),
     GateRefused(Hold.SHARD,
             "A safety check failed. The message names the check, the cause and the fix.",
             "Do what the message says. The maintenance continues automatically."),

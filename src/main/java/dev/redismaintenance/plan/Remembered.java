@@ -1,18 +1,20 @@
 package dev.redismaintenance.plan;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.ServerRun;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * The facts for a decision that no single observation shows. A new process starts with {@link #NOTHING}.
+ * The facts for a decision that no single observation shows. A new process starts with {@link #NOTHING} but the runs.
  *
  * @param outOfPatience an end with {@code skipShardsRestore} has made no progress for so long that it goes on without the servers
  * @param failover a failover in the namespace whose result is not visible yet
  * @param repeatedCopies the primaries that begin full copies again and again
  * @param lostKeys the primaries that have restarted without most of their keys
+ * @param runs those in which the pod's server was seen in place, which its maintenances store
  */
 public record Remembered(
         Reverted reverted,
@@ -20,11 +22,16 @@ public record Remembered(
         Optional<Failover> failover,
         ElectionPause elections,
         Set<NodeId> repeatedCopies,
-        List<LostKeys> lostKeys) {
+        List<LostKeys> lostKeys,
+        Set<ServerRun> runs) {
     public static final Remembered NOTHING = only(Reverted.NOTHING);
 
     public static Remembered only(Reverted reverted) {
-        return new Remembered(reverted, false, Optional.empty(), ElectionPause.NONE, Set.of(), List.of());
+        return only(reverted, Set.of());
+    }
+
+    public static Remembered only(Reverted reverted, Set<ServerRun> runs) {
+        return new Remembered(reverted, false, Optional.empty(), ElectionPause.NONE, Set.of(), List.of(), runs);
     }
 
     /** The numbers of keys that were seen before and after the restart of a primary. */

@@ -15,6 +15,7 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
+import dev.redismaintenance.operator.resource.RunNotes;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -117,7 +118,7 @@ final class PodEvictor {
         Request move = seen.request(child, r.now()).in(Scope.MOVE);
         // the eviction must not wait for a setting that the pod's own loop has stopped making
         Remembered.Reverted reverted = r.namespace().of(child).reverted().last();
-        Situation s = seen.situation().with(Remembered.only(reverted));
+        Situation s = seen.situation().with(Remembered.only(reverted, RunNotes.ofPod(child, r.all())));
         Decision left = seen.blocked()
                 .map(Trouble::refusal)
                 .orElseGet(() -> s.hasLeft()

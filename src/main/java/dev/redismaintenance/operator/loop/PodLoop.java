@@ -74,6 +74,7 @@ record PodLoop(
         PodPlan plan = decided.with(admission.decision());
         if (plan.seen().isPresent()) {
             subscribers.update(r, plan.seen().get(), plan.situation(), plan.decision());
+            new RunRecorder(kubernetes).update(r, plan.situation(), plan.decision());
         }
         Phase phase = plan.track(r.memory().phases(), r.now());
         if (reporter.viewsSettle(r, plan, phase)) {

@@ -12,6 +12,7 @@ import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.RunNotes;
 import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.operator.underway.PendingFailovers;
 import dev.redismaintenance.plan.Reason;
@@ -64,7 +65,8 @@ record WishReader(Kubernetes kubernetes, Observer observer, Pace pace) {
                         failovers.pending(),
                         failovers.elections(),
                         r.memory().fullCopies().repeated(s.view()),
-                        r.memory().keyCounts().lost(s.view(), s.begun())));
+                        r.memory().keyCounts().lost(s.view(), s.begun()),
+                        RunNotes.ofPod(resource, r.all())));
     }
 
     /** An earlier process may have requested a failover for any maintenance of the cluster, not only for the first that this one meets. */

@@ -60,7 +60,7 @@ public final class DrainSurvey {
         this.counts = sources.counts();
         this.answers = answers;
         this.evictions = new EvictionPolicy(
-                true, false, Set.of(), List.of(), Map.of(), sources.settings().rescheduleTimeout(), false);
+                true, false, Set.of(), List.of(), Set.of(), sources.settings().rescheduleTimeout(), false);
     }
 
     /**

@@ -15,8 +15,11 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.RunNotes;
 import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.ChangesByOthers;
 import dev.redismaintenance.plan.Presence;
+import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.snapshot.Snapshot;
@@ -267,7 +270,32 @@ final class PeerReader {
         return empty
                 && ofPod.presence(m) != Presence.HERE
                 && !m.getSpec().isSkipShardsRestore()
-                && view.voters().anyMatch(primary -> primary.slots().equals(recordedSlots(m)));
+                && view.voters().anyMatch(primary -> primary.slots().equals(recordedSlots(m)))
+                && !isChangedByOthers(m);
+    }
+
+    private static Optional<Recorded> recorded(Snapshot s) {
+        return s.placement()
+                .map(placement -> new Recorded(
+                        s.name(),
+                        placement,
+                        s.loans(),
+                        true,
+                        Optional.empty(),
+                        s.transfers(),
+                        s.predecessors(),
+                        false,
+                        Recorded.By.ITSELF));
+    }
+
+    private boolean isChangedByOthers(NodeMaintenance m) {
+        return ofPod.of(m)
+                .flatMap(PeerReader::recorded)
+                .map(recorded ->
+                        new ChangesByOthers(view, recorded, RunNotes.ofPod(m, ofPod.all()), Set.of(), SlotRanges.NONE))
+                .filter(changes ->
+                        node(m).flatMap(view::member).filter(changes::concern).isPresent())
+                .isPresent();
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.redismaintenance.operator.observe;
 import dev.redismaintenance.api.EvictPods;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
@@ -12,13 +13,11 @@ import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.EvictionRecord.Purpose;
-import dev.redismaintenance.plan.PlacementRisks;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.machine.DrainPlanner;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
 import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.PodLocation;
-import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -99,11 +98,10 @@ public final class PodLocations {
         boolean returning =
                 !Intent.wants(resource) && !resource.getSpec().isSkipShardsRestore() && evictPods != EvictPods.Never;
         String machine = resource.getSpec().getNodeName();
-        Set<String> unowned = evictPods == EvictPods.Always || returning
-                ? unowned(resource.getMetadata().getNamespace(), returning ? named(children) : PodQuery.on(machine))
+        Set<String> unowned = evictPods == EvictPods.Always
+                ? unowned(resource.getMetadata().getNamespace(), PodQuery.on(machine))
                 : Set.of();
-        Map<String, String> returnReasons = returning ? returnReasons(machine, children, locations) : new HashMap<>();
-        returnReasons.keySet().removeAll(unowned);
+
         List<EvictionRecord> asked = EvictionNotes.read(resource, now);
         boolean newNodes =
                 settings.waitsForNewNodes() && (Automatic.is(resource) || awaitsAutoscaler(resource, children, asked));
@@ -112,7 +110,7 @@ public final class PodLocations {
                 evictPods == EvictPods.Always,
                 unowned,
                 asked,
-                returnReasons,
+                returning ? returning(machine, children, locations) : Set.of(),
                 newNodes ? settings.rescheduleTimeout() : Duration.ZERO,
                 awaitsHome(resource, now));
     }
@@ -157,37 +155,30 @@ public final class PodLocations {
     }
 
     /**
-     * Returns why each pod should return to the worker. A pod with a volume always does: that costs one restart while it serves nothing.
-     * A pod without one would copy its whole shard again, so it returns only if the next failure would cost more than before.
+     * Returns the pods that should return to the worker, which costs one restart while they serve nothing. A pod that has lost its node ID
+     * would copy its shard again, or find the files of the forgotten ID on that worker. One without a volume claim always loses it.
      */
-    private Map<String, String> returnReasons(
-            String machine, List<NodeMaintenance> children, Map<String, PodLocation> locations)
+    private Set<String> returning(String machine, List<NodeMaintenance> children, Map<String, PodLocation> locations)
             throws KubernetesException {
-        Map<String, String> returnReasons = new HashMap<>();
         if (locations.values().stream()
                 .allMatch(location ->
                         location.machine().filter(m -> !m.equals(machine)).isEmpty())) {
-            return returnReasons;
+            return Set.of();
         }
         String namespace = children.get(0).getMetadata().getNamespace();
-        Map<String, String> machines = new HashMap<>();
         List<PodFacts> pods = podsOf(namespace, children);
-        pods.forEach(pod -> pod.kubernetesNode().ifPresent(m -> machines.put(pod.name(), m)));
-        for (NodeMaintenance child : children) {
-            String name = child.getSpec().getPodName();
-            Optional<PodFacts> pod = podOf(child, pods);
-            pod.flatMap(PodFacts::kubernetesNode).ifPresent(m -> machines.put(name, m));
-            if (pod.filter(p -> !p.volumes().isEmpty()).isPresent()) {
-                returnReasons.put(name, "it ran there before");
-            }
-        }
-        Set<String> uids = children.stream().map(c -> c.getMetadata().getUid()).collect(Collectors.toSet());
-        for (Snapshot snapshot : kubernetes.snapshots(namespace)) {
-            snapshot.placement()
-                    .filter(p -> uids.contains(p.activation()))
-                    .ifPresent(p ->
-                            PlacementRisks.worse(p, machines).ifPresent(why -> returnReasons.put(p.podName(), why)));
-        }
-        return returnReasons;
+        Set<String> withNewId = kubernetes.snapshots(namespace).stream()
+                .filter(snapshot -> !snapshot.predecessors().isEmpty())
+                .flatMap(snapshot -> snapshot.placement().stream())
+                .map(Placement::activation)
+                .collect(Collectors.toSet());
+        return children.stream()
+                .filter(child -> !withNewId.contains(child.getMetadata().getUid()))
+                .filter(child -> podOf(child, pods)
+                        .filter(pod -> !pod.volumes().isEmpty()
+                                && pod.reach().controller().isPresent())
+                        .isPresent())
+                .map(child -> child.getSpec().getPodName())
+                .collect(Collectors.toSet());
     }
 }

@@ -181,17 +181,17 @@ final class EvictionPlanner {
                                     + unreadyCause(p).map(w -> ": " + w).orElse("")));
         }
         // a pod that is not scheduled yet needs no eviction to return
-        Optional<String> reason = Optional.ofNullable(
-                        s.evicting().returnReasons().get(p.pod()))
-                .filter(why -> s.cordon().isPresent() && s.evicting().whenNeeded() && isElsewhere(p) && !p.visits());
-        if (s.cordon().filter(Cordon::unschedulable).isPresent()) {
-            return reason.filter(why -> s.evicting().awaitsHome())
-                    .map(why -> Decisions.wait(
-                            Reason.WaitingToReturn,
-                            "pod " + p.pod() + " returns when worker " + s.kubernetesNode() + " is uncordoned"));
+        boolean returns = s.evicting().returning().contains(p.pod()) && isElsewhere(p) && !p.visits();
+        if (!returns || s.cordon().isEmpty() || !s.evicting().whenNeeded()) {
+            return Optional.empty();
         }
-        return reason.flatMap(
-                why -> evict(p, Purpose.RETURN, "it can return to worker " + s.kubernetesNode() + "; " + why));
+        if (s.cordon().get().unschedulable()) {
+            String message = "pod " + p.pod() + " returns when worker " + s.kubernetesNode() + " is uncordoned";
+            return s.evicting().awaitsHome()
+                    ? Optional.of(Decisions.wait(Reason.WaitingToReturn, message))
+                    : Optional.empty();
+        }
+        return evict(p, Purpose.RETURN, "it can return to worker " + s.kubernetesNode() + "; it ran there before");
     }
 
     /** A pod that only visited the worker has no way back to remember. */

@@ -6,7 +6,6 @@ import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -16,7 +15,7 @@ import java.util.Set;
  * @param always        every pod is evicted once all are in maintenance
  * @param unowned       pods without a controller: they are never evicted, as {@code kubectl drain} refuses it without {@code --force}
  * @param asked         the evictions requested so far
- * @param returnReasons by pod, why it should return from another worker
+ * @param returning     the pods that should return from another worker
  * @param newNodeTime   how long an evicted pod may wait for a new Kubernetes Node; zero if none is expected
  * @param awaitsHome    pods that are to return wait while their worker is cordoned again
  */
@@ -25,11 +24,11 @@ public record EvictionPolicy(
         boolean always,
         Set<String> unowned,
         List<EvictionRecord> asked,
-        Map<String, String> returnReasons,
+        Set<String> returning,
         Duration newNodeTime,
         boolean awaitsHome) {
     public static final EvictionPolicy NEVER =
-            new EvictionPolicy(false, false, Set.of(), List.of(), Map.of(), Duration.ZERO, false);
+            new EvictionPolicy(false, false, Set.of(), List.of(), Set.of(), Duration.ZERO, false);
 
     /** How long a recreated pod may fail to start: image pulls are retried, and the scheduler waits for room. */
     public static final Duration START_TIMEOUT = Duration.ofSeconds(60);
@@ -43,7 +42,7 @@ public record EvictionPolicy(
     public EvictionPolicy {
         unowned = Set.copyOf(unowned);
         asked = List.copyOf(asked);
-        returnReasons = Map.copyOf(returnReasons);
+        returning = Set.copyOf(returning);
     }
 
     /** Returns the decision during {@link #DRAIN_TIME}. */

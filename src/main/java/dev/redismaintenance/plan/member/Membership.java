@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.ChangesByOthers;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -23,7 +24,8 @@ import java.util.Set;
  *
  * <p>A node that was reset knows nobody; one that others have forgotten while its machine was serviced knows them all, and they ignore it
  * (measured on redis 7.0 and 8.0; Valkey 9 finds back by itself); one that came back on a new IP goes on telling clients its old one until
- * somebody meets it (measured on every server version). MEET changes no setting, so nothing has to be put back.
+ * somebody meets it (measured on every server version). MEET changes no setting, so nothing has to be put back. A node that
+ * somebody else has removed stays out ({@link ChangesByOthers}).
  */
 public final class Membership {
     private Membership() {
@@ -36,6 +38,9 @@ public final class Membership {
             return Optional.empty();
         }
         Member member = node.get();
+        if (s.node().equals(Optional.of(id)) ? ChangesByOthers.removed(s) : isRemovedSpare(s, member)) {
+            return Optional.empty();
+        }
         List<Member> others = member.isolated() ? List.of() : recordedOthers(s, member);
         boolean forgotten = others.stream().anyMatch(m -> m.row(id).isEmpty());
         if (!member.isolated() && !forgotten && !tellsAnotherAddress(member)) {
@@ -65,6 +70,13 @@ public final class Membership {
         }
         return Optional.of(Decisions.act(meet, Reason.ReportingAddress, member.name() + " announces " + own(member)
                         + " to clients, but its address is " + host + "; running CLUSTER MEET on " + via.get().name()));
+    }
+
+    /** The operator resets only a spare that was an empty primary before, and the others go on knowing that one. */
+    private static boolean isRemovedSpare(Situation s, Member member) {
+        return member.isolated() && !s.reservedByOthers().contains(member.id()) && s.loans().stream()
+                .anyMatch(loan -> loan.spare().equals(member.id())
+                        && (loan.former().isPresent() || ChangesByOthers.isForgotten(s.view(), member)));
     }
 
     /**

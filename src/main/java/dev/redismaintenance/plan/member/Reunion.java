@@ -145,12 +145,12 @@ public final class Reunion {
     /** Only a person can decide that a replica's data will do, because the lost files may still exist. */
     private Decision await(List<Member> silent, String what) {
         String meetings = byHand(s);
-        String byHand = meetings.isEmpty() ? "" : " connect the others by hand: " + meetings + ". If no replica is elected then, run CLUSTER "
-                + "FAILOVER FORCE on one of that shard";
+        String byHand = meetings.isEmpty() ? "" : " connect the others by hand: " + meetings
+                + ". If no replica is elected then, run CLUSTER FAILOVER FORCE on one of that shard";
         List<String> lost = silent.stream().flatMap(m -> podWithAnotherId(m).stream()).sorted().toList();
         if (!lost.isEmpty()) {
-            return Decisions.refuse(Reason.Scattered, "the servers returned with new addresses and lost contact, and these primaries have lost "
-                    + "their disks: " + String.join(", ", lost) + ". A replica may have older data. Restore their files"
+            return Decisions.refuse(Reason.Scattered, "the servers returned with new addresses and lost contact, and these primaries "
+                    + "have lost their disks: " + String.join(", ", lost) + ". A replica may have older data. Restore their files"
                     + (byHand.isEmpty() ? "" : ", or" + byHand));
         }
         return Decisions.wait(Reason.Scattered, what + ". They are only connected again when all primaries answer and "

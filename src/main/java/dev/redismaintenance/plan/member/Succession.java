@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.plan.ChangesByOthers;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -53,6 +54,10 @@ public final class Succession {
         if (unreadable.isPresent()) {
             return Decisions.refuse(Reason.IdentityLost, differs + ", and no other node of the cluster answers" + unreadable.get());
         }
+        if (ChangesByOthers.gaveNewId(s)) {
+            return Decisions.act(new Step.RecordSuccessor(now), Reason.TakingItsPlace,
+                    differs + ". Somebody has reset it, so it stays as it is");
+        }
         Optional<String> unlike = unlike(podName);
         if (unlike.isPresent()) {
             return Decisions.refuse(Reason.IdentityLost, differs + ". It cannot take the place of the old node: " + unlike.get()
@@ -86,7 +91,7 @@ public final class Succession {
         if (!newcomer.isolated()) {
             String wanted = s.ownerOfAll(shard()).map(o -> "a replica of " + o.name() + " (CLUSTER REPLICATE " + o.id().value() + " on it)")
                     .orElse("an empty primary");
-            return isInPlace(newcomer) ? Optional.empty()
+            return isInPlace(newcomer) || hasOldFiles(newcomer) ? Optional.empty()
                     : Optional.of("it already belongs to a cluster, as " + standing(newcomer) + ". Make it " + wanted);
         }
         if (!isEmpty(newcomer)) {
@@ -105,6 +110,12 @@ public final class Succession {
                 && recorded.placement().positions().containsKey(m.id()));
         return known && (isEmpty(newcomer)
                 || s.ownerOfAll(shard()).filter(o -> o.id().equals(newcomer.id()) || newcomer.replicaOf(o.id())).isPresent());
+    }
+
+    /** A volume without node affinity has other files on each worker. Those of a replica of this cluster hold no data that it lacks. */
+    private boolean hasOldFiles(Member newcomer) {
+        return newcomer.role() == Role.REPLICA && ChangesByOthers.isForgotten(s.view(), newcomer)
+                && s.view().voters().anyMatch(primary -> newcomer.row(primary.id()).isPresent());
     }
 
     private SlotRanges shard() {
@@ -164,8 +175,10 @@ public final class Succession {
 
     /** Empty when nothing is left to do. */
     public Optional<Decision> goOn() {
-        return recorded.predecessors().isEmpty() || s.target().filter(Member::reachable).isEmpty() ? Optional.empty()
-                : recorded.predecessors().stream().flatMap(old -> follow(old).or(() -> forget(old)).stream()).findFirst();
+        boolean repairs = s.target().filter(Member::reachable).isPresent() && !ChangesByOthers.removed(s) && !ChangesByOthers.gaveNewId(s);
+        // a pod can return to the files of an earlier ID
+        return recorded.predecessors().stream().filter(old -> repairs && !old.equals(recorded.placement().node()))
+                .flatMap(old -> follow(old).or(() -> forget(old)).stream()).findFirst();
     }
 
     private Optional<Decision> follow(NodeId old) {

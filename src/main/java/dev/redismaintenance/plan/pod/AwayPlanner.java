@@ -1,10 +1,10 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.Role;
-import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.gate.Peer;
+import dev.redismaintenance.plan.ChangesByOthers;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Presence;
@@ -27,7 +27,8 @@ import java.util.Set;
  * <ol>
  * <li>It is an ordinary node at once: it joins the cluster, replicates its shard, and has no label. It takes its primary role back only
  *     when the maintenance ends.</li>
- * <li>When its worker is back, it is closed once more, so that it can be evicted. That is worth a failover, but no copy of its shard.</li>
+ * <li>When its worker is back, it is closed once more, so that it can be evicted. That is worth a failover, but no copy of its shard.
+ *     A pod with another node ID stays where it is, and so does one that somebody else has changed ({@link ChangesByOthers}).</li>
  * </ol>
  */
 public final class AwayPlanner {
@@ -85,16 +86,20 @@ public final class AwayPlanner {
         if (!recorded.placement().node().equals(node.id())) {
             return Optional.of(succession.claim(request.podName()));
         }
+        if (ChangesByOthers.removed(s)) {
+            return Optional.empty();
+        }
         return Reunion.next(s)
                 .or(() -> Membership.mend(s, node.id()))
                 .or(succession::goOn)
-                .or(() -> replicate(node, recorded.placement().shardSlots(node.id())));
+                .or(() -> replicate(node));
     }
 
-    /** A node that someone has given slots, or attached to another shard, stays as it is until the maintenance ends. */
-    private Optional<Decision> replicate(Member node, SlotRanges shard) {
-        return s.ownerOfAll(shard)
+    /** A node that someone has given slots, or attached to another shard, stays as it is. */
+    private Optional<Decision> replicate(Member node) {
+        return RecordedShard.primary(s)
                 .filter(owner -> node.role() == Role.PRIMARY
+                        && !ChangesByOthers.exist(s)
                         && !node.voter()
                         && !s.lent().contains(node.id()))
                 .map(owner -> Decisions.replicate(
@@ -118,10 +123,34 @@ public final class AwayPlanner {
     }
 
     private Decision vacate() {
+        if (s.recorded().filter(recorded -> !recorded.predecessors().isEmpty()).isPresent()) {
+            return Decisions.refuse(Reason.StaysElsewhere, "it has another node ID than on its old worker");
+        }
+        if (ChangesByOthers.exist(s) || wasPromotedByOthers()) {
+            return Decisions.refuse(
+                    Reason.StaysElsewhere, "its role has changed since it left, and a restart could undo that");
+        }
         Request move = request.in(Scope.MOVE);
         Decision next = ReadyCheck.apply(EnterPlanner.decide(s, move), s, move);
         return COPIES.contains(next.reason())
                 ? Decisions.refuse(Reason.NoEligibleReplica, "it has become a primary, and no replica can take over")
                 : next;
+    }
+
+    /** The end restores no role for a replica. A shard that another maintenance has handed to it goes back anyway. */
+    private boolean wasPromotedByOthers() {
+        Optional<Member> primary = s.target().filter(Member::voter);
+        return primary.isPresent()
+                && s.recorded()
+                        .filter(recorded -> recorded.placement().own().role() == Role.REPLICA)
+                        .isPresent()
+                && s.peers().stream().noneMatch(peer -> peer.begun() && mayBeOfShard(peer, primary.get()));
+    }
+
+    private boolean mayBeOfShard(Peer peer, Member primary) {
+        return peer.node()
+                .flatMap(s.view()::primaryOf)
+                .filter(other -> other.voter() && !other.id().equals(primary.id()))
+                .isEmpty();
     }
 }

@@ -7,6 +7,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Position;
+import dev.redismaintenance.plan.ChangesByOthers;
 import dev.redismaintenance.plan.PlacementRisks;
 import dev.redismaintenance.plan.RecordedNodes;
 import dev.redismaintenance.plan.Relocation;
@@ -66,7 +67,7 @@ public final class Differences {
         Predicate<NodeId> taken = away.or(id -> s.lent().contains(id) || s.lent().contains(nodes.id(id)));
         // the maintenance of its primary gives no shard back to a node that has stopped replicating for its own maintenance
         Predicate<NodeId> detached = id -> id.equals(recorded.node())
-                && nodes.member(id).filter(m -> m.role() == Role.PRIMARY && m.slots().isEmpty()).isPresent();
+                && (nodes.member(id).filter(m -> m.role() == Role.PRIMARY && m.slots().isEmpty()).isPresent() || ChangesByOthers.exist(s));
         return recorded.positions().values().stream()
                 .filter(was -> !taken.test(was.id()) && (was.primary().filter(away).isEmpty() || detached.test(was.id())))
                 // the recorded position of a node that was down is only what the others remembered
@@ -77,7 +78,7 @@ public final class Differences {
 
     private static Optional<String> difference(Position was, Situation s, RecordedNodes nodes) {
         Optional<Member> is = nodes.member(was.id());
-        if (is.isEmpty()) {
+        if (is.filter(m -> m.voter() || !m.isolated() && !ChangesByOthers.isForgotten(s.view(), m)).isEmpty()) {
             return Optional.of(name(was, s.view()) + " is no longer a member");
         }
         Position later = s.recorded().orElseThrow().placement().afterwards().getOrDefault(was.id(), was);

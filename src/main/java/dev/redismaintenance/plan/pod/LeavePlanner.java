@@ -16,6 +16,7 @@ import dev.redismaintenance.gate.Moment;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.plan.AutomaticRequest;
+import dev.redismaintenance.plan.ChangesByOthers;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -73,17 +74,19 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>Properties: as {@link EnterPlanner}. It converges to what was recorded from whatever is there now; what somebody else
- * changed meanwhile is left alone and reported.
+ * changed meanwhile is left alone and reported ({@link ChangesByOthers}).
  */
 public final class LeavePlanner {
     private final Situation s;
     private final Request request;
     private final boolean outOfPatience;
+    private final boolean changedByOthers;
 
     private LeavePlanner(Situation situation, Request request, boolean outOfPatience) {
         this.s = situation.toRestore();
         this.request = request;
         this.outOfPatience = outOfPatience && request.skipShardsRestore();
+        this.changedByOthers = ChangesByOthers.exist(s);
     }
 
     public static Decision decide(Situation situation, Request request) {
@@ -144,6 +147,11 @@ public final class LeavePlanner {
                 Reason.Closing, "labelling pod " + request.podName() + " as in maintenance again, for another NodeMaintenance");
     }
 
+    /** Returns whether the node keeps the role that it has now. */
+    private boolean keepsRole() {
+        return request.skipShardsRestore() || changedByOthers;
+    }
+
     /** Nothing can be given back in a cluster whose servers do not find each other. */
     private Optional<Decision> reunite() {
         return request.skipShardsRestore() || !s.begun() ? Optional.empty() : Reunion.next(s);
@@ -166,11 +174,11 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> restoreFunctions() {
-        return request.skipShardsRestore() ? Optional.empty() : FunctionsBack.next(s, slotsMoved());
+        return keepsRole() ? Optional.empty() : FunctionsBack.next(s, slotsMoved());
     }
 
     private Optional<Decision> giveBackSlots() {
-        return request.skipShardsRestore() || !slotsMoved() ? Optional.empty()
+        return keepsRole() || !slotsMoved() ? Optional.empty()
                 : new SlotsBack(s, s.recorded().orElseThrow()).takeBack().or(this::followAgain);
     }
 
@@ -244,7 +252,7 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> open() {
-        if (!request.skipShardsRestore()) {
+        if (!keepsRole()) {
             List<Verdict> verdicts = Decisions.ask(s, s.view(), s.awayWithoutTarget(), Set.of());
             Optional<Decision> blocked = Decisions.blocked(Moment.OPENING, verdicts, Reason.GateRefused);
             if (blocked.isPresent()) {
@@ -293,7 +301,7 @@ public final class LeavePlanner {
         SlotRanges recorded = placement().shardSlots(own.id());
         // nobody could accept the difference for an automatic maintenance, so it follows a shard that a rebalance has changed
         Optional<SlotRanges> rebalanced = s.automatic().filter(request -> s.transfers().isEmpty() && s.guests().isEmpty())
-                .flatMap(request -> s.view().primaryOf(own.id())).map(Member::slots).filter(now -> now.intersects(recorded));
+                .flatMap(request -> RecordedShard.primary(s)).map(Member::slots);
         if (rebalanced.isPresent()) {
             return rebalanced.get();
         }
@@ -320,7 +328,7 @@ public final class LeavePlanner {
     private Optional<Decision> giveBackRole() {
         Position was = placement().own();
         SlotRanges shard = shard();
-        if (request.skipShardsRestore() || shard.isEmpty() || slotsMoved()) {
+        if (keepsRole() || shard.isEmpty() || slotsMoved()) {
             return Optional.empty();
         }
         Member node = s.target().orElseThrow();
@@ -374,7 +382,8 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> chooseRoles() {
-        return request.skipShardsRestore() || s.visits() ? Optional.empty() : RolePlanner.of(s).flatMap(roles -> roles.next().or(() -> postponedFailback(roles)));
+        return keepsRole() || s.visits() ? Optional.empty()
+                : RolePlanner.of(s).flatMap(roles -> roles.next().or(() -> postponedFailback(roles)));
     }
 
     private Optional<Decision> postponedFailback(RolePlanner roles) {
@@ -405,7 +414,9 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> returnSpares() {
-        return request.skipShardsRestore() ? Optional.empty() : s.loans().stream().flatMap(l -> returnSpare(l).stream()).findFirst()
+        return request.skipShardsRestore() ? Optional.empty() : s.loans().stream().flatMap(l -> returnSpare(l).stream())
+                // the shard may need the spare for good, now that the node does not return to it
+                .filter(next -> !changedByOthers || !(next instanceof Decision.Refuse)).findFirst()
                 .or(this::emptyAgain).or(this::awaitSpare);
     }
 
@@ -431,7 +442,7 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> returnSpare(Loan loan) {
-        Optional<Member> found = s.view().member(loan.spare()).filter(Member::reachable);
+        Optional<Member> found = s.view().member(loan.spare()).filter(m -> m.reachable() && !m.isolated());
         if (found.isEmpty()) {
             return Optional.empty();
         }
@@ -451,7 +462,8 @@ public final class LeavePlanner {
                             + " yet" + BrokenLink.advice(spare, owners.get(0))))
                     : Optional.empty();
         }
-        if (givenAway(spare, loan)) {
+        boolean detachedByOthers = spare.role() == Role.PRIMARY && !s.reservedByOthers().contains(spare.id());
+        if (detachedByOthers || givenAway(spare, loan)) {
             return Optional.empty();
         }
         Member home = owners.get(0);

@@ -1,6 +1,7 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
@@ -91,10 +92,18 @@ final class RolePlanner {
             return List.of();
         }
         return s.view().replicasOf(primary.id()).stream()
-                .filter(replica -> replica.receivesStream() && mayTakeOver(replica, primary))
+                .filter(replica -> replica.receivesStream()
+                        && !isFromOtherShard(replica, primary)
+                        && mayTakeOver(replica, primary))
                 .sorted(Comparator.comparing((Member m) -> !relocation.wasPrimary(m))
                         .thenComparing(Member::id))
                 .toList();
+    }
+
+    /** Somebody has made it a replica here, and it stays one. */
+    private boolean isFromOtherShard(Member replica, Member primary) {
+        SlotRanges recorded = s.recorded().orElseThrow().placement().shardSlots(replica.id());
+        return !recorded.isEmpty() && !recorded.intersects(primary.slots());
     }
 
     private boolean mayTakeOver(Member replica, Member primary) {

@@ -80,10 +80,11 @@ class TwoOperatorsTest {
     private void check(World world, CallCounter counter, String what) {
         List<String> all = counter.calls();
         List<String> turn = all.subList(checked.getOrDefault(counter, 0), all.size());
-        // it is said at rest, with a Lease that is given back in the same turn
+        // the label and the server's run are written at rest, with a Lease that is given back in the same turn
         boolean gaveBack = turn.contains("writeLease");
         List<String> changes = turn.stream().filter(c -> !LOOKS.contains(c.split(" ")[0]))
-                .filter(c -> !c.equals("writeStatus") && !c.equals("event") && !(gaveBack && c.equals("sayDrainable"))).toList();
+                .filter(c -> !c.equals("writeStatus") && !c.equals("event"))
+                .filter(c -> !(gaveBack && Set.of("sayDrainable", "annotateMaintenance").contains(c))).toList();
         checked.put(counter, all.size());
         if (!changes.isEmpty()) {
             String holder = world.kubernetes.lease(InMemoryKubernetes.NAMESPACE, NamespaceLease.NAME).map(LeaseState::holder).orElse("");

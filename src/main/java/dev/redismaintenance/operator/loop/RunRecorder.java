@@ -1,0 +1,42 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.cluster.node.ServerRun;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.RunNotes;
+import dev.redismaintenance.plan.ChangesByOthers;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Situation;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Notes the run of a server that needs no further step, so that {@link ChangesByOthers} can tell a later change from a restart. */
+record RunRecorder(Kubernetes kubernetes) {
+    private static final Logger LOG = LoggerFactory.getLogger(RunRecorder.class);
+
+    void update(Reconciliation r, Situation s, Decision decision) throws KubernetesException {
+        // the run of a pod that is asked to leave ends in a moment, and is not worth a write
+        boolean rests = decision.reason() == Reason.InMaintenance
+                && !Intent.dryRun(r.resource())
+                && s.pod()
+                        .filter(pod ->
+                                !pod.terminating() && pod.leave().request().isEmpty())
+                        .isPresent();
+        Optional<ServerRun> run = rests ? ChangesByOthers.runInPlace(s) : Optional.empty();
+        if (run.isEmpty()
+                || run.equals(RunNotes.of(r.resource()))
+                || r.lease().take(r.name()).isPresent()) {
+            return;
+        }
+        try {
+            kubernetes.annotateMaintenance(r.resource(), RunNotes.ANNOTATION, RunNotes.text(run.get()));
+        } catch (KubernetesException e) {
+            // a refused note must not end the release of the worker
+            e.unlessForbidden();
+            LOG.debug("the run of the server is not noted: {}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package dev.redismaintenance.operator.resource;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.ServerRun;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Stores the run in which a maintenance has last seen its server in place, in an annotation of the form {@code NODE_ID/RUN_ID}. */
+public final class RunNotes {
+    public static final String ANNOTATION = "redis-maintenance.dev/server-run";
+
+    private static final Pattern FORM = Pattern.compile("([0-9a-f]{40})/(\\w+)");
+
+    private RunNotes() {}
+
+    /** Returns the notes of all maintenances of the same pod, because one may rest while another one joins the server. */
+    public static Set<ServerRun> ofPod(NodeMaintenance m, List<NodeMaintenance> all) {
+        return all.stream()
+                .filter(other -> m.getSpec().getPodName().equals(other.getSpec().getPodName()))
+                .flatMap(other -> of(other).stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** An annotation that a person has made unreadable is ignored. */
+    public static Optional<ServerRun> of(NodeMaintenance m) {
+        return Intent.annotation(m, ANNOTATION)
+                .map(FORM::matcher)
+                .filter(Matcher::matches)
+                .map(parts -> new ServerRun(new NodeId(parts.group(1)), parts.group(2)));
+    }
+
+    public static String text(ServerRun run) {
+        return run.node().value() + "/" + run.runId();
+    }
+}

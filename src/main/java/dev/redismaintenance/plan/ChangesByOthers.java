@@ -1,0 +1,182 @@
+package dev.redismaintenance.plan;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.node.ServerRun;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Tells what somebody else has done to the node of a maintenance from what its restart or the operator has caused. Only the latter is
+ * repaired. The servers tell the facts:
+ *
+ * <ul>
+ * <li>A restart changes the run ID. The maintenance notes the run in which it has seen the node in place.</li>
+ * <li>A server that restarts with its node ID also knows the other nodes, because both are in {@code nodes.conf}.</li>
+ * <li>A server without that file starts at epoch 0. {@code CLUSTER RESET SOFT} keeps the epoch ({@code clusterReset}).</li>
+ * <li>The operator resets a replica only to detach it, and never lets the others forget a node that runs.</li>
+ * </ul>
+ *
+ * @param runs those in which a maintenance has seen the pod's server in place
+ * @param lent the spare nodes of other maintenances
+ * @param guests the slots that other maintenances have moved
+ */
+public record ChangesByOthers(
+        ClusterView view, Recorded recorded, Set<ServerRun> runs, Set<NodeId> lent, SlotRanges guests) {
+    /** Returns whether somebody has taken the node out of the cluster. */
+    public static boolean removed(Situation s) {
+        return of(s).filter(changes -> s.target().filter(changes::isRemoved).isPresent())
+                .isPresent();
+    }
+
+    /** Returns whether somebody has taken the node out of the cluster, or has given it another role. */
+    public static boolean exist(Situation s) {
+        return of(s).filter(changes -> s.target().filter(changes::concern).isPresent())
+                .isPresent();
+    }
+
+    /** Returns whether the server has got its node ID by {@code CLUSTER RESET HARD}. */
+    public static boolean gaveNewId(Situation s) {
+        return of(s).filter(changes -> s.target().filter(changes::wasResetHard).isPresent())
+                .isPresent();
+    }
+
+    /** Returns the run of the node if it is a member with the role that its maintenance has given it. */
+    public static Optional<ServerRun> runInPlace(Situation s) {
+        return of(s).flatMap(changes -> s.target().filter(changes::isInPlace)).flatMap(ChangesByOthers::run);
+    }
+
+    /** A person who names a snapshot asks for the state in it. */
+    private static Optional<ChangesByOthers> of(Situation s) {
+        return s.recorded()
+                .filter(recorded -> recorded.thisActivation()
+                        && !recorded.kept()
+                        && recorded.superseded().isEmpty())
+                .map(recorded ->
+                        new ChangesByOthers(s.view(), recorded, s.remembered().runs(), s.lent(), s.guests()));
+    }
+
+    /** Returns whether the primaries answer, and none of them knows the node. */
+    public static boolean isForgotten(ClusterView view, Member node) {
+        List<Member> primaries = view.voters()
+                .filter(m -> m.reachable() && !m.id().equals(node.id()))
+                .toList();
+        return !primaries.isEmpty()
+                && primaries.stream().allMatch(m -> m.row(node.id()).isEmpty());
+    }
+
+    public boolean concern(Member node) {
+        return isRemoved(node) || hasOtherRole(node);
+    }
+
+    private boolean isRemoved(Member node) {
+        if (!node.reachable() || node.voter()) {
+            return false;
+        }
+        if (!node.isolated()) {
+            return isForgotten(view, node) && isSameRun(node);
+        }
+        return wasResetHard(node) || (isRecorded(node) && !hasStartedEmpty(node) && !wasDetached(node));
+    }
+
+    private boolean wasResetHard(Member node) {
+        return run(node)
+                .filter(now -> !runs.contains(now)
+                        && runs.stream().anyMatch(seen -> seen.runId().equals(now.runId())))
+                .isPresent();
+    }
+
+    private boolean hasStartedEmpty(Member node) {
+        return !recorded.predecessors().isEmpty()
+                && runs.stream().noneMatch(seen -> seen.node().equals(node.id()))
+                && node.report().filter(report -> report.currentEpoch() == 0).isPresent();
+    }
+
+    /** Another operator may have removed the ID of a detached node while that was down. */
+    private boolean wasDetached(Member node) {
+        boolean restarted = !runs.isEmpty() && !isSameRun(node);
+        return (mayBeEmptied() || lent.contains(node.id())) && (restarted || !isForgotten(view, node));
+    }
+
+    private boolean hasOtherRole(Member node) {
+        if (!node.reachable()
+                || node.isolated()
+                || !isRecorded(node)
+                || lent.contains(node.id())
+                || isShardMovedByOthers()) {
+            return false;
+        }
+        SlotRanges shard = shard();
+        if (node.voter()) {
+            SlotRanges own = node.slots().minus(guests);
+            return !recorded.slotsMoved() && !own.isEmpty() && !own.equals(shard);
+        }
+        if (node.role() == Role.PRIMARY) {
+            return wasResetHard(node) || (isSameRun(node) && !shard.isEmpty() && !mayBeEmptied());
+        }
+        Optional<SlotRanges> served = served(node).filter(slots -> !shard.isEmpty());
+        if (recorded.slotsMoved()) {
+            return isSameRun(node)
+                    && served.filter(slots -> !slots.minus(shard).isEmpty()).isPresent();
+        }
+        return served.filter(slots -> !slots.intersects(shard)).isPresent()
+                && (isSameRun(node) || wasResetHard(node) || !mayMigrate());
+    }
+
+    private boolean isInPlace(Member node) {
+        if (!isRecorded(node) || node.isolated() || !view.agreed() || concern(node)) {
+            return false;
+        }
+        return served(node)
+                .map(slots -> !recorded.slotsMoved() && slots.intersects(shard()))
+                .orElseGet(() -> node.role() == Role.PRIMARY && (shard().isEmpty() || mayBeEmptied()));
+    }
+
+    /** A restart resets {@code cluster-allow-replica-migration}. Only a shard with two replicas gives one away (clusterCron). */
+    private boolean mayMigrate() {
+        Placement placement = recorded.placement();
+        SlotRanges shard = placement.shardSlots(placement.node());
+        return !recorded.loans().isEmpty()
+                || placement.positions().keySet().stream()
+                                .filter(id -> placement.shardSlots(id).equals(shard))
+                                .count()
+                        > 2;
+    }
+
+    private boolean mayBeEmptied() {
+        return !recorded.loans().isEmpty() || recorded.slotsMoved();
+    }
+
+    /** The replicas of such a shard may follow its last slot by themselves. */
+    private boolean isShardMovedByOthers() {
+        return shard().isEmpty()
+                && !recorded.placement().shardSlots(recorded.placement().node()).isEmpty();
+    }
+
+    private SlotRanges shard() {
+        return recorded.placement().shardSlots(recorded.placement().node()).minus(guests);
+    }
+
+    private Optional<SlotRanges> served(Member node) {
+        return view.primaryOf(node.id())
+                .map(primary -> primary.slots().minus(guests))
+                .filter(slots -> !slots.isEmpty());
+    }
+
+    private boolean isRecorded(Member node) {
+        return node.id().equals(recorded.placement().node());
+    }
+
+    private boolean isSameRun(Member node) {
+        return run(node).filter(runs::contains).isPresent();
+    }
+
+    private static Optional<ServerRun> run(Member node) {
+        return node.report().map(ServerRun::of);
+    }
+}

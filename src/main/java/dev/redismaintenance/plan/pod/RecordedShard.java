@@ -1,0 +1,32 @@
+package dev.redismaintenance.plan.pod;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.plan.RecordedNodes;
+import dev.redismaintenance.plan.Situation;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the shard that a snapshot has for its node. After a rebalance, the shard has other slots, and its nodes lead to it. */
+final class RecordedShard {
+    private RecordedShard() {}
+
+    static Optional<Member> primary(Situation s) {
+        Placement placement = s.recorded().orElseThrow().placement();
+        SlotRanges slots = placement.shardSlots(placement.node());
+        Optional<Member> unchanged = s.ownerOfAll(slots);
+        if (unchanged.isPresent() || !s.transfers().isEmpty() || !s.guests().isEmpty()) {
+            return unchanged;
+        }
+        RecordedNodes nodes = new RecordedNodes(placement, s.view());
+        Stream<NodeId> copies = placement.positions().keySet().stream()
+                .filter(id -> placement.shardSlots(id).equals(slots))
+                .sorted();
+        return Stream.concat(Stream.of(placement.node()), copies)
+                .flatMap(id -> s.view().primaryOf(nodes.id(id)).stream())
+                .filter(primary -> primary.slots().intersects(slots))
+                .findFirst();
+    }
+}

@@ -1,0 +1,329 @@
+package dev.redismaintenance.operator.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.api.Condition;
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.Mode;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.SlotRanges;
+import dev.redismaintenance.memory.Flavour;
+import dev.redismaintenance.memory.Timing;
+import dev.redismaintenance.memory.Topology;
+import dev.redismaintenance.operator.simulation.world.Activities;
+import dev.redismaintenance.operator.simulation.world.Owner;
+import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.operator.simulation.world.WatchedCluster;
+import dev.redismaintenance.plan.Reason;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The operator repairs what a restart has caused, and leaves alone what the cluster's owner does to a running server. */
+class OwnersChangesTest {
+    private static final Topology THREE_WORKERS = SharedNamespace.pairs(0, 1, 1, 2, 2, 0);
+
+    private final List<String> endings = new ArrayList<>();
+    private SharedNamespace namespace;
+    private WatchedCluster cache;
+    private Owner owner;
+
+    enum Volume {
+        NETWORK,
+        EMPTY_DIR,
+        HOST_PATH
+    }
+
+    private void begin(Topology topology, Flavour flavour, Volume volume) {
+        namespace = new SharedNamespace(List.of(topology), flavour, Timing.PROMPT);
+        cache = namespace.cluster("cache");
+        owner = new Owner(cache);
+        if (volume != Volume.NETWORK) {
+            namespace
+                    .pods
+                    .known()
+                    .forEach(volume == Volume.EMPTY_DIR ? namespace.pods::withoutVolume : namespace.pods::onHostPath);
+        }
+        namespace.watchedBy((resource, decision) -> {
+            if (decision.reason() == Reason.CleaningUp) {
+                endings.add(decision.message());
+            }
+        });
+    }
+
+    private void drain(String worker) {
+        namespace.start(new Activities(namespace).drain(worker));
+        namespace.finishActivities(60);
+        namespace.seconds(20);
+    }
+
+    /** worker-0 has the primary cache-0 and the replica cache-5. */
+    private void drained(Volume volume) {
+        begin(THREE_WORKERS, Flavour.VALKEY_9, volume);
+        drain("worker-0");
+        assertTrue(cache.servers.inSync("cache-0") && cache.servers.inSync("cache-5"), namespace::toString);
+    }
+
+    private void uncordon(String... workers) {
+        List.of(workers).forEach(namespace.pods::uncordon);
+        namespace.within(100, "the end", () -> namespace.kubernetes.names().isEmpty());
+        assertEquals(Map.of(), namespace.pods.marks());
+        assertEquals(List.of(), namespace.kubernetes.snapshotNames());
+    }
+
+    private int evictions(String pod) {
+        return Collections.frequency(namespace.pods.scheduler().evictions(), pod);
+    }
+
+    private void assertListed(String difference) {
+        assertTrue(endings.stream().anyMatch(message -> message.contains(difference)), endings::toString);
+    }
+
+    private void enter(String pod) {
+        namespace.kubernetes.apply("patch", pod, spec -> spec.setEvictHaReplica(true));
+        namespace.within(60, "the release", () -> namespace.isReleased("patch"));
+        namespace.seconds(3);
+    }
+
+    /** Ends a person's maintenance, and returns the message of its condition Restored. */
+    private String leave() {
+        namespace.kubernetes.change("patch", spec -> spec.setMode(Mode.Off));
+        namespace.within(
+                60,
+                "the end",
+                () -> namespace
+                        .condition("patch", ConditionType.Ready)
+                        .map(Condition::getReason)
+                        .equals(Optional.of(Reason.Restored.name())));
+        assertEquals(List.of(), namespace.kubernetes.snapshotNames());
+        return namespace
+                .condition("patch", ConditionType.Restored)
+                .orElseThrow()
+                .getMessage();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NETWORK,cache-5", "NETWORK,cache-0", "EMPTY_DIR,cache-5", "HOST_PATH,cache-0"})
+    void a_pod_that_has_left_stays_out_after_del_node(Volume volume, String pod) {
+        drained(volume);
+
+        owner.delNode(pod);
+        namespace.seconds(90);
+        assertTrue(namespace.isReleased("worker-0"), namespace::toString);
+        namespace.operators.kill(0);
+        uncordon("worker-0");
+
+        assertFalse(cache.servers.isMember(pod));
+        assertEquals(1, evictions(pod));
+        assertListed(pod + " is no longer a member");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Volume.class)
+    void also_after_a_hard_reset(Volume volume) {
+        drained(volume);
+
+        cache.servers.personResetsHard("cache-5");
+        namespace.seconds(30);
+        uncordon("worker-0");
+
+        assertFalse(cache.servers.isMember("cache-5"));
+        assertListed("cache-5 is no longer a member");
+    }
+
+    @Test
+    void also_if_the_others_have_only_forgotten_it() {
+        drained(Volume.NETWORK);
+        int changes = cache.servers.changeCount();
+
+        cache.servers.personForgets("cache-5");
+        namespace.seconds(90);
+
+        assertEquals(changes, cache.servers.changeCount());
+    }
+
+    @Test
+    void a_removed_pod_holds_up_no_other_drain() {
+        drained(Volume.NETWORK);
+        owner.delNode("cache-5");
+        String worker = namespace.pods.machineOf("cache-3");
+        namespace.addWorker("worker-3");
+
+        drain(worker);
+        uncordon("worker-0", worker);
+
+        assertFalse(cache.servers.isMember("cache-5"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NETWORK,cache-5", "NETWORK,cache-0", "EMPTY_DIR,cache-5"})
+    void a_pod_that_has_left_keeps_the_shard_that_it_was_given(Volume volume, String pod) {
+        drained(volume);
+
+        owner.replicate(pod, "cache-1");
+        cache.servers.personSets(pod, "cluster-allow-replica-migration", "no");
+        cache.servers.personSets("cache-4", "cluster-allow-replica-migration", "no");
+        namespace.seconds(10);
+        uncordon("worker-0");
+
+        // that shard may have failed over, to keep the primaries on different workers
+        String primary = cache.ownsSlots("cache-1") ? "cache-1" : "cache-4";
+        assertEquals(Optional.of(primary), cache.servers.primaryOf(pod));
+        assertListed("and is replica of " + primary);
+    }
+
+    @Test
+    void a_replica_that_has_left_stays_the_primary_after_a_failover() {
+        drained(Volume.NETWORK);
+
+        assertTrue(cache.servers.personFailsOver("cache-5"));
+        namespace.seconds(20);
+        uncordon("worker-0");
+
+        assertEquals(1, evictions("cache-5"));
+        assertEquals(
+                List.of(),
+                cache.handovers().stream()
+                        .filter(handover -> handover.from().equals("cache-5"))
+                        .toList());
+        assertListed("cache-5 was replica of cache-2 and is primary");
+    }
+
+    @Test
+    void a_pod_that_was_removed_and_added_again_keeps_the_slots_of_a_rebalance() {
+        drained(Volume.NETWORK);
+        owner.delNode("cache-5");
+        namespace.start(owner.addNode("cache-5"));
+        namespace.seconds(20);
+
+        assertEquals(List.of("cache-5"), owner.rebalance());
+        SlotRanges slots = cache.servers.slots("cache-5");
+        uncordon("worker-0");
+
+        assertEquals(slots, cache.servers.slots("cache-5"));
+        assertListed("cache-5 was replica of cache-2 and is primary");
+    }
+
+    @Test
+    void a_pod_that_restarts_empty_during_a_rebalance_replicates_its_shard() {
+        begin(THREE_WORKERS, Flavour.VALKEY_9, Volume.EMPTY_DIR);
+        namespace.start(new Activities(namespace).drain("worker-0"));
+        namespace.finishActivities(60);
+
+        cache.servers.personReshards("cache-2", "cache-1", SlotRanges.of(16_000, 16_383));
+
+        namespace.within(
+                30,
+                "its copy",
+                () -> cache.servers.primaryOf("cache-5").equals(Optional.of("cache-2"))
+                        && cache.servers.isMember("cache-5")
+                        && namespace.pods.find("cache-5").orElseThrow().running());
+        uncordon("worker-0");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavour.class)
+    void a_detached_node_stays_out_after_del_node(Flavour flavour) {
+        begin(Topology.of(3, 1, 1), flavour, Volume.NETWORK);
+        enter("cache-3");
+        assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-6"));
+
+        owner.delNode("cache-3");
+        namespace.seconds(30);
+
+        assertTrue(namespace.isReleased("patch"), namespace::toString);
+        assertTrue(leave().contains("cache-3 is no longer a member"));
+        assertFalse(cache.servers.isMember("cache-3"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void a_borrowed_node_stays_out_after_del_node(int emptyNodes) {
+        begin(Topology.of(List.of(1, 2 - emptyNodes, 1), emptyNodes), Flavour.REDIS_8, Volume.NETWORK);
+        enter("cache-3");
+        String spare = cache.pods().stream()
+                .filter(pod -> cache.servers.primaryOf(pod).equals(Optional.of("cache-0")))
+                .findFirst()
+                .orElseThrow();
+
+        owner.delNode(spare);
+        namespace.seconds(30);
+
+        assertTrue(leave().contains(spare + " is no longer a member"));
+        assertFalse(cache.servers.isMember(spare));
+        assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-3"));
+    }
+
+    @Test
+    void a_node_whose_slots_have_moved_stays_out_after_del_node() {
+        begin(Topology.of(4, 0, 0), Flavour.VALKEY_9, Volume.NETWORK);
+        enter("cache-0");
+
+        owner.delNode("cache-0");
+        namespace.seconds(30);
+
+        assertTrue(leave().contains("cache-0 is no longer a member"));
+        assertFalse(cache.servers.isMember("cache-0"));
+    }
+
+    @Test
+    void a_node_whose_slots_have_moved_stays_a_replica_if_it_was_made_one() {
+        begin(Topology.of(4, 0, 0), Flavour.VALKEY_9, Volume.NETWORK);
+        enter("cache-0");
+
+        owner.replicate("cache-0", "cache-1");
+        namespace.seconds(10);
+
+        assertTrue(leave().contains("and is replica of cache-1"));
+        assertEquals(Role.REPLICA, cache.servers.role("cache-0"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HOST_PATH", "EMPTY_DIR"})
+    void a_pod_with_another_node_id_is_not_evicted_for_its_return(Volume volume) {
+        drained(volume);
+
+        namespace.pods.uncordon("worker-0");
+        namespace.finish(100);
+
+        assertEquals(List.of(), namespace.on("worker-0"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 3, 4})
+    void an_early_uncordon_evicts_no_pod_whose_new_id_is_not_noted_yet(int seconds) {
+        begin(THREE_WORKERS, Flavour.VALKEY_9, Volume.HOST_PATH);
+        namespace.start(new Activities(namespace).drain("worker-0"));
+        namespace.finishActivities(60);
+        namespace.seconds(seconds);
+
+        namespace.pods.uncordon("worker-0");
+        namespace.finish(100);
+
+        assertEquals(1, evictions("cache-0"));
+    }
+
+    @Test
+    void a_pod_that_a_later_drain_puts_on_its_old_files_is_joined_under_its_old_id() {
+        drained(Volume.HOST_PATH);
+        uncordon("worker-0");
+        String worker = namespace.pods.machineOf("cache-5");
+        namespace.pods.scheduler().fitsOnly("cache-5", "worker-0");
+
+        drain(worker);
+        namespace.pods.uncordon(worker);
+        namespace.finish(100);
+
+        assertEquals("worker-0", namespace.pods.machineOf("cache-5"));
+        assertTrue(cache.servers.agreed());
+    }
+}
