@@ -5,12 +5,10 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.Revision;
 import dev.redismaintenance.kubernetes.ManagingOperator;
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodReadinessGate;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +43,7 @@ public final class PodReader {
         return new PodFacts(meta.getName(), Optional.ofNullable(meta.getUid()).orElse(""),
                 status.map(s -> s.getPodIP()).filter(ip -> !ip.isEmpty()), machine(pod), Optional.empty(), false,
                 server.started(), ready(pod, server), meta.getDeletionTimestamp() != null, claims(pod),
-                MarkText.read(orEmpty(meta.getLabels()), orEmpty(meta.getAnnotations())), memoryLimit(pod),
+                MarkText.read(orEmpty(meta.getLabels()), orEmpty(meta.getAnnotations())), MemoryLimitReader.read(pod),
                 Optional.ofNullable(orEmpty(meta.getAnnotations()).get(CONNECTION)), inService(pod), reach(pod, server), revision(pod),
                 server.sideCars(), DisruptionApprovalReader.read(pod.getMetadata()));
     }
@@ -116,14 +114,6 @@ public final class PodReader {
     private static Optional<String> condition(Pod pod, String type) {
         return Optional.ofNullable(pod.getStatus()).stream().flatMap(s -> s.getConditions().stream()).filter(c -> type.equals(c.getType()))
                 .map(c -> Optional.ofNullable(c.getStatus()).orElse("")).findFirst();
-    }
-
-    /** Of the server's container; where it is not known which one that is, the biggest, since side-cars are mostly small. 0 where there is no limit. */
-    private static long memoryLimit(Pod pod) {
-        List<Container> all = pod.getSpec().getContainers();
-        List<Container> servers = ListeningReader.servers(all);
-        return (servers.size() == 1 ? servers : all).stream().map(c -> Optional.ofNullable(c.getResources()).map(r -> r.getLimits()).map(l -> l.get("memory")))
-                .flatMap(Optional::stream).mapToLong(q -> Quantity.getAmountInBytes(q).longValue()).max().orElse(0);
     }
 
     public static List<String> claims(Pod pod) {
