@@ -39,6 +39,8 @@ public final class Setting {
     public static final String TLS_REPLICATION = "tls-replication";
     /** {@code yes}: the cluster bus speaks TLS, and no plain text. */
     public static final String TLS_CLUSTER = "tls-cluster";
+    /** Unless it is {@code off}, a client certificate logs in as the user that it names; Redis 8.8 and Valkey 9.1 have it. */
+    public static final String TLS_CERTIFICATE_USER = "tls-auth-clients-user";
     /** {@code yes}: one slot without owner stops the whole cluster. */
     public static final String REQUIRE_FULL_COVERAGE = "cluster-require-full-coverage";
 
@@ -84,7 +86,7 @@ public final class Setting {
     /** All that an observation asks for. */
     public static final List<String> READ = Stream.of(PUT_BACK,
             List.of(MIN_REPLICAS_TO_WRITE, ANNOUNCE_IP, MAXMEMORY_POLICY, IO_THREADS, REQUIRE_FULL_COVERAGE, SLOT_STATS, SAVE, STOP_WRITES,
-                    FAILOVER_TIMEOUT, TLS_REPLICATION, TLS_CLUSTER),
+                    FAILOVER_TIMEOUT, TLS_REPLICATION, TLS_CLUSTER, TLS_CERTIFICATE_USER),
             ANNOUNCE_CLIENT_IPS, CLIENT_LIMITS, NOTICED,
             List.of(MAX_CLIENTS, KEYSPACE_EVENTS, APPEND_ONLY, APPEND_FSYNC, CLUSTER_DATABASES, OUTPUT_BUFFER_LIMIT, PRIMARY_USER))
             .flatMap(List::stream).distinct().toList();

@@ -1,6 +1,7 @@
 package dev.redismaintenance.kubernetes.pod;
 
 import dev.redismaintenance.cluster.pod.PasswordSource;
+import dev.redismaintenance.cluster.pod.TlsFiles;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -30,6 +31,23 @@ record SecretFiles(PodSpec pod, Container container) {
                 .flatMap(mount -> pod.getVolumes().stream()
                         .filter(volume -> volume.getName().equals(mount.getName()))
                         .flatMap(volume -> in(volume, inVolume(mount, path), usedAs)))
+                .toList();
+    }
+
+    /** Returns the keys behind the files of a directory of authorities. */
+    List<PasswordSource> hashedIn(String directory) {
+        Stream<KeyToPath> items = pod.getVolumes().stream()
+                .flatMap(volume -> Stream.concat(
+                        Stream.ofNullable(volume.getSecret()).flatMap(secret -> secret.getItems().stream()),
+                        Stream.ofNullable(volume.getProjected())
+                                .flatMap(projected -> projected.getSources().stream())
+                                .flatMap(source -> Stream.ofNullable(source.getSecret()))
+                                .flatMap(secret -> secret.getItems().stream())));
+        Stream<String> names = items.flatMap(item -> segments(item.getPath()).stream())
+                .filter(TlsFiles.HASHED_NAME.asMatchPredicate());
+        return Stream.concat(Stream.of(TlsFiles.HASHED_KEYS), names)
+                .distinct()
+                .flatMap(name -> at(directory + "/" + name, directory).stream())
                 .toList();
     }
 

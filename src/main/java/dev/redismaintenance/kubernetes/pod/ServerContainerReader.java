@@ -65,8 +65,13 @@ final class ServerContainerReader {
     private TlsFiles tls() {
         return new TlsFiles(
                 file(List.of("tls-ca-cert-file"), AUTHORITY),
+                argument("tls-ca-cert-dir").findFirst().map(path -> new TlsFiles.File(path, files.hashedIn(path))),
                 file(List.of("tls-client-cert-file", "tls-cert-file"), CERTIFICATE),
-                file(List.of("tls-client-key-file", "tls-key-file"), KEY));
+                file(List.of("tls-client-key-file", "tls-key-file"), KEY),
+                Stream.of("tls-client-key-file-pass", "tls-key-file-pass")
+                        .flatMap(this::argument)
+                        .findAny()
+                        .isPresent());
     }
 
     private Optional<TlsFiles.File> file(List<String> settings, List<String> variables) {

@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.connect;
 
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.gate.Question;
 import dev.redismaintenance.kubernetes.Kubernetes;
@@ -149,20 +150,42 @@ public final class FoundPasswords {
             if (report.isPresent()) {
                 return report.get();
             }
+            NodeReport anonymous;
             try {
-                return question.ask(server);
+                anonymous = question.ask(server);
             } catch (ServerException e) {
-                if (e.kind() != Kind.AuthenticationFailed) {
+                if (e.kind() != Kind.AuthenticationFailed && !(e.kind() == Kind.NotPermitted && showsCertificate())) {
                     throw e;
                 }
-                report = logins.tryEach(pod.reach().passwords(), login -> logIn(login, false));
-                report = report.isPresent()
-                        ? report
-                        : logins.tryEach(secrets.ofTemplate(pod), login -> logIn(login, false));
-                return report.orElseThrow(() -> logins.diagnosis(server, refused)
-                        .map(text -> new ServerException(Kind.AuthenticationFailed, text, new OwnPasswordFailed()))
-                        .orElse(e));
+                return withEach(logins)
+                        .orElseThrow(() -> logins.diagnosis(server, refused)
+                                .filter(text -> e.kind() == Kind.AuthenticationFailed)
+                                .map(text ->
+                                        new ServerException(Kind.AuthenticationFailed, text, new OwnPasswordFailed()))
+                                .orElse(e));
             }
+            return showsCertificate() && logsInByCertificate(anonymous)
+                    ? withEach(logins).orElse(anonymous)
+                    : anonymous;
+        }
+
+        private Optional<NodeReport> withEach(PodLogins logins) throws ServerException {
+            Optional<NodeReport> report = logins.tryEach(pod.reach().passwords(), login -> logIn(login, false));
+            return report.isPresent() ? report : logins.tryEach(secrets.ofTemplate(pod), login -> logIn(login, false));
+        }
+
+        private boolean showsCertificate() {
+            return server.settings()
+                    .tls()
+                    .flatMap(ConnectionSettings.Tls::certPem)
+                    .isPresent();
+        }
+
+        /** Such a server demands no password, although the user of its own certificate is meant for replication at most. */
+        private static boolean logsInByCertificate(NodeReport report) {
+            return report.setting(Setting.TLS_CERTIFICATE_USER)
+                    .filter(field -> !field.equals("off"))
+                    .isPresent();
         }
 
         private Optional<NodeReport> withAccepted(Login last, PodLogins logins) throws ServerException {

@@ -11,6 +11,7 @@ import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.PasswordRecipient;
 import dev.redismaintenance.server.ServerException;
 import dev.redismaintenance.server.ServerException.Kind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +77,7 @@ final class FoundTls implements Logins {
             }
         }
         ServerException first = failure.orElseThrow();
-        throw found ? new ServerException(first.kind(), first.getMessage() + origin(pod), first) : first;
+        throw found ? new ServerException(first.kind(), first.getMessage() + origin(pod, first), first) : first;
     }
 
     @Override
@@ -124,8 +125,12 @@ final class FoundTls implements Logins {
         TlsFiles files = files(pod);
         Stream<PasswordSource> beside = keys(files.certificate()).stream()
                 .map(key -> new PasswordSource(key.usedAs(), key.secret(), USUAL_AUTHORITY, false));
-        Optional<String> authority =
-                read(Stream.concat(keys(files.authority()).stream(), beside).toList());
+        List<String> authorities = new ArrayList<>();
+        for (PasswordSource key : keys(files.authorities())) {
+            secrets.authorities(key).forEach(pem -> authorities.add(pem.strip()));
+        }
+        read(Stream.concat(keys(files.authority()).stream(), beside).toList()).ifPresent(authorities::add);
+        Optional<String> authority = authorities.stream().distinct().reduce((one, other) -> one + "\n" + other);
         Tls anonymous = new Tls(authority, Optional.empty(), Optional.empty(), Optional.empty());
         Optional<String> certificate = read(keys(files.certificate()));
         Optional<String> key = read(keys(files.key()));
@@ -157,7 +162,20 @@ final class FoundTls implements Logins {
         return pod.reach().container().tls();
     }
 
-    private static String origin(PodFacts pod) {
+    /** Returns which files were used, or what the server has that the operator lacks. */
+    private String origin(PodFacts pod, ServerException failure) {
+        TlsFiles files = files(pod);
+        String configure = ". To use a SECRET with ca.crt, tls.crt and an unencrypted tls.key, "
+                + choice.toSet("tls", "{caSecretName: SECRET, certSecretName: SECRET}");
+        if (files.encryptedKey() && failure.kind() == Kind.SettingsInvalid) {
+            return ". The operator does not read tls-key-file-pass" + configure;
+        }
+        Optional<TlsFiles.File> unread = files.authorities()
+                .filter(directory ->
+                        directory.keys().isEmpty() && files.authority().isEmpty());
+        if (unread.isPresent()) {
+            return ". No Secret has the authorities in " + unread.get().path() + " (tls-ca-cert-dir)" + configure;
+        }
         return ". The operator has used the files that the pod mounts from the Secret "
                 + String.join(" and ", files(pod).secrets())
                 + ". A server keeps those with which it was started: if the Secret has changed since, put the old files back";

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.connect;
 
 import dev.redismaintenance.cluster.pod.PasswordSource;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.pod.TlsFiles;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
@@ -33,6 +34,18 @@ final class SecretValues {
         Map<String, String> keys = secret.orElseThrow(
                 () -> new InvalidConnection("there is no such Secret in namespace " + namespace + ": create it again"));
         return Optional.of(Connections.value(keys, source.secret(), source.key(), "add the key again"));
+    }
+
+    /** Returns the values of a key of a directory of authorities, which may stand for several. */
+    synchronized List<String> authorities(PasswordSource source) throws InvalidConnection {
+        if (!source.key().equals(TlsFiles.HASHED_KEYS)) {
+            return value(source).stream().toList();
+        }
+        return secret(source.secret()).orElse(Map.of()).entrySet().stream()
+                .filter(entry -> TlsFiles.HASHED_NAME.matcher(entry.getKey()).matches())
+                .sorted(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /** Returns the sources that only the present template of the pod's StatefulSet has. A pod cannot claim a set whose name it lacks. */

@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConnectionSpec;
+import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.support.PodsAndSecrets;
+import dev.redismaintenance.plan.Story;
 import dev.redismaintenance.server.Endpoint;
 import dev.redismaintenance.server.ServerException;
 import java.util.ArrayList;
@@ -24,6 +28,12 @@ class FoundTlsTest {
     private static final String BITNAMI =
             "env: [{name: REDIS_TLS_ENABLED, value: 'yes'}, {name: REDIS_TLS_CA_FILE, value: /tls/ca.crt}, "
                     + "{name: REDIS_TLS_CERT_FILE, value: /tls/tls.crt}, {name: REDIS_TLS_KEY_FILE, value: /tls/tls.key}]";
+
+    private static final NodeReport REPORT = Story.of(Topology.of(3, 0, 0), "cache-0")
+            .situation()
+            .target()
+            .flatMap(Member::report)
+            .orElseThrow();
 
     private final PodsAndSecrets cluster = new PodsAndSecrets();
     private final PasswordFinder finder = new PasswordFinder(cluster.api(), () -> 0);
@@ -66,7 +76,7 @@ class FoundTlsTest {
             if (!text(server).equals(accepted)) {
                 throw new ServerException(ServerException.Kind.TlsMismatch, "refused");
             }
-            return null;
+            return REPORT;
         });
         return text(logins.used(pod, place));
     }
