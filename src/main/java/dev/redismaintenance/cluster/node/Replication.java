@@ -17,12 +17,20 @@ import java.util.Optional;
  * @param failingOver   as a primary: it holds back writes for a replica that is to take over, where the server tells that (Valkey 8.1 and later)
  * @param streaming     as a replica: whether anything of the stream has come since its initial copy; true for a primary
  * @param fullCopies    how many full copies the server has begun to send since it started ({@code sync_full})
+ * @param streamId      the replication ID of the stream that the offset counts; a primary has a new one after each start
  */
 public record Replication(Role role, boolean linkUp, boolean syncing, long offset, long syncReadBytes,
                           long syncTotalBytes, long outputBytesPerSecond, List<ReplicaLink> replicas, Optional<String> from, boolean failingOver,
-                          boolean streaming, long fullCopies) {
+                          boolean streaming, long fullCopies, Optional<String> streamId) {
     public Replication {
         replicas = List.copyOf(replicas);
+    }
+
+    public Replication(Role role, boolean linkUp, boolean syncing, long offset, long syncReadBytes, long syncTotalBytes,
+            long outputBytesPerSecond, List<ReplicaLink> replicas, Optional<String> from, boolean failingOver, boolean streaming,
+            long fullCopies) {
+        this(role, linkUp, syncing, offset, syncReadBytes, syncTotalBytes, outputBytesPerSecond, replicas, from, failingOver, streaming,
+                fullCopies, Optional.empty());
     }
 
     public Replication(Role role, boolean linkUp, boolean syncing, long offset, long syncReadBytes, long syncTotalBytes,

@@ -137,9 +137,9 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
             if (!e.hungUp()) {
                 throw e;
             }
-            seen.cluster().crashedServers().add(server, now);
+            seen.cluster().crashedServers().add(server, seen.situation().view().member(node).flatMap(Member::report).map(NodeReport::runId), now);
             throw new ServerException(e.kind(), e.getMessage()
-                    + ". The server has stopped, as it does if it cannot write to its disk, and is not asked again. Free space on the "
+                    + ". A server stops like that if it cannot write to its disk, and is then not asked again. Free space on the "
                     + "disk of pod " + seen.situation().view().nameOf(node), e);
         }
     }

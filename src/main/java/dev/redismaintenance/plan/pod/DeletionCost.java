@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.NodeReport;
 import dev.redismaintenance.cluster.node.NodeRow;
+import dev.redismaintenance.cluster.node.Replication;
 import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.ClusterView;
@@ -230,10 +231,22 @@ public enum DeletionCost {
                         .isEmpty();
     }
 
-    /** A primary without persistence keeps its slots if it restarts before an election. */
+    /**
+     * A primary keeps its slots if it restarts before an election. It then has a new replication ID, and the offset of its RDB file or none.
+     * After an append-only file, the offset says nothing of the data (measured on Redis 7.0 and 8.8, and Valkey 9.1).
+     */
     private static boolean hasLostKeysOf(Member primary, Member replica) {
-        long own = primary.report().map(NodeReport::keys).orElse(0L);
-        return !replica.receivesStream()
-                && replica.report().filter(r -> r.keys() > 2 * own).isPresent();
+        Optional<NodeReport> copy = replica.report().filter(r -> r.keys() > 0 && !replica.receivesStream());
+        if (copy.isEmpty()) {
+            return false;
+        }
+        NodeReport source = primary.report().orElseThrow();
+        Replication own = source.replication();
+        Replication copied = copy.get().replication();
+        boolean sameStream = own.streamId().isPresent() && own.streamId().equals(copied.streamId());
+        // a replica that has never had a stream reports the offset 1
+        boolean behind = Math.max(own.offset(), 1) < copied.offset()
+                && !source.setting(Setting.APPEND_ONLY).equals(Optional.of("yes"));
+        return !sameStream && (behind || source.keys() == 0);
     }
 }

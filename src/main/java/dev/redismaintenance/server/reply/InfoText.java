@@ -127,7 +127,7 @@ public final class InfoText {
                 field("paused_reason").filter("failover_in_progress"::equals).isPresent(),
                 // a replica keeps what has come of the stream, as a primary does, and begins anew with each copy
                 !replica || number("repl_backlog_histlen").filter(bytes -> bytes == 0).isEmpty(),
-                number("sync_full").orElse(0L));
+                number("sync_full").orElse(0L), field("master_replid"));
     }
 
     private List<ReplicaLink> replicas() {

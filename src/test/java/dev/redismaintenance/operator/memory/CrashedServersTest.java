@@ -3,13 +3,22 @@ package dev.redismaintenance.operator.memory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.view.ClusterView;
+import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.loop.MaintenanceLoop;
 import dev.redismaintenance.operator.simulation.world.World;
 import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Story;
+import dev.redismaintenance.server.ConnectionSettings;
+import dev.redismaintenance.server.Endpoint;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A server with a full disk crashes when it is told to change its role. */
@@ -74,6 +83,20 @@ class CrashedServersTest {
         }
         assertEquals(1, ends);
         assertEquals("True " + Reason.InMaintenance, spare.ready("patch"), spare.message("patch"));
+    }
+
+    @Test
+    void a_server_that_has_only_closed_the_connection_has_not_crashed() {
+        Story story = Story.of(Topology.of(3, 1, 0), "cache-1");
+        Member node = story.situation().target().orElseThrow();
+        Map<NodeId, Endpoint> endpoints = Map.of(node.id(), new Endpoint("10.0.0.1", 6379, ConnectionSettings.PLAIN));
+        CrashedServers crashed = new CrashedServers();
+
+        crashed.add(endpoints.get(node.id()), node.report().map(NodeReport::runId), Instant.EPOCH);
+
+        ClusterView same = story.situation().view();
+        assertEquals(
+                same.members(), crashed.markedIn(same, endpoints, Instant.EPOCH).members());
     }
 
     @Test
