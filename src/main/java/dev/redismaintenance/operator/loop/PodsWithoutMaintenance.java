@@ -35,13 +35,11 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
     void review(Reconciliation r, WorkerObservation seen, Decision decided, PassResult result)
             throws KubernetesException {
         NodeMaintenance worker = r.resource();
-        if (Automatic.requestedBy(worker).isEmpty()
-                || !Intent.wants(worker)
-                || Intent.dryRun(worker)
-                || decided.changes()) {
+        if (!Intent.wants(worker) || Intent.dryRun(worker) || decided.changes()) {
             return;
         }
-        boolean stalled = Reported.stalledBy(worker, decided.reason());
+        // a person's maintenance that is refused lets no member go
+        boolean stalled = Automatic.requestedBy(worker).isPresent() && Reported.stalledBy(worker, decided.reason());
         List<PodFacts> pods = kubernetes.pods(r.namespace().name()).stream()
                 .filter(pod ->
                         pod.kubernetesNode().equals(Optional.of(worker.getSpec().getNodeName())))

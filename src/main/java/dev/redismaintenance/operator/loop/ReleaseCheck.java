@@ -152,7 +152,7 @@ public final class ReleaseCheck {
         return kubernetes.maintenances(namespace);
     }
 
-    /** A pod without a mark is released only for the automatic maintenance that its request has started. */
+    /** A pod without a mark is released only for the maintenance that its request has started, or that of its worker. */
     private static Optional<NodeMaintenance> maintenanceOf(PodFacts pod, List<NodeMaintenance> all) {
         Stream<NodeMaintenance> candidates = pod.mark().isPresent()
                 ? all.stream()
@@ -161,7 +161,7 @@ public final class ReleaseCheck {
                                         || Children.isMarkedBy(m.getMetadata().getName(), pod)))
                 : all.stream()
                         .filter(m -> pod.leave().request().isPresent()
-                                && Automatic.requestedBy(m).isPresent()
+                                && (Automatic.requestedBy(m).isPresent() || Intent.hasNodeName(m))
                                 && StageReader.holds(m))
                         .filter(m -> (names(m, pod) && !PresenceReader.serves(m))
                                 || (Intent.hasNodeName(m)

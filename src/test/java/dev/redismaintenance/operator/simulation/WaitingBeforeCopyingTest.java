@@ -303,6 +303,19 @@ class WaitingBeforeCopyingTest {
     }
 
     @Test
+    void an_empty_pod_outside_the_cluster_leaves_the_worker_of_a_persons_maintenance() {
+        create(SAMPLE, false);
+        String empty = new Workloads(namespace).add(cache, Template.PLAIN).scaleUp("worker-1");
+        namespace.seconds(5);
+        namespace.kubernetes.apply("patch", null, spec -> spec.setNodeName("worker-1"));
+        namespace.within(30, "the release", () -> namespace.isReleased("patch"));
+
+        drain("worker-1");
+
+        assertTrue(namespace.wasEvicted(empty));
+    }
+
+    @Test
     void the_verdict_and_the_hold_name_a_missing_replication_password_at_once() {
         create(SAMPLE, false);
         namespace.kubernetes.putSecret("login", Map.of("password", "hunter2"));
