@@ -5,6 +5,7 @@ import dev.redismaintenance.api.ProtectedClusterStatus;
 import dev.redismaintenance.api.ProtectedClusterStatus.ClusterCondition;
 import dev.redismaintenance.api.ProtectedClusterStatus.Worker;
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.ReplicaLink;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.text.Plural;
 import dev.redismaintenance.cluster.text.TimeText;
@@ -67,7 +68,9 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
         boolean isCopying() {
             return view.all().stream()
                     .flatMap(m -> m.report().stream())
-                    .anyMatch(r -> r.loading() || r.replication().syncing());
+                    .anyMatch(r -> r.loading()
+                            || r.replication().syncing()
+                            || !r.replication().replicas().stream().allMatch(ReplicaLink::online));
         }
 
         boolean isNoCluster() {

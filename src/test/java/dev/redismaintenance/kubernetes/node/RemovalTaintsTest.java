@@ -27,6 +27,17 @@ class RemovalTaintsTest {
         assertEquals(deadline, RemovalTaints.hasDeadline(node, Set.of()));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "aws-node-termination-handler/spot-itn, true",
+        "example.com/retiring, true",
+        "ToBeDeletedByClusterAutoscaler, false",
+        "karpenter.sh/disrupted, false"
+    })
+    void a_node_goes_down_regardless_unless_its_autoscaler_waits_or_gives_up(String key, boolean forced) {
+        assertEquals(forced, RemovalTaints.isForced(tainted(key, "", "NoSchedule"), Set.of("example.com/retiring")));
+    }
+
     private static Node tainted(String key, String value, String effect) {
         return new NodeBuilder()
                 .withNewMetadata()

@@ -115,6 +115,21 @@ class ReschedulingCheckTest {
     }
 
     @Test
+    void a_pending_pod_waits_for_the_cordoned_machine_of_its_volume_also_while_that_reboots() {
+        Pod pending = pod("cache-0", "null", "");
+        Map<String, PersistentVolume> local = Map.of(
+                "data-cache-0",
+                volume(
+                        "nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: zone, operator: In, values: [zone-1]}]}]}}"));
+        nodes.set(0, node("worker-1", "unschedulable: true", "Unknown", "zone-1"));
+        assertEquals(List.of("worker-1"), new ReschedulingCheck(pending, nodes, pods, local).awaitedWorkers());
+        assertEquals(List.of(), new ReschedulingCheck(pending, nodes, pods, Map.of()).awaitedWorkers());
+
+        nodes.set(0, node("worker-1", "", "Unknown", "zone-1"));
+        assertEquals(List.of(), new ReschedulingCheck(pending, nodes, pods, local).awaitedWorkers());
+    }
+
+    @Test
     void an_autoscaler_shows_by_its_taints_or_labels() {
         assertFalse(withNewNodes("", Map.of()).autoscaled());
         nodes.set(
