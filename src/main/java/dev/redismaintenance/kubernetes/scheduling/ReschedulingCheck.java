@@ -6,6 +6,7 @@ import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.kubernetes.pod.PodReader;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -41,7 +42,19 @@ public final class ReschedulingCheck {
                 .sorted(Comparator.comparing(ReschedulingCheck::name))
                 .toList();
         this.volumes = volumes;
-        this.filter = new NodeFilter(pod, nodes, pods, volumes.values());
+        this.filter =
+                new NodeFilter(pod, nodes.stream().map(n -> asInDrain(pod, n)).toList(), pods, volumes.values());
+    }
+
+    /** The pod's own Node is cordoned when the pod leaves it. A spread constraint with nodeTaintsPolicy: Honor then leaves it out. */
+    private static Node asInDrain(Pod pod, Node node) {
+        return PodReader.machine(pod).equals(Optional.of(name(node)))
+                ? new NodeBuilder(node)
+                        .editOrNewSpec()
+                        .withUnschedulable(true)
+                        .endSpec()
+                        .build()
+                : node;
     }
 
     /** Returns the verdict on the present Kubernetes Nodes, and what can be expected of new ones. */

@@ -130,6 +130,17 @@ class ReschedulingCheckTest {
     }
 
     @Test
+    void the_own_machine_counts_as_cordoned_before_its_drain_has_begun() {
+        nodes.set(0, node("worker-1", ""));
+        List.of(2, 3, 4, 5).forEach(i -> pods.add(pod("cache-" + i, "worker-" + (2 + i % 2), "")));
+
+        assertTrue(
+                of("topologySpreadConstraints: [{whenUnsatisfiable: DoNotSchedule, maxSkew: 1, nodeTaintsPolicy: Honor, "
+                                + ON_HOSTS + "}]")
+                        .possible());
+    }
+
+    @Test
     void an_autoscaler_shows_by_its_taints_or_labels() {
         assertFalse(withNewNodes("", Map.of()).autoscaled());
         nodes.set(
