@@ -206,9 +206,10 @@ record AutomaticSurvey(
                 .flatMap(probe -> ViewBuilder.build(List.of(probe), Map.of()).all().stream())
                 .toList();
         // the lost copy may also be in a pod that is down, and the empty servers belong to a scale-up
-        boolean explainsAll = stopped.isEmpty()
-                || empty.size() >= ids(s.view(), AutomaticSurvey::isLost).size();
-        return explainsAll ? empty : List.of();
+        long unknownPods = stopped.stream()
+                .filter(pod -> s.view().ofPod(pod.name()).isEmpty())
+                .count();
+        return ids(s.view(), AutomaticSurvey::isLost).size() > unknownPods ? empty : List.of();
     }
 
     private static boolean isLost(Member m) {

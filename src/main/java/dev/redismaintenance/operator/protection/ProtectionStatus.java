@@ -73,6 +73,16 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
                             || !r.replication().replicas().stream().allMatch(ReplicaLink::online));
         }
 
+        /** Nothing in such a cluster changes by itself, so only a person can end the refusal of a safety check. */
+        boolean isAtRest() {
+            return view.agreed()
+                    && view.openSlots().isEmpty()
+                    && view.uncovered().isEmpty()
+                    && view.all().size() == pods().size()
+                    && view.all().stream()
+                            .allMatch(m -> m.available() && m.inSync() && (m.goodVoter() || m.role() == Role.REPLICA));
+        }
+
         boolean isNoCluster() {
             return !forecasts.isEmpty()
                     && forecasts.stream().allMatch(one -> one.outcome() == DrainForecast.Outcome.NO_CLUSTER_NODE);
@@ -278,7 +288,8 @@ record ProtectionStatus(Optional<ProtectedClusterStatus> before, Instant now) {
             return forecast.isHeld() ? ConditionStatus.False : ConditionStatus.True;
         }
         boolean open = NEVER_CERTAIN.contains(forecast.reason()) || found.isCopying();
-        return !open && lasts(DRAINABLE, forecast.reason().name(), found)
+        boolean certain = forecast.reason() == Reason.GateRefused && found.isAtRest();
+        return certain || (!open && lasts(DRAINABLE, forecast.reason().name(), found))
                 ? ConditionStatus.False
                 : ConditionStatus.Unknown;
     }

@@ -1,9 +1,11 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.plan.AutomaticRequest;
+import dev.redismaintenance.plan.CliCommand;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Hold;
 import dev.redismaintenance.plan.Reason;
@@ -160,6 +162,24 @@ final class HoldAdvice {
                 .filter(text -> reason == Reason.NothingCanTakeOver);
     }
 
+    private String fewerReplicas() {
+        return s.node()
+                .flatMap(s.view()::primaryOf)
+                .flatMap(primary -> primary.setting(Setting.MIN_REPLICAS_TO_WRITE)
+                        .map(Integer::parseInt)
+                        .filter(demanded -> demanded > 0)
+                        .map(demanded -> ". To accept writes with one replica fewer: "
+                                + CliCommand.on(
+                                        s.view()
+                                                .shardOf(primary.id())
+                                                .filter(m ->
+                                                        m.reachable() && m.pod().isPresent())
+                                                .toList(),
+                                        "CONFIG SET " + Setting.MIN_REPLICAS_TO_WRITE + " " + (demanded - 1))
+                                + " . Set it back afterwards"))
+                .orElse("");
+    }
+
     private Optional<String> cost() {
         String pod = "pod " + s.pod().orElseThrow().name();
         return switch (DeletionCost.of(s)) {
@@ -173,7 +193,8 @@ final class HoldAdvice {
                 Optional.of("Do not delete " + pod + ": " + HoldText.of(s, DeletionCost.PRIMARY_CRASH));
             case VOLUME -> Optional.of("Keep the volume of " + pod + ": it may hold the last copy of a shard");
             case WRITES ->
-                Optional.of("Deleting " + pod + " now would stop the writes of its shard until a replica is back");
+                Optional.of("Deleting " + pod + " now would stop the writes of its shard until a replica is back"
+                        + fewerReplicas());
             case ELECTION ->
                 Optional.of("Deleting " + pod
                         + " now would stop its shard until a replica is elected, and can lose the latest "

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.node.Setting;
 import dev.redismaintenance.memory.Flavour;
 import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
@@ -303,6 +304,19 @@ class WaitingBeforeCopyingTest {
     }
 
     @Test
+    void the_empty_pod_of_a_scale_up_is_not_taken_for_a_replica_that_crashes() {
+        create(APART, false);
+        new Workloads(namespace).add(cache, Template.PLAIN).scaleUp("worker-1");
+        namespace.neverStarts("cache-3");
+        namespace.delete("cache-3");
+        namespace.seconds(20);
+        namespace.start(activities.drain("worker-0"));
+
+        assertFalse(refusalAfter(20, "cache-0").contains("CLUSTER FORGET"));
+        awaitEmpty("worker-0", LONG);
+    }
+
+    @Test
     void an_empty_pod_outside_the_cluster_leaves_the_worker_of_a_persons_maintenance() {
         create(SAMPLE, false);
         String empty = new Workloads(namespace).add(cache, Template.PLAIN).scaleUp("worker-1");
@@ -333,6 +347,20 @@ class WaitingBeforeCopyingTest {
         cache.topology.pods().forEach(pod -> cache.servers.configure(pod, "masterauth", "hunter2"));
         awaitEmpty("worker-0", 60);
         assertFalse(cache.slotsMoved());
+    }
+
+    @Test
+    void the_verdict_and_the_hold_name_the_setting_that_needs_a_replica_at_once() {
+        create(APART, false);
+        cache.servers.configure("cache-0", Setting.MIN_REPLICAS_TO_WRITE, "1");
+        namespace.seconds(5);
+        assertSays(verdict("False GateRefused"), "min-replicas-to-write");
+
+        namespace.start(activities.drain("worker-3"));
+        assertSays(refusalAfter(11, "cache-3"), "CONFIG SET min-replicas-to-write 0");
+
+        cache.servers.personSets("cache-0", Setting.MIN_REPLICAS_TO_WRITE, "0");
+        awaitEmpty("worker-3", 30);
     }
 
     @Test
