@@ -195,7 +195,9 @@ public final class EnterPlanner {
     }
 
     private Optional<Decision> mend() {
-        return s.node().flatMap(id -> Membership.mend(s, id))
+        // no MEET reaches a server whose cluster bus differs, and it can leave without one
+        Optional<NodeId> cutOff = TlsSplit.cutOff(s.view()).filter(m -> !m.isolated()).map(Member::id);
+        return s.node().filter(id -> !cutOff.equals(Optional.of(id))).flatMap(id -> Membership.mend(s, id))
                 .or(() -> s.recorded().flatMap(r -> new Succession(s, r).goOn()))
                 .or(() -> s.loans().stream().flatMap(l -> Membership.mend(s, l.spare()).stream()).findFirst());
     }

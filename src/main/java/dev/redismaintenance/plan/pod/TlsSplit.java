@@ -36,7 +36,8 @@ final class TlsSplit {
         return cutOff(s.view()).flatMap(server -> {
             boolean own = s.node().equals(Optional.of(server.id()));
             boolean meets = decision instanceof Decision.Act act && act.step() instanceof Step.Meet;
-            if (own ? meets || decision.holds() : isNextOfUpdate(s, server)) {
+            boolean awaitsRelease = decision.reason() == Reason.WaitingForRelease;
+            if (own ? meets || (decision.holds() && !awaitsRelease) : isNextOfUpdate(s, server)) {
                 return Optional.of(new Decision.Refuse(Reason.TlsMismatch, cause(server), decision.gates()));
             }
             return Optional.of(decision)

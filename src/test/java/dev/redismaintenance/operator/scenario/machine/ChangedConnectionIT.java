@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.ground.ClusterSpec;
 import dev.redismaintenance.ground.RedisCluster;
 import dev.redismaintenance.ground.TestCertificates;
+import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.support.Ground;
 import dev.redismaintenance.operator.support.HeldStatefulSet;
 import dev.redismaintenance.operator.support.Maintenances;
+import dev.redismaintenance.plan.machine.DrainForecast;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -68,6 +71,20 @@ class ChangedConnectionIT {
                         + "--tls-key-file /tls/tls.key --tls-ca-cert-file /tls/ca.crt");
     }
 
+    private static void switchTlsOn(Ground ground, HeldStatefulSet set) {
+        ground.client
+                .resource(new SecretBuilder()
+                        .withNewMetadata()
+                        .withNamespace(ground.namespace)
+                        .withName("cache-tls")
+                        .endMetadata()
+                        .withData(TestCertificates.forNames("cache.test").secretData())
+                        .build())
+                .create();
+        set.wants("tls");
+        set.update("cache-5", "tls", ChangedConnectionIT::withTls);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void an_update_that_switches_tls_on_is_held_with_its_cause_and_can_be_rolled_back(boolean volumes) {
@@ -75,17 +92,7 @@ class ChangedConnectionIT {
                 RedisCluster cluster = cluster(ground, spec -> volumes ? spec : spec.withoutVolumes());
                 HeldStatefulSet set = new HeldStatefulSet(ground)) {
             long keys = cluster.keys();
-            ground.client
-                    .resource(new SecretBuilder()
-                            .withNewMetadata()
-                            .withNamespace(ground.namespace)
-                            .withName("cache-tls")
-                            .endMetadata()
-                            .withData(TestCertificates.forNames("cache.test").secretData())
-                            .build())
-                    .create();
-            set.wants("tls");
-            set.update("cache-5", "tls", ChangedConnectionIT::withTls);
+            switchTlsOn(ground, set);
 
             String hold = set.ask("cache-4", Disruption.Kind.CONTROLLER_DELETION, answer -> answer.contains("TLS"));
             assertTrue(hold.contains("kubectl rollout undo statefulset/cache -n " + ground.namespace), hold);
@@ -102,6 +109,39 @@ class ChangedConnectionIT {
             List.of("cache-4", "cache-5", "cache-5-automatic").forEach(maintenances::awaitGone);
             cluster.awaitHealthy(Duration.ofSeconds(60));
             assertEquals(keys, cluster.keys());
+        }
+    }
+
+    @Test
+    void the_worker_of_a_server_that_tls_has_cut_off_can_be_drained() throws KubernetesException {
+        try (Ground ground = new Ground();
+                RedisCluster cluster = cluster(ground, spec -> spec);
+                HeldStatefulSet set = new HeldStatefulSet(ground)) {
+            switchTlsOn(ground, set);
+            String worker = ground.client
+                    .pods()
+                    .inNamespace(ground.namespace)
+                    .withName("cache-5")
+                    .get()
+                    .getSpec()
+                    .getNodeName();
+
+            Ground.edit(
+                    ground.client.nodes().withName(worker),
+                    node -> new NodeBuilder(node)
+                            .editOrNewSpec()
+                            .withUnschedulable(true)
+                            .endSpec()
+                            .build());
+
+            set.ask("cache-0", Disruption.Kind.EVICTION, String::isEmpty);
+            set.ask("cache-5", Disruption.Kind.EVICTION, String::isEmpty);
+            try (Jedis successor = cluster.jedis("cache-3")) {
+                assertEquals("master", successor.role().get(0));
+            }
+            assertEquals(
+                    List.of(),
+                    set.forecasts().stream().filter(DrainForecast::isHeld).toList());
         }
     }
 
