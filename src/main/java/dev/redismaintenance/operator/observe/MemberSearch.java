@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.kubernetes.PodQuery;
+import dev.redismaintenance.kubernetes.pod.PodReader;
 import dev.redismaintenance.operator.connect.ConnectionChoice;
 import dev.redismaintenance.operator.connect.Logins;
 import dev.redismaintenance.operator.connect.Route;
@@ -193,7 +194,14 @@ final class MemberSearch {
     }
 
     private void dropBorrowedAnswers() {
-        SharedNodeIds.among(probes()).forEach((pod, why) -> {
+        Map<String, String> causes = new TreeMap<>(SharedNodeIds.among(probes()));
+        // the server behind a proxy may run outside the namespace, which only the pod's owner can tell
+        List<Asked> answered = asked.values().stream().filter(one -> one.report().isPresent()).toList();
+        if (answered.stream().allMatch(one -> one.probe().pod().reach().ignored() && mayForward(one))) {
+            answered.stream().map(Asked::probe).map(Probe::pod).forEach(pod -> causes.putIfAbsent(pod.name(),
+                    "pod " + pod.name() + " has the annotation " + PodReader.IGNORE + ", and answers for a server at another address"));
+        }
+        causes.forEach((pod, why) -> {
             Asked one = asked.remove(pod);
             borrowed.put(pod, new Asked(Probe.silent(one.probe().pod(), why), one.endpoint(), one.chosen(),
                     Optional.of(new ServerException(ServerException.Kind.NotClusterMode, why + ", so it is no cluster node"))));

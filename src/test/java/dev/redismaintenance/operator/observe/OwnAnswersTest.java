@@ -47,6 +47,7 @@ class OwnAnswersTest {
     private final Map<String, Listener> listeners = new HashMap<>();
     private final Map<String, String> annotationsOfSets = new HashMap<>();
     private final List<Endpoint> dialled = new ArrayList<>();
+    private boolean ignored;
     private List<NodeRow> rows = rows("10.0.0.", 2, false);
 
     /** Its password is the name of the Secret that has it. */
@@ -147,6 +148,16 @@ class OwnAnswersTest {
         assertEquals(List.of("cache-1"), nodesFoundFrom("proxy-0"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void only_its_annotation_shows_that_a_pod_forwards_to_a_cluster_outside_the_namespace(boolean annotated)
+            throws KubernetesException {
+        ignored = annotated;
+        add("proxy-0", "10.0.0.9:6379", PROXY, "", new Listener(1));
+
+        assertEquals(annotated ? List.of() : List.of("proxy-0"), nodesFoundFrom("proxy-0"));
+    }
+
     @Test
     void a_server_on_a_copied_volume_is_not_taken_for_the_node_that_the_cluster_lists() throws KubernetesException {
         add("cache-1", "10.0.0.1:6379", SCRIPT, "", new Listener(1));
@@ -195,7 +206,11 @@ class OwnAnswersTest {
                                 container,
                                 address.split(":", 2)[0]),
                 Pod.class);
-        pod.getMetadata().setAnnotations(connection.isEmpty() ? Map.of() : Map.of(PodReader.CONNECTION, connection));
+        pod.getMetadata()
+                .setAnnotations(
+                        connection.isEmpty()
+                                ? Map.of(PodReader.IGNORE, String.valueOf(ignored))
+                                : Map.of(PodReader.CONNECTION, connection));
         pods.add(PodReader.read(pod));
         listeners.put(address, listener);
     }
