@@ -6,16 +6,12 @@ import java.util.regex.Pattern;
 /** Pastes the commands of a message into a shell, as a user would. */
 final class Advice {
     private static final Pattern START =
-            Pattern.compile("for pod in |(if )?kubectl (exec|patch|label|get secret|delete pdb) ");
+            Pattern.compile("for pod in |(if )?kubectl (exec|patch|label|rollout undo|get secret|delete pdb) ");
 
-    /** A command ends with the message, with a full stop after a blank, or with one after its last quote or its loop. */
-    private static final Pattern END = Pattern.compile("(?<= |'|; done)\\. [A-Z]|$");
+    /** A command ends with the message, with a full stop after a blank, or with one after its last quote, loop or namespace. */
+    private static final Pattern END = Pattern.compile("(?<= |'|; done|" + Kube.NAMESPACE + ")\\. [A-Z]|$");
 
     private Advice() {}
-
-    static boolean hasCommand(String message) {
-        return START.matcher(message).find();
-    }
 
     static void follow(String message) {
         Matcher start = START.matcher(message);

@@ -56,8 +56,8 @@ final class CauseSteps {
                 .filter(pod -> !pod.getMetadata().getName().equals(updated))
                 .toList();
         cluster.withTls().apply(6);
-        RestraintRun.awaitMessage("the hold of the update", RestraintRun.TIMEOUT, run::readyMessages, updated, "TLS");
-        Kube.typed("--namespace", Kube.NAMESPACE, "rollout", "undo", "statefulset/" + cluster.name);
+        Advice.follow(RestraintRun.awaitMessage(
+                "the hold of the update", RestraintRun.TIMEOUT, run::readyMessages, updated, "TLS", "rollout undo"));
         awaitUpdate();
         run.finish();
         cluster.requireRunning(others, "was replaced, although the update had to stop at the first pod");
@@ -99,9 +99,24 @@ final class CauseSteps {
         run.finish();
     }
 
-    /** Kubernetes cannot count the pods that a Job should have, so the budget allows nothing. */
     void failedBudget() {
         cluster.create();
+        cluster.budget(1);
+        Kube.in("wait", "--for=condition=DisruptionAllowed", "pdb/" + cluster.name, "--timeout=60s");
+        runJob();
+        drainAgainstFailedBudget();
+    }
+
+    /** A budget that has failed from its start never gets an {@code observedGeneration} (measured on Kubernetes 1.34). */
+    void failedNewBudget() {
+        cluster.create();
+        runJob();
+        cluster.budget(1);
+        drainAgainstFailedBudget();
+    }
+
+    /** Kubernetes cannot count the pods that a Job should have, so a budget that selects this pod allows nothing. */
+    private void runJob() {
         Kube.apply("""
                 apiVersion: batch/v1
                 kind: Job
@@ -114,7 +129,9 @@ final class CauseSteps {
                       containers: [{ name: init, image: "localhost/pause:1", command: ["true"] }]
                 """.formatted(cluster.name));
         Kube.in("wait", "--for=condition=Complete", "job/" + cluster.name + "-init", "--timeout=60s");
-        cluster.budget(1);
+    }
+
+    private void drainAgainstFailedBudget() {
         String cause = RestraintRun.awaitMessage(
                 "the budget",
                 RestraintRun.AT_ONCE,
@@ -130,7 +147,7 @@ final class CauseSteps {
         String worker = cluster.workerOf(cluster.shard(0).primary());
         List<Pod> pods = cluster.pods();
         HeldDrain drain = run.beginDrain(worker);
-        String hold = RestraintRun.awaitMessage(
+        RestraintRun.awaitMessage(
                 "the maintenance",
                 RestraintRun.AT_ONCE,
                 () -> {
@@ -139,15 +156,21 @@ final class CauseSteps {
                 },
                 cause);
         cluster.requireRunning(pods, "was evicted against the budget");
-        if (Advice.hasCommand(hold)) {
-            Advice.follow(hold);
-        } else {
-            Kube.typed("--namespace", Kube.NAMESPACE, "delete", "job", cluster.name + "-init");
-        }
+        // The message advises an editor, so the test narrows the selector with a patch.
+        Kube.typed(
+                "--namespace",
+                Kube.NAMESPACE,
+                "patch",
+                "pdb",
+                cluster.name,
+                "--type=merge",
+                "-p",
+                "{\"spec\":{\"selector\":{\"matchLabels\":{\"app\":\"" + cluster.name + "\"}}}}");
         run.drain(worker);
         Kube.typed("uncordon", worker);
         run.finish();
         cluster.requireNoMigration();
+        run.awaitDrainable();
     }
 
     /** The command changes only running servers. So each evicted pod lacks the password again, and the next hold has to say so too. */

@@ -45,10 +45,14 @@ final class OwnerSteps {
                 .orElseThrow();
         run.drain(worker);
         cluster.awaitHealthy();
+        String address = ServerPods.address(cluster.pod(added));
         cluster.shell(
                 added,
-                "valkey-cli --cluster rebalance 127.0.0.1:6379 --cluster-use-empty-primaries --cluster-weight "
+                "valkey-cli --cluster rebalance " + address + " --cluster-use-empty-primaries --cluster-weight "
                         + cluster.id(added) + "=0.1");
+        // The rebalance also ends with 0 after an error, and this check fails if a slot is left open.
+        cluster.awaitHealthy();
+        cluster.shell(added, "valkey-cli --cluster check " + address);
         List<String> slots = cluster.slots(added);
         require(!slots.isEmpty(), "the rebalance has given " + added + " no slots");
         Kube.typed("uncordon", worker);

@@ -24,6 +24,7 @@ enum RestraintCase {
     NEVER_STARTED(run -> new CauseSteps(run).neverStarted()),
     ONLY_POD(run -> new CauseSteps(run).onlyPod()),
     FAILED_BUDGET(run -> new CauseSteps(run).failedBudget()),
+    FAILED_NEW_BUDGET(run -> new CauseSteps(run).failedNewBudget()),
     NO_MASTERAUTH(run -> new CauseSteps(run).noMasterauth());
 
     private final Consumer<RestraintRun> steps;

@@ -52,6 +52,15 @@ record RestraintRun(KubernetesClient client, MaintenanceHistory history, Restrai
                 words);
     }
 
+    void awaitDrainable() {
+        Polling.untilNothing(
+                "Drainable=True",
+                AT_ONCE,
+                () -> Optional.of(verdict("Drainable").orElseThrow())
+                        .filter(verdict -> verdict.status() != ConditionStatus.True)
+                        .map(ProtectedClusterStatus.ClusterCondition::message));
+    }
+
     private Optional<ProtectedClusterStatus.ClusterCondition> verdict(String type) {
         return Optional.ofNullable(client.resources(ProtectedCluster.class)
                         .inNamespace(Kube.NAMESPACE)

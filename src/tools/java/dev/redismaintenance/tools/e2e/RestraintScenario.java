@@ -66,7 +66,7 @@ record RestraintScenario(KubernetesClient client, Installation installation) {
                 "%n%s",
                 Kube.in("get", "pods,poddisruptionbudgets,protectedclusters," + Installation.DEFINITION, "-o", "wide"));
         installation.explain();
-        cluster.running().forEach(pod -> Cli.say("%s:%n%s", pod, cluster.nodes(pod)));
+        cluster.running().stream().limit(1).forEach(pod -> Cli.say("%s:%n%s", pod, cluster.nodes(pod)));
     }
 
     private void remove(RestraintCluster cluster, List<String> workers) {
