@@ -352,8 +352,7 @@ public final class LeavePlanner {
         }
         // while a spare stands in for it, it has to be as good as the spare; else it may lag as it may have done before
         return node.inSync() || s.loans().isEmpty() && node.receivesStream() ? Optional.empty()
-                : Optional.of(Decisions.wait(Reason.WaitingForReplica, node.name() + " is not in sync with " + owner.name() + " yet"
-                        + BrokenLink.advice(node, owner)));
+                : Optional.of(BrokenLink.await(s.view(), node, owner, node.name() + " is not in sync with " + owner.name() + " yet"));
     }
 
     /** A newer server stays a replica if its shard has older ones that no update is going to replace, as below a partition. */
@@ -458,8 +457,8 @@ public final class LeavePlanner {
         List<Member> owners = home(loan.former().get());
         if (owners.size() != 1 || spare.replicaOf(owners.get(0).id())) {
             return owners.size() == 1 && !spare.receivesStream()
-                    ? Optional.of(Decisions.wait(Reason.WaitingForReplica, spare.name() + " does not replicate from " + owners.get(0).name()
-                            + " yet" + BrokenLink.advice(spare, owners.get(0))))
+                    ? Optional.of(BrokenLink.await(s.view(), spare, owners.get(0),
+                            spare.name() + " does not replicate from " + owners.get(0).name() + " yet"))
                     : Optional.empty();
         }
         boolean detachedByOthers = spare.role() == Role.PRIMARY && !s.reservedByOthers().contains(spare.id());
@@ -556,10 +555,11 @@ public final class LeavePlanner {
         Optional<Member> primary = s.target().filter(m -> !request.skipShardsRestore() && m.voter());
         return primary.stream().flatMap(p -> s.view().replicasOf(p.id()).stream()).filter(m -> m.reachable() && !m.receivesStream())
                 .filter(m -> placement().positions().containsKey(m.id()) && s.loans().stream().noneMatch(l -> l.spare().equals(m.id())))
-                .findFirst()
-                .map(m -> Decisions.wait(Reason.WaitingForReplica, m.name() + " does not replicate from " + primary.get().name()
+                // such a link was down before, and nothing is left to restore on that replica
+                .filter(m -> !BrokenLink.lacksPassword(m, primary.get())).findFirst()
+                .map(m -> BrokenLink.await(s.view(), m, primary.get(), m.name() + " does not replicate from " + primary.get().name()
                         + " yet; everything else is restored. If this does not change, repair its replication link, or set "
-                        + "skipShardsRestore: true" + BrokenLink.advice(m, primary.get())));
+                        + "skipShardsRestore: true"));
     }
 
     /** Another one of the pod that comes back as well can tell that all is restored only while it can look at what was recorded. */

@@ -2,20 +2,34 @@ package dev.redismaintenance.plan.replica;
 
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
-import java.util.List;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Decisions;
+import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
 
 /** Explains why a replica cannot replicate from its primary. */
 public final class BrokenLink {
     private BrokenLink() {}
 
-    /** Returns what to check if the link of a replica is down, as the end of a message. Returns nothing if the link is not down. */
-    public static String advice(Member replica, Member primary) {
+    /**
+     * Returns the wait for a replica, with what to check if its link is down. A link that only a person can repair stalls at once.
+     *
+     * @param waitsFor the beginning of the message
+     */
+    public static Decision await(ClusterView view, Member replica, Member primary, String waitsFor) {
+        return repair(view, replica, primary)
+                .map(why -> Decisions.refuse(Reason.WaitingForReplica, waitsFor + ". " + why))
+                .orElseGet(() -> Decisions.wait(Reason.WaitingForReplica, waitsFor + advice(replica, primary)));
+    }
+
+    /** Returns whether the replica has never been able to log in at a primary of its cluster. */
+    public static boolean lacksPassword(Member replica, Member primary) {
+        return PrimaryLogin.lacksPassword(replica, primary) && !PrimaryLogin.passwordsDiffer(replica, primary);
+    }
+
+    private static String advice(Member replica, Member primary) {
         if (!isDown(replica, primary)) {
             return "";
-        }
-        if (PrimaryLogin.lacksPassword(replica, primary) && !PrimaryLogin.passwordsDiffer(replica, primary)) {
-            return ". " + PrimaryLogin.setPassword(List.of(replica, primary), replica, primary);
         }
         String log = ". If the link stays down, the log of pod " + replica.name() + " gives the reason";
         String prefix = PrimaryLogin.prefix(replica);
@@ -41,7 +55,7 @@ public final class BrokenLink {
         boolean certain = PrimaryLogin.passwordsDiffer(replica, primary)
                 || authoritiesDiffer(replica, primary)
                 || !TakeoverChecks.canReplicate(replica, primary);
-        return PrimaryLogin.lacksPassword(replica, primary) && !certain
+        return lacksPassword(replica, primary)
                 ? Optional.of(PrimaryLogin.setPassword(view.all(), replica, primary))
                 : cause(replica, primary).filter(why -> certain);
     }

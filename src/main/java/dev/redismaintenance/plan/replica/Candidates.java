@@ -155,7 +155,7 @@ public final class Candidates {
     public static Decision handOver(Situation s, Member from, Member to, UnavailableNodes away, NodeId touched, Reason reason,
             String message) {
         return OutdatedNodeAddresses.correct(s, to)
-                .or(() -> notReady(s.view(), from, to).map(why -> Decisions.wait(Reason.WaitingForReplica, why)))
+                .or(() -> notReady(s.view(), from, to).map(why -> BrokenLink.await(s.view(), to, from, why)))
                 .or(() -> Membership.correctAddress(s, to))
                 .orElseGet(() -> Decisions.gated(s, s.view().afterHandover(from.id(), to.id()), away, Set.of(touched),
                         new Step.Handover(from.id(), to.id()), reason, message + TakeoverNotes.remarks(from, to)));
@@ -205,7 +205,7 @@ public final class Candidates {
             return "; it runs " + TakeoverChecks.version(to) + " and cannot load a copy of " + TakeoverChecks.version(from) + ": update it";
         }
         return TakeoverChecks.cannotWrite(from).map(why -> "; " + from.name() + " " + why + ": " + from.writeRepair())
-                .orElseGet(() -> BrokenLink.advice(to, from));
+                .orElse("");
     }
 
     /** The primary's list may name other addresses than anybody else does: then all that are alive have to be online for one to be. */

@@ -350,6 +350,25 @@ class WaitingBeforeCopyingTest {
     }
 
     @Test
+    void a_drain_behind_a_pod_that_has_returned_without_the_replication_password_names_it_at_once() {
+        create(SAMPLE, true);
+        namespace.kubernetes.putSecret("login", Map.of("password", "hunter2"));
+        new Workloads(namespace).add(cache, new Template("v1", false, Optional.of("login"), false));
+        namespace.second();
+        drain("worker-0");
+        namespace.pods.uncordon("worker-0");
+        namespace.within(10, "the start", () -> namespace.on("worker-0").size() == 2);
+        namespace.start(() -> {
+            namespace.on("worker-0").forEach(pod -> cache.servers.configure(pod, "masterauth", ""));
+            return false;
+        });
+
+        namespace.start(activities.drain("worker-1"));
+
+        assertSays(refusalAfter(21, "cache-3"), "CONFIG SET primaryauth", "cache-0 cache-5");
+    }
+
+    @Test
     void the_verdict_and_the_hold_name_the_setting_that_needs_a_replica_at_once() {
         create(APART, false);
         cache.servers.configure("cache-0", Setting.MIN_REPLICAS_TO_WRITE, "1");
