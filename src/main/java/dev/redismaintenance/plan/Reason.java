@@ -218,8 +218,9 @@ public enum Reason {
             "Correct the Secret, or name one for the connection. If a user was lost in a restart of the server, create it again and save "
                     + "it there."),
     TlsMismatch(Hold.SHARD,
-            "The operator and the server do not both use TLS, or one does not trust the certificate of the other.",
-            "Check tls, caSecretName, certSecretName and serverName of the connection."),
+            "The operator and the server do not both use TLS, or one does not trust the certificate of the other. Or an update has "
+                    + "changed tls-cluster on one server.",
+            "Check tls, caSecretName, certSecretName and serverName of the connection. Roll such an update back."),
     ConnectionSettingsInvalid(Hold.SHARD,
             "A Secret or annotation for the connection is missing, incomplete or unusable.",
             "Correct what the message names."),
