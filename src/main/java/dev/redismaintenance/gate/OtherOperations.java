@@ -15,6 +15,7 @@ import java.util.Set;
  * @param rollouts running updates of the cluster's pods by their owner
  * @param takeovers running or recent failovers that this operator did not start
  * @param away the replicas of the maintenance's own node that other maintenances or drains keep away
+ * @param emptyPods the pods of the cluster's controllers whose servers are empty, and are no members
  */
 public record OtherOperations(
         List<Peer> peers,
@@ -22,7 +23,8 @@ public record OtherOperations(
         SlotRanges guests,
         List<Rollout> rollouts,
         List<Takeover> takeovers,
-        List<AwayReplica> away) {
+        List<AwayReplica> away,
+        Set<String> emptyPods) {
     public static final OtherOperations NONE =
             new OtherOperations(List.of(), Set.of(), SlotRanges.NONE, List.of(), List.of());
 
@@ -32,24 +34,29 @@ public record OtherOperations(
         rollouts = List.copyOf(rollouts);
         takeovers = List.copyOf(takeovers);
         away = List.copyOf(away);
+        emptyPods = Set.copyOf(emptyPods);
     }
 
     public OtherOperations(
             List<Peer> peers, Set<NodeId> lent, SlotRanges guests, List<Rollout> rollouts, List<Takeover> takeovers) {
-        this(peers, lent, guests, rollouts, takeovers, List.of());
+        this(peers, lent, guests, rollouts, takeovers, List.of(), Set.of());
     }
 
     /** Returns a copy with other maintenances, and with what these have taken. */
     public OtherOperations with(List<Peer> others, Set<NodeId> spares, SlotRanges movedSlots) {
-        return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away);
+        return new OtherOperations(others, spares, movedSlots, rollouts, takeovers, away, emptyPods);
     }
 
     public OtherOperations withAway(List<AwayReplica> replicas) {
-        return new OtherOperations(peers, lent, guests, rollouts, takeovers, replicas);
+        return new OtherOperations(peers, lent, guests, rollouts, takeovers, replicas, emptyPods);
+    }
+
+    public OtherOperations withEmptyPods(Set<String> pods) {
+        return new OtherOperations(peers, lent, guests, rollouts, takeovers, away, pods);
     }
 
     /** Returns a copy with these failovers. */
     public OtherOperations after(List<Takeover> failovers) {
-        return new OtherOperations(peers, lent, guests, rollouts, failovers, away);
+        return new OtherOperations(peers, lent, guests, rollouts, failovers, away, emptyPods);
     }
 }

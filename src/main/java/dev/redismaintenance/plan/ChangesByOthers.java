@@ -10,6 +10,7 @@ import dev.redismaintenance.cluster.view.Placement;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Tells what somebody else has done to the node of a maintenance from what its restart or the operator has caused. Only the latter is
@@ -85,10 +86,7 @@ public record ChangesByOthers(
     }
 
     private boolean wasResetHard(Member node) {
-        return run(node)
-                .filter(now -> !runs.contains(now)
-                        && runs.stream().anyMatch(seen -> seen.runId().equals(now.runId())))
-                .isPresent();
+        return !isSameRun(node) && seenInThisRun(node).findAny().isPresent();
     }
 
     private boolean hasStartedEmpty(Member node) {
@@ -117,7 +115,8 @@ public record ChangesByOthers(
             return !recorded.slotsMoved() && !own.isEmpty() && !own.equals(shard);
         }
         if (node.role() == Role.PRIMARY) {
-            return wasResetHard(node) || (isSameRun(node) && !shard.isEmpty() && !mayBeEmptied());
+            boolean wasReplica = seenInThisRun(node).anyMatch(seen -> seen.role() == Role.REPLICA);
+            return wasResetHard(node) || (wasReplica && !shard.isEmpty() && !mayBeEmptied());
         }
         Optional<SlotRanges> served = served(node).filter(slots -> !shard.isEmpty());
         if (recorded.slotsMoved()) {
@@ -134,7 +133,7 @@ public record ChangesByOthers(
         }
         return served(node)
                 .map(slots -> !recorded.slotsMoved() && slots.intersects(shard()))
-                .orElseGet(() -> node.role() == Role.PRIMARY && (shard().isEmpty() || mayBeEmptied()));
+                .orElseGet(() -> node.role() == Role.PRIMARY && !node.voter());
     }
 
     /** A restart resets {@code cluster-allow-replica-migration}. Only a shard with two replicas gives one away (clusterCron). */
@@ -173,7 +172,12 @@ public record ChangesByOthers(
     }
 
     private boolean isSameRun(Member node) {
-        return run(node).filter(runs::contains).isPresent();
+        return seenInThisRun(node).anyMatch(seen -> seen.node().equals(node.id()));
+    }
+
+    private Stream<ServerRun> seenInThisRun(Member node) {
+        return run(node).stream()
+                .flatMap(now -> runs.stream().filter(seen -> seen.runId().equals(now.runId())));
     }
 
     private static Optional<ServerRun> run(Member node) {

@@ -19,12 +19,13 @@ record RunRecorder(Kubernetes kubernetes) {
 
     void update(Reconciliation r, Situation s, Decision decision) throws KubernetesException {
         // the run of a pod that is asked to leave ends in a moment, and is not worth a write
-        boolean rests = decision.reason() == Reason.InMaintenance
-                && !Intent.dryRun(r.resource())
-                && s.pod()
-                        .filter(pod ->
-                                !pod.terminating() && pod.leave().request().isEmpty())
-                        .isPresent();
+        boolean rests =
+                (decision.reason() == Reason.InMaintenance || decision.reason().postpones())
+                        && !Intent.dryRun(r.resource())
+                        && s.pod()
+                                .filter(pod -> !pod.terminating()
+                                        && pod.leave().request().isEmpty())
+                                .isPresent();
         Optional<ServerRun> run = rests ? ChangesByOthers.runInPlace(s) : Optional.empty();
         if (run.isEmpty()
                 || run.equals(RunNotes.of(r.resource()))

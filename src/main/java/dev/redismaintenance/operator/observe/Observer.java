@@ -209,7 +209,8 @@ public final class Observer {
             List<Peer> peers = new PeerReader(ofPod, view, memory.drains().withoutTurn()).read().stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();
             OtherOperations beside = new OtherOperations(peers, lentByOthers(), guests,
-                    rollouts(view), cluster.foreignFailovers().look(view, now));
+                    rollouts(view), cluster.foreignFailovers().look(view, now))
+                    .withEmptyPods(members.emptySiblings().stream().map(probe -> probe.pod().name()).collect(Collectors.toSet()));
             Permissions rights = new Permissions(lacking(denied, Denied::always), lacking(denied, Denied::slots),
                     OverrideRequest.of(overrider(choice)),
                     Intent.keyLoss(self));

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.ServerRun;
 import java.util.List;
 import java.util.Optional;
@@ -10,11 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Stores the run in which a maintenance has last seen its server in place, in an annotation of the form {@code NODE_ID/RUN_ID}. */
+/** Stores the run in which a maintenance has last seen its server in place, in the form {@code NODE_ID/RUN_ID/ROLE}. */
 public final class RunNotes {
     public static final String ANNOTATION = "redis-maintenance.dev/server-run";
 
-    private static final Pattern FORM = Pattern.compile("([0-9a-f]{40})/(\\w+)");
+    private static final Pattern FORM = Pattern.compile("([0-9a-f]{40})/(\\w+)/(PRIMARY|REPLICA)");
 
     private RunNotes() {}
 
@@ -31,10 +32,10 @@ public final class RunNotes {
         return Intent.annotation(m, ANNOTATION)
                 .map(FORM::matcher)
                 .filter(Matcher::matches)
-                .map(parts -> new ServerRun(new NodeId(parts.group(1)), parts.group(2)));
+                .map(parts -> new ServerRun(new NodeId(parts.group(1)), parts.group(2), Role.valueOf(parts.group(3))));
     }
 
     public static String text(ServerRun run) {
-        return run.node().value() + "/" + run.runId();
+        return run.node().value() + "/" + run.runId() + "/" + run.role().name();
     }
 }

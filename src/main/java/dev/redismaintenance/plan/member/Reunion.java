@@ -162,7 +162,8 @@ public final class Reunion {
     private Optional<String> podWithAnotherId(Member primary) {
         return s.recorded().flatMap(r -> r.predecessors().contains(primary.id()) ? Optional.of(r.placement().own())
                         : Optional.ofNullable(r.placement().positions().get(primary.id()))).map(Position::podName)
-                .filter(pod -> !primary.reachable() && s.view().all().stream().anyMatch(m -> m.reachable() && m.name().equals(pod)));
+                .filter(pod -> !primary.reachable() && (s.others().emptyPods().contains(pod)
+                        || s.view().all().stream().anyMatch(m -> m.reachable() && m.name().equals(pod))));
     }
 
     /**

@@ -66,6 +66,12 @@ public final class Succession {
         if (s.target().flatMap(Member::report).filter(NodeReport::loading).isPresent()) {
             return Decisions.wait(Reason.IdentityLost, differs + "; the server is still loading its data");
         }
+        Optional<Member> orphaned = s.view().member(old).filter(m -> m.voter() && !m.reachable() && s.view().replicasOf(old).isEmpty());
+        if (orphaned.isPresent()) {
+            return Decisions.refuse(Reason.IdentityLost, differs + ". It lost its disk, and no replica has the slots "
+                    + orphaned.get().slots() + ". Restore its files. To give those keys up instead, run CLUSTER FORGET " + old.value()
+                    + " on every node, and then redis-cli --cluster fix");
+        }
         Optional<String> alive = alive(old);
         return alive.isPresent() ? Decisions.wait(Reason.IdentityLost, differs + ". It lost its disk, and takes the place of the old ID "
                 + "when no node uses that any more: "
@@ -108,7 +114,8 @@ public final class Succession {
     private boolean isInPlace(Member newcomer) {
         boolean known = others().stream().anyMatch(m -> !m.id().equals(newcomer.id()) && m.row(newcomer.id()).isPresent()
                 && recorded.placement().positions().containsKey(m.id()));
-        return known && (isEmpty(newcomer)
+        // nobody could accept another role for an automatic maintenance, so it takes the node as it is
+        return known && (isEmpty(newcomer) || s.automatic().isPresent()
                 || s.ownerOfAll(shard()).filter(o -> o.id().equals(newcomer.id()) || newcomer.replicaOf(o.id())).isPresent());
     }
 

@@ -429,8 +429,8 @@ public final class LeavePlanner {
 
     /** After all others, which it must not hold up. One that is no member any more is awaited by nobody: that is told as a difference. */
     private Optional<Decision> awaitSpare() {
-        return s.loans().stream().flatMap(l -> s.view().member(l.spare()).stream()).filter(m -> !m.reachable()).findFirst()
-                .map(m -> Decisions.wait(Reason.WaitingForPod, "the spare node "
+        return s.loans().stream().flatMap(l -> s.view().member(l.spare()).stream()).filter(m -> !m.reachable() && !hasLostDisk(m))
+                .findFirst().map(m -> Decisions.wait(Reason.WaitingForPod, "the spare node "
                         + Optional.ofNullable(placement().positions().get(m.id())).map(Position::podName)
                         .filter(n -> !n.isEmpty()).orElse(m.name()) + " (" + m.id().value()
                                 + ") does not answer, so its former role could not be restored; everything else is restored. "
@@ -438,6 +438,12 @@ public final class LeavePlanner {
                         ? "Bring its pod back with its volume. If it will not return, or returned empty with another node ID, run CLUSTER "
                                 + "FORGET " + m.id().value() + " on every node, or set skipShardsRestore: true"
                         : "Its pod is running, and no node reports it as failed" + m.problem().map(p -> ": " + p).orElse(""))));
+    }
+
+    /** Its pod runs an empty server now, so this one does not return. */
+    private boolean hasLostDisk(Member spare) {
+        return Optional.ofNullable(placement().positions().get(spare.id())).map(Position::podName)
+                .filter(s.others().emptyPods()::contains).isPresent();
     }
 
     private Optional<Decision> returnSpare(Loan loan) {

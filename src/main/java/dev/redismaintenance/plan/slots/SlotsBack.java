@@ -74,7 +74,20 @@ public final class SlotsBack {
 
     /** What it had, or the primary that it had. */
     private SlotRanges shard() {
-        return placement.shardSlots(placement.node()).minus(s.guests());
+        return placement.shardSlots(placement.node()).plus(givenSinceSnapshot()).minus(s.guests());
+    }
+
+    /**
+     * Returns the slots that somebody gave the node, and that this maintenance had to move away. Those of another maintenance that has
+     * ended are not where they were sent any more.
+     */
+    private SlotRanges givenSinceSnapshot() {
+        if (placement.own().role() != Role.PRIMARY) {
+            return SlotRanges.NONE;
+        }
+        SlotRanges own = s.target().map(Member::slots).orElse(SlotRanges.NONE);
+        return SlotRanges.union(recorded.transfers().stream()
+                .map(t -> t.slots().common(s.view().primaryOf(t.to()).map(Member::slots).orElse(SlotRanges.NONE).plus(own))));
     }
 
     /** Whatever else is asked for: nothing stays on its way out, nothing stays half-way. Before the node is opened. */

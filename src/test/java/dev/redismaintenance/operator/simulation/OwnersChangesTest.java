@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -151,11 +152,12 @@ class OwnersChangesTest {
         assertEquals(changes, cache.servers.changeCount());
     }
 
-    @Test
-    void a_removed_pod_holds_up_no_other_drain() {
+    @ParameterizedTest
+    @ValueSource(strings = {"cache-3", "cache-2"})
+    void a_removed_pod_holds_up_no_other_drain(String primary) {
         drained(Volume.NETWORK);
         owner.delNode("cache-5");
-        String worker = namespace.pods.machineOf("cache-3");
+        String worker = namespace.pods.machineOf(primary);
         namespace.addWorker("worker-3");
 
         drain(worker);
@@ -261,6 +263,97 @@ class OwnersChangesTest {
         assertTrue(leave().contains(spare + " is no longer a member"));
         assertFalse(cache.servers.isMember(spare));
         assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-3"));
+    }
+
+    @Test
+    void a_primary_that_has_lost_its_disk_in_a_power_cut_stalls_the_maintenance_at_once_with_the_commands() {
+        begin(Topology.of(3, 1, 0), Flavour.VALKEY_9, Volume.NETWORK);
+        enter("cache-3");
+        cache.disturb();
+        cache.servers.replaceLostPrimaries();
+
+        namespace.pods.cutPower();
+        cache.servers.loseDisk("cache-1");
+        namespace.seconds(3);
+
+        Condition stalled = namespace.condition("patch", ConditionType.Stalled).orElseThrow();
+        assertEquals(Reason.Scattered.name(), stalled.getReason());
+        assertTrue(stalled.getMessage().contains("have lost their disks: cache-1"), stalled::getMessage);
+        assertTrue(stalled.getMessage().contains("CLUSTER MEET " + cache.servers.ip("cache-4")), stalled::getMessage);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_pod_that_restarts_empty_in_maintenance_replicates_at_the_end_unless_it_was_reset(boolean reset) {
+        begin(Topology.of(3, 1, 0), Flavour.VALKEY_9, Volume.EMPTY_DIR);
+        enter("cache-3");
+        namespace.delete("cache-3");
+        namespace.seconds(30);
+
+        if (reset) {
+            cache.servers.personResetsHard("cache-3");
+        }
+        namespace.seconds(30);
+        leave();
+
+        assertEquals(reset ? Optional.empty() : Optional.of("cache-0"), cache.servers.primaryOf("cache-3"));
+    }
+
+    @Test
+    void slots_that_a_rebalance_gives_to_a_node_in_maintenance_move_away_and_return_to_it() {
+        begin(Topology.of(3, 0, 1), Flavour.VALKEY_9, Volume.NETWORK);
+        enter("cache-3");
+        assertEquals(List.of("cache-3"), owner.rebalance());
+        SlotRanges slots = cache.servers.slots("cache-3");
+        namespace.within(60, "they move away", () -> !cache.ownsSlots("cache-3") && namespace.isReleased("patch"));
+
+        assertTrue(leave().contains("cache-3 was primary of [] and is primary of [0-"));
+        assertEquals(slots, cache.servers.slots("cache-3"));
+    }
+
+    @Test
+    void a_borrowed_node_that_has_lost_its_disk_is_not_waited_for() {
+        begin(Topology.of(3, 1, 1), Flavour.VALKEY_9, Volume.EMPTY_DIR);
+        enter("cache-3");
+
+        cache.fail("cache-6");
+        namespace.delete("cache-6");
+        namespace.seconds(20);
+
+        assertTrue(leave().contains("cache-6 was primary of []"));
+        assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-3"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Volume.class)
+    void an_empty_node_that_has_left_is_a_member_and_keeps_the_slots_of_a_rebalance(Volume volume) {
+        begin(Topology.of(3, 1, 1), Flavour.VALKEY_9, volume);
+        drain("worker-6");
+
+        assertEquals(List.of("cache-6"), owner.rebalance());
+        uncordon("worker-6");
+
+        assertTrue(cache.ownsSlots("cache-6"));
+        assertListed("cache-6 was primary of [] and is primary of [0-");
+    }
+
+    @Test
+    void an_empty_pod_that_somebody_has_joined_to_another_shard_stays_there() {
+        begin(THREE_WORKERS, Flavour.VALKEY_9, Volume.EMPTY_DIR);
+        namespace.start(new Activities(namespace).drain("worker-0"));
+        namespace.finishActivities(60);
+        namespace.operators.get(0).freeze(true);
+        namespace.seconds(10);
+
+        namespace.start(owner.addNode("cache-0"));
+        namespace.seconds(5);
+        owner.replicate("cache-0", "cache-2");
+        namespace.operators.get(0).freeze(false);
+        namespace.seconds(30);
+        uncordon("worker-0");
+
+        assertTrue(Set.of("cache-2", "cache-5")
+                .contains(cache.servers.primaryOf("cache-0").orElseThrow()));
     }
 
     @Test

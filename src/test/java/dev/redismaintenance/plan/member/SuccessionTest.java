@@ -145,6 +145,22 @@ class SuccessionTest {
     }
 
     @Test
+    void a_lost_disk_with_the_only_copy_of_a_shard_is_refused_at_once_with_the_commands() {
+        Story story = Story.of(Topology.of(3, 0, 0), "cache-0");
+        for (int i = 0; i < 10 && story.simulation().snapshots().isEmpty(); i++) {
+            story.simulation().step(story.maintenance());
+        }
+        NodeId old = story.cluster().id("cache-0");
+        story.pods().delete("cache-0");
+        story.pods().recreateEmpty("cache-0");
+        Situation s = story.tick(2).situation();
+
+        Decision decision = new Succession(s, s.recorded().orElseThrow()).claim("cache-0");
+
+        assertTrue(decision instanceof Decision.Refuse && decision.message().contains("CLUSTER FORGET " + old.value()), decision::toString);
+    }
+
+    @Test
     void an_old_id_that_was_no_replica_counts_as_alive_until_it_has_failed() {
         Story story = Story.of(Topology.of(3, 0, 0), Flavour.VALKEY_9, Timing.SLOW, "cache-0").enters();
 
