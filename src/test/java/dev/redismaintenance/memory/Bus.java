@@ -239,9 +239,13 @@ final class Bus {
         return timing.gossip() == 0 ? 0 : Math.floorMod(listener.name.hashCode() * 31 + speaker.name.hashCode(), timing.gossip() + 1);
     }
 
+    private Optional<MemoryNode> behindService(String host) {
+        return nodes().stream().filter(n -> n.up && n.service.equals(Optional.of(host))).findFirst();
+    }
+
     /** Both know each other then, the one that was met learns its own address, and hears of all the others. */
     private void introduce(Meeting meeting) {
-        at(meeting.host()).filter(met -> met != meeting.via() && meeting.via().up).ifPresent(met -> {
+        at(meeting.host()).or(() -> behindService(meeting.host())).filter(met -> met != meeting.via() && meeting.via().up).ifPresent(met -> {
             met.tell(met.ip, now);
             met.resetAt = 0;
             MemoryNode via = meeting.via();

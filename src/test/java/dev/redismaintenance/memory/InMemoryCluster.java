@@ -732,6 +732,11 @@ public final class InMemoryCluster implements Servers {
         bus.nodes().forEach(n -> n.forget(gone));
     }
 
+    /** Somebody sends {@code CLUSTER FORGET} to one server. */
+    public synchronized void personForgets(String pod, NodeId gone) {
+        bus.named(pod).forget(gone);
+    }
+
     /** Somebody writes to a server that is no member, and so asks nobody. */
     public synchronized void personWrites(String pod, int slot) {
         bus.named(pod).data.put(slot, 1L);

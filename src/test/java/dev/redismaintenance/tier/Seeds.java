@@ -15,24 +15,26 @@ import java.util.stream.Stream;
  * The seeds of a property test. Each {@link Tier} takes its share of them. System properties change the choice: {@code properties.seed}
  * runs one case, {@code properties.first} starts at another seed, and {@code properties.cases} sets the number.
  *
- * @param failedOnce seeds that have found a bug; {@code make test-all} always runs them
+ * @param failedOnce seeds that have found a bug; every tier runs them
+ * @param least no tier takes fewer random cases
  */
-public record Seeds(long first, int cases, List<Long> failedOnce) {
+public record Seeds(long first, int cases, List<Long> failedOnce, int least) {
     /** In a smaller sample, the share of cases that reach a state is too random to check. */
     private static final int SAMPLE = 60;
 
     public static Seeds from(long first, int cases, Long... failedOnce) {
-        return new Seeds(first, cases, List.of(failedOnce));
+        return new Seeds(first, cases, List.of(failedOnce), 1);
     }
 
-    /** Checks the cases in parallel. A failure names its seed. */
+    /** Checks all cases in parallel. A failure names its seed, and has the later failures as suppressed ones. */
     public void forAll(LongConsumer property) {
         // The calling thread throws: ForkJoinTask would replace an error of another thread by one without a message.
-        Optional<AssertionError> failure = selected().parallelStream()
+        List<AssertionError> failures = selected().parallelStream()
                 .flatMap(seed -> failure(property, seed).stream())
-                .findAny();
-        if (failure.isPresent()) {
-            throw failure.get();
+                .toList();
+        if (!failures.isEmpty()) {
+            failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
+            throw failures.get(0);
         }
     }
 
@@ -69,10 +71,10 @@ public record Seeds(long first, int cases, List<Long> failedOnce) {
             return List.of(one.get());
         }
         long start = number(properties, "properties.first").orElse(first);
-        long usual = tier.share(cases);
+        long usual = Math.max(least, tier.share(cases));
         long count = number(properties, "properties.cases").orElse(usual);
         return Stream.concat(
-                        tier.select(failedOnce, 0).stream(),
+                        failedOnce.stream(),
                         LongStream.range(start, start + count).boxed())
                 .distinct()
                 .toList();

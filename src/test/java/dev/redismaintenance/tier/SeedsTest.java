@@ -13,8 +13,9 @@ class SeedsTest {
     private final Seeds seeds = Seeds.from(100, 40, 7L);
 
     @Test
-    void each_tier_takes_its_share_and_the_longer_ones_every_seed_that_once_failed() {
-        assertEquals(List.of(100L), seeds.selected(Tier.SHORT, name -> null));
+    void each_tier_takes_its_share_and_every_seed_that_once_failed() {
+        assertEquals(List.of(7L, 100L), seeds.selected(Tier.SHORT, name -> null));
+        assertEquals(List.of(100L, 101L), new Seeds(100, 40, List.of(), 2).selected(Tier.SHORT, name -> null));
         assertEquals(List.of(7L, 100L, 101L, 102L, 103L), seeds.selected(Tier.LONG, name -> null));
         assertEquals(41, seeds.selected(Tier.ALL, name -> null).size());
     }
@@ -31,6 +32,16 @@ class SeedsTest {
     void a_failure_names_its_seed() {
         AssertionError failure = assertThrows(AssertionError.class, () -> seeds.forAll(seed -> fail("case " + seed)));
         assertTrue(failure.getMessage().matches("-Dproperties.seed=(\\d+): case \\1"), failure::getMessage);
+    }
+
+    @Test
+    void a_failure_does_not_hide_the_later_ones() {
+        Seeds three = new Seeds(1, 3, List.of(), 3);
+        assertEquals(
+                2,
+                assertThrows(AssertionError.class, () -> three.forAll(seed -> fail()))
+                        .getSuppressed()
+                        .length);
     }
 
     @Test

@@ -1,5 +1,9 @@
 package dev.redismaintenance.operator.simulation.generator;
 
+import dev.redismaintenance.api.Condition;
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.Activity;
 import dev.redismaintenance.operator.simulation.world.Owner;
@@ -10,14 +14,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The person who is called when nothing moves any more, and who checks {@link Rule#HOLD_NAMES_WAY_OUT}. */
 final class Administrator implements Oracle {
     /** The first answers only say that a maintenance starts. */
-    private static final int NAMED_WITHIN = 60;
+    private static final int NAMED_WITHIN = 30;
 
     private static final Pattern COMMAND = Pattern.compile("kubectl (delete|describe) pod (\\S+) -n cache");
     private static final Pattern MEET = Pattern.compile("on (\\S+): CLUSTER MEET (\\S+)");
+
+    private static final Pattern UNREADY = Pattern.compile("not ready or being replaced: ([a-z0-9-]+)");
+    private static final Pattern FORGET = Pattern.compile("CLUSTER FORGET ([0-9a-f]{40})");
 
     private final Run run;
     private final Refusals refusals;
@@ -41,15 +49,14 @@ final class Administrator implements Oracle {
                             .filter(pod -> !pod.equals(held.pod()))
                             .toList()
                     : List.of();
-            boolean alone = all.stream().noneMatch(other -> other.since() < held.since())
-                    && run.serviced.size() <= 1
-                    && !run.operatorWasHinderedWithin(1);
-            if (alone
+            boolean behind = all.stream().anyMatch(other -> other.since() < held.since()) || run.serviced.size() > 1;
+            if (!run.operatorWasHinderedWithin(1)
                     && !replicas.isEmpty()
                     && replicas.stream().allMatch(cluster::runsOutside)
                     && !cluster.isBroken(held.pod())
                     && podToJoin(held).isEmpty()
-                    && run.story.now() - held.last() <= Activities.RETRY) {
+                    && run.story.now() - held.last() <= Activities.RETRY
+                    && !run.findings.exempts(Exemption.ANOTHER_REQUEST_IS_AHEAD, behind)) {
                 unnamedFor.put(held.pod(), before.getOrDefault(held.pod(), 0) + 1);
             }
             if (unnamedFor.getOrDefault(held.pod(), 0) > NAMED_WITHIN) {
@@ -64,12 +71,12 @@ final class Administrator implements Oracle {
     void act() {
         List<Refusals.Held> held = refusals.held();
         Optional<String> done =
-                held.stream().flatMap(one -> follow(one).stream()).findFirst();
+                held.stream().flatMap(one -> follow(one).stream()).findFirst().or(this::skipRestore);
         run.findings.reach(State.PERSON_ENDS_HOLD, done.isPresent());
         boolean budgetRefuses = run.serviced.stream()
                 .flatMap(worker -> run.namespace.on(worker).stream())
                 .anyMatch(pod -> !run.namespace.pods.scheduler().budgetsAllow(pod));
-        if (done.isEmpty() && !held.isEmpty() && !budgetRefuses) {
+        if (done.isEmpty() && !held.isEmpty() && !run.findings.exempts(Exemption.BUDGET_STOPS_DRAIN, budgetRefuses)) {
             run.findings.violated(
                     Rule.HOLD_NAMES_WAY_OUT,
                     "no refusal names a way out: "
@@ -84,11 +91,15 @@ final class Administrator implements Oracle {
         String message = held.message();
         Optional<String> outside = podToJoin(held);
         if (outside.isPresent()) {
-            return outside.flatMap(pod -> join(cluster, pod));
+            return outside.flatMap(pod -> join(cluster, pod, message));
         }
         Matcher command = COMMAND.matcher(message);
         if (command.find()) {
             return runCommand(command.group(1), command.group(2)).map(done -> command.group());
+        }
+        Matcher unready = UNREADY.matcher(message);
+        if (unready.find() && run.workloads.crashes(unready.group(1))) {
+            return runCommand("describe", unready.group(1)).map(pod -> pod + " is repaired");
         }
         Matcher meet = MEET.matcher(message);
         if (meet.find()) {
@@ -106,6 +117,31 @@ final class Administrator implements Oracle {
             return Optional.of("maxmemory is raised");
         }
         return message.contains("PodDisruptionBudget") ? removeBudgets() : Optional.empty();
+    }
+
+    /** Follows the advice to skip the restore, but only if the cause is not the operator's doing. */
+    Optional<String> skipRestore() {
+        List<String> causes = Stream.concat(
+                        run.namespace.scaledDown.stream(),
+                        run.clusters.stream().flatMap(cluster -> cluster.onOldFiles.stream()))
+                .toList();
+        for (NodeMaintenance m : run.maintenances()) {
+            String name = m.getMetadata().getName();
+            String message = run.namespace
+                    .condition(name, ConditionType.Ready)
+                    .map(Condition::getMessage)
+                    .orElse("");
+            boolean advised =
+                    message.contains("skipShardsRestore") && causes.stream().anyMatch(message::contains);
+            if (advised
+                    && m.getMetadata().getOwnerReferences().isEmpty()
+                    && !m.getSpec().isSkipShardsRestore()) {
+                m.getStatus().getNodes().forEach(node -> run.clusterOf(node.getPodName()).restoreSkipped = true);
+                run.namespace.kubernetes.change(name, spec -> spec.setSkipShardsRestore(true));
+                return Optional.of(name + " gets skipShardsRestore");
+            }
+        }
+        return Optional.empty();
     }
 
     /** A description shows why a pod crashes, so the person can repair it. */
@@ -127,16 +163,30 @@ final class Administrator implements Oracle {
     private Optional<String> podToJoin(Refusals.Held held) {
         TrueCluster cluster = run.clusterOf(held.pod());
         String message = held.message();
-        return cluster.lostFiles.stream()
-                .filter(pod -> cluster.runsOutside(pod)
-                        && message.contains(pod)
-                        && (message.contains("CLUSTER REPLICATE") || message.contains("add-node")))
+        return cluster.pods().stream()
+                .filter(pod -> !pod.equals(held.pod())
+                        && cluster.servers.up(pod)
+                        && !cluster.servers.isMember(pod)
+                        && message.contains("kubectl exec " + pod + " ")
+                        && message.contains("CLUSTER REPLICATE"))
                 .findFirst();
     }
 
-    private Optional<String> join(TrueCluster cluster, String pod) {
+    private Optional<String> join(TrueCluster cluster, String pod, String message) {
         Owner owner = new Owner(cluster.watched);
-        return cluster.primaryOf(cluster.shardOf.get(pod)).map(primary -> {
+        Optional<String> named = cluster.pods().stream()
+                .filter(cluster::ownsSlots)
+                .filter(primary -> message.contains(
+                        "CLUSTER REPLICATE " + cluster.servers.id(primary).value()))
+                .findFirst();
+        return named.map(primary -> {
+            cluster.changes();
+            cluster.shardOf.put(pod, cluster.servedBy(primary));
+            cluster.pods().stream()
+                    .filter(cluster.servers::up)
+                    .forEach(other -> FORGET.matcher(message)
+                            .results()
+                            .forEach(id -> cluster.servers.personForgets(other, new NodeId(id.group(1)))));
             run.start(owner.addNode(pod).then(Activity.once(() -> owner.replicate(pod, primary))));
             return pod + " is joined";
         });

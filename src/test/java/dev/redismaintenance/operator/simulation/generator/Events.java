@@ -11,10 +11,10 @@ final class Events {
     static void draw(Run run, Dice dice) {
         Dice ofRequests = dice.part();
         Requests requests = new Requests(run, ofRequests);
-        int series = ofRequests.any(List.of(1, 1, 2, 2, 2, 3));
+        int series = ofRequests.any(List.of(1, 1, 1, 1, 2, 2, 2, 2, 2, 3));
         for (int i = 0; i < series; i++) {
             Activity all = i == 0 ? run.pause(8) : moment(run, ofRequests);
-            for (int left = ofRequests.any(List.of(1, 1, 1, 2, 2, 4)); left > 0; left--) {
+            for (int left = ofRequests.any(List.of(1, 1, 1, 1, 1, 1, 2, 2, 4)); left > 0; left--) {
                 all = all.then(requests.any()).then(Activity.once(() -> run.firstRequestIsOver = true));
             }
             run.start(all);

@@ -12,23 +12,38 @@ public enum Exemption {
     /** An update is held while an updated pod of the cluster is down or has no copy. The update may be the cause. */
     UPDATED_POD_IS_BROKEN(Rule.SAFE_POD_GOES),
 
-    /** The held primary has no replica that could run on another worker, and no other worker is open. */
-    NO_WORKER_IS_OPEN(Rule.HOLD_NAMES_WAY_OUT),
+    /** A budget would refuse the eviction of the held pod anyway. */
+    BUDGET_KEEPS_POD(Rule.SAFE_POD_GOES),
 
-    /** The primary's worker has a removal taint with a deadline. */
+    /** A drain stands still because a budget refuses one of its pods. The API server names that budget. */
+    BUDGET_STOPS_DRAIN(Rule.HOLD_NAMES_WAY_OUT),
+    /** The primary with the empty pod is not next: another pod was refused earlier, or another worker is being serviced. */
+    ANOTHER_REQUEST_IS_AHEAD(Rule.HOLD_NAMES_WAY_OUT),
+
+    /** The primary's worker has got the notice of a spot instance. */
     WORKER_GOES_DOWN_REGARDLESS(Rule.NO_NEEDLESS_MIGRATION),
     /** A person's maintenance of the primary has {@code demoteNode: false}. */
     PERSON_ASKS_FOR_MIGRATION(Rule.NO_NEEDLESS_MIGRATION),
     /** All replicas are on the primary's worker, and no other worker takes them. */
     REPLICAS_CANNOT_LEAVE_WORKER(Rule.NO_NEEDLESS_MIGRATION),
 
+    /** Every replica waits for a worker whose drain is held by a primary that lacks its own replica, so neither could go on. */
+    DRAINS_WAIT_FOR_EACH_OTHER(Rule.NO_NEEDLESS_MIGRATION),
+
+    /** The node follows the slots of its own shard, which have moved to this primary. */
+    NODE_FOLLOWS_ITS_SLOTS(Rule.NO_NEEDLESS_BORROWING),
     /** A person's maintenance names a pod of the shard, or its worker. It replaces a replica unless it is told otherwise. */
     PERSON_ASKS_FOR_SPARE(Rule.NO_NEEDLESS_BORROWING),
 
     /** The servers have moved this replica to a shard that had lost its own. */
     SERVERS_MIGRATED_REPLICA(Rule.OWNERS_LAYOUT_STAYS),
-    /** The pod has lost its files by a deletion that the operator has not admitted, or while its server was down. */
+    /** The pod has lost its files by a deletion that the operator has not admitted, or while its server was down, or a drain has brought it back to old files. */
     FILES_LOST_WITHOUT_RELEASE(Rule.OWNERS_LAYOUT_STAYS),
+    /**
+     * A person has set {@code skipShardsRestore} as the status advises, because a scale-down has removed a pod in maintenance, or because
+     * somebody else's eviction has brought a pod back to its old files on a hostPath.
+     */
+    RESTORE_SKIPPED(Rule.OWNERS_LAYOUT_STAYS),
     /** A maintenance has named a pod of the shard since the person's failover. */
     FAILOVER_IN_MAINTAINED_SHARD(Rule.OWNERS_LAYOUT_STAYS),
     /** One worker has half of the primaries or more, so the operator spreads them. */
@@ -41,8 +56,13 @@ public enum Exemption {
     /** The pod has started on the released worker in the last 5 seconds. */
     POD_JUST_ARRIVED(Rule.STATUS_IS_TRUE),
 
+    /** The verdict is Unknown, and a server was crashing at the check. The operator cannot know whether that returns. */
+    UNKNOWN_WHILE_SERVER_CRASHES(Rule.VERDICT_IS_TRUE),
     /** The verdict is False, and the drain moves a spare to another worker, where it can take a shard. */
-    SPARE_LEAVES_WORKER(Rule.VERDICT_IS_TRUE);
+    SPARE_LEAVES_WORKER(Rule.VERDICT_IS_TRUE),
+
+    /** A deletion that nobody has admitted has destroyed the last copy of a shard. The case ends there, and only writes are compared. */
+    SHARD_DESTROYED_BY_DELETION(Rule.EVERYTHING_ENDS);
 
     final Rule rule;
 

@@ -3,9 +3,12 @@ package dev.redismaintenance.operator.simulation.generator;
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.memory.Call;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -30,10 +33,13 @@ public final class GeneratedCase {
 
     private final Run run;
     private final Dice events;
+    private final Refusals refusals;
     private final Administrator administrator;
     private final VerdictIsTrue verdicts;
     private final List<Oracle> oracles;
-    private final Map<String, String> nodeIds = new HashMap<>();
+    private final Map<String, List<String>> nodeIds = new HashMap<>();
+
+    private final Set<String> evictedByOperator = new HashSet<>();
     private int progress;
     private int progressAt;
 
@@ -42,7 +48,7 @@ public final class GeneratedCase {
         run = Layout.draw(dice.part());
         events = dice.part();
         run.withOperator = withOperator;
-        Refusals refusals = new Refusals(run);
+        refusals = new Refusals(run);
         administrator = new Administrator(run, refusals);
         verdicts = new VerdictIsTrue(run);
         oracles = withOperator
@@ -69,9 +75,8 @@ public final class GeneratedCase {
         GeneratedCase control = new GeneratedCase(seed, false);
         control.play();
         try {
-            if (ours.play()) {
-                ours.compareWith(control.run);
-            }
+            boolean ended = ours.play();
+            ours.compareWith(control.run, ended);
         } catch (AssertionError | RuntimeException e) {
             ours.run.findings.violated(
                     Rule.INVARIANTS,
@@ -86,6 +91,12 @@ public final class GeneratedCase {
         if (!cluster.volumes.keepsNodeId()
                 && (run.isForcing() || !cluster.servers.up(pod) || run.workloads.crashes(pod))) {
             cluster.lostFiles.add(pod);
+        }
+        if (cluster.volumes == Volumes.HOST_PATH) {
+            evictedByOperator.remove(pod);
+            if (!run.isForcing() && !refusals.wasJustAdmitted(pod)) {
+                evictedByOperator.add(pod);
+            }
         }
         if (!run.isForcing()) {
             oracles.forEach(oracle -> oracle.beforeStop(cluster, pod));
@@ -107,12 +118,20 @@ public final class GeneratedCase {
         }
         Events.draw(run, events);
         progressAt = run.story.now();
-        if (!finishEvents()) {
+        boolean finished = finishEvents();
+        if (isDestroyed()) {
+            return false;
+        }
+        if (!finished) {
             run.findings.violated(Rule.EVERYTHING_ENDS, "the events do not end\n" + run.namespace);
             return false;
         }
         repair();
-        if (!finishMaintenances()) {
+        boolean rests = finishMaintenances();
+        if (isDestroyed()) {
+            return false;
+        }
+        if (!rests) {
             run.findings.violated(Rule.EVERYTHING_ENDS, "the maintenances do not end\n" + run.namespace);
             return false;
         }
@@ -128,7 +147,11 @@ public final class GeneratedCase {
 
     private boolean finishEvents() {
         int standstills = 0;
-        while (!run.isFinished() && standstills <= MOST_STANDSTILLS && run.story.now() < LONGEST_RUN && !isStuck()) {
+        while (!run.isFinished()
+                && standstills <= MOST_STANDSTILLS
+                && run.story.now() < LONGEST_RUN
+                && !isStuck()
+                && !isDestroyed()) {
             second();
             if (run.story.now() - progressAt > STANDSTILL && run.story.now() > run.pausesUntil() + SETTLED) {
                 oracles.forEach(Oracle::atStandstill);
@@ -147,6 +170,13 @@ public final class GeneratedCase {
         return run.cancelled && run.story.now() - progressAt >= STANDSTILL;
     }
 
+    private boolean isDestroyed() {
+        return run.withOperator
+                && run.findings.exempts(
+                        Exemption.SHARD_DESTROYED_BY_DELETION,
+                        run.withShards().stream().anyMatch(TrueCluster::hasDestroyedShard));
+    }
+
     private void repair() {
         run.story.tell("all events are over");
         administrator.repairServers().ifPresent(run.story::tell);
@@ -160,7 +190,8 @@ public final class GeneratedCase {
         var end = run.namespace.world.clock().instant().plus(LONGEST_END);
         while (!isAtRest() && run.namespace.world.clock().instant().isBefore(end)) {
             second();
-            if (run.story.now() - progressAt > REST && run.story.now() % 16 == 0) {
+            if (run.story.now() - progressAt > REST && run.story.now() % (2 * Run.STRIDE) == 0) {
+                administrator.skipRestore().ifPresent(run.story::tell);
                 run.namespace.world.skip(Duration.ofMinutes(2));
             }
         }
@@ -200,14 +231,20 @@ public final class GeneratedCase {
     private void observe(TrueCluster cluster) {
         run.story.tellChange(cluster.name, cluster.roles());
         for (String pod : cluster.pods()) {
-            if (cluster.isCopy(pod)) {
-                String id = cluster.servers.id(pod).value();
-                run.findings.reach(State.EMPTY_POD_JOINED, !id.equals(nodeIds.computeIfAbsent(pod, first -> id)));
+            String id = cluster.servers.id(pod).value();
+            List<String> ids = nodeIds.computeIfAbsent(pod, first -> new ArrayList<>(List.of(id)));
+            if (!id.equals(ids.get(ids.size() - 1))) {
+                if (ids.contains(id) && !evictedByOperator.contains(pod)) {
+                    cluster.onOldFiles.add(pod);
+                    cluster.lostFiles.add(pod);
+                }
+                ids.add(id);
             }
+            run.findings.reach(State.EMPTY_POD_JOINED, cluster.isCopy(pod) && !id.equals(ids.get(0)));
         }
     }
 
-    private void compareWith(Run control) {
+    private void compareWith(Run control, boolean ended) {
         for (TrueCluster cluster : run.withShards()) {
             TrueCluster without = control.clusters.get(run.clusters.indexOf(cluster));
             int lost = cluster.servers.keysWithLostWrites();
@@ -217,7 +254,8 @@ public final class GeneratedCase {
                     lostWithout > lost
                             || without.missingCopies().size()
                                     > cluster.missingCopies().size());
-            if (cluster.missingCopies().size() > without.missingCopies().size()) {
+            if (ended
+                    && cluster.missingCopies().size() > without.missingCopies().size()) {
                 run.findings.violated(
                         Rule.NO_WORSE_THAN_WITHOUT,
                         cluster.missingCopies() + " have no copy, and without the operator " + without.missingCopies());

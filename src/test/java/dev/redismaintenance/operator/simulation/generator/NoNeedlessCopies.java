@@ -99,6 +99,8 @@ final class NoNeedlessCopies implements Oracle {
         SlotRanges ofTarget =
                 cluster.slotsOf.getOrDefault(cluster.shardOf.getOrDefault(target, TrueCluster.SPARE), SlotRanges.NONE);
         int shard = cluster.servedBy(source);
+        // slots that go home, or that a primary only keeps for another shard, belong to a migration that has been
+        // judged
         boolean returns = slots.intersects(ofTarget) || !slots.intersects(cluster.slotsOf.get(shard));
         if (returns || !migrating.add(source)) {
             return;
@@ -115,7 +117,11 @@ final class NoNeedlessCopies implements Oracle {
         boolean tied = replicas.stream()
                 .allMatch(replica -> pods.machineOf(replica).equals(worker)
                         && pods.scheduler().elsewhere(replica).isEmpty());
-        if (!replicas.isEmpty() && !run.findings.exempts(Exemption.REPLICAS_CANNOT_LEAVE_WORKER, tied)) {
+        if (!replicas.isEmpty()
+                && !run.findings.exempts(Exemption.REPLICAS_CANNOT_LEAVE_WORKER, tied)
+                && !run.findings.exempts(
+                        Exemption.DRAINS_WAIT_FOR_EACH_OTHER,
+                        replicas.stream().allMatch(replica -> awaitsHeldDrain(cluster, replica)))) {
             run.findings.violated(
                     Rule.NO_NEEDLESS_MIGRATION,
                     "the slots of " + source + " move, although " + replicas + " can take over or return");
@@ -126,16 +132,25 @@ final class NoNeedlessCopies implements Oracle {
         }
     }
 
+    private boolean awaitsHeldDrain(TrueCluster cluster, String replica) {
+        String worker = pods.machineOf(replica);
+        return pods.scheduler().stuck(replica)
+                && cluster.pods().stream()
+                        .anyMatch(pod -> pods.machineOf(pod).equals(worker)
+                                && cluster.ownsSlots(pod)
+                                && cluster.otherCopies(pod).isEmpty());
+    }
+
     private void replicates(TrueCluster cluster, String node, String primary) {
         int shard = cluster.servedBy(primary);
         int home = cluster.shardOf.getOrDefault(node, shard);
-        boolean homeless = home != TrueCluster.SPARE && cluster.primaryOf(home).isEmpty();
+        boolean follows =
+                cluster.servers.slots(primary).intersects(cluster.slotsOf.getOrDefault(home, SlotRanges.NONE));
         if (home == shard
-                || homeless
-                || cluster.servers.hasMigrated(node)
                 || cluster.primaryFor(node)
                         .filter(other -> cluster.servedBy(other) == shard)
-                        .isPresent()) {
+                        .isPresent()
+                || run.findings.exempts(Exemption.NODE_FOLLOWS_ITS_SLOTS, follows)) {
             return;
         }
         run.findings.reach(State.BORROWED_NODE, true);

@@ -88,7 +88,8 @@ final class OwnersLayoutStays implements Oracle {
     private boolean isExempt(TrueCluster cluster, String pod, int shard) {
         return run.findings.exempts(
                         Exemption.SERVERS_MIGRATED_REPLICA, cluster.servers.hasMigrated(pod) && cluster.isCopy(pod))
-                || run.findings.exempts(Exemption.FILES_LOST_WITHOUT_RELEASE, cluster.lostFiles.contains(pod));
+                || run.findings.exempts(Exemption.FILES_LOST_WITHOUT_RELEASE, cluster.lostFiles.contains(pod))
+                || run.findings.exempts(Exemption.RESTORE_SKIPPED, cluster.restoreSkipped);
     }
 
     private void violated(String how) {

@@ -16,6 +16,7 @@ final class Refusals {
     private static final int REPEATED_WITHIN = 61;
 
     private final Run run;
+    private final Map<String, Integer> admittedAt = new HashMap<>();
     private final Map<String, Held> byPod = new TreeMap<>();
     private final Map<String, Disruption.Kind> kinds = new HashMap<>();
 
@@ -35,6 +36,7 @@ final class Refusals {
         }
         noteStates(pod, request.kind());
         if (refusal.isEmpty()) {
+            admittedAt.put(pod, run.story.now());
             byPod.remove(pod);
         } else if (!refusal.equals(OperatorPods.FAILED)) {
             int since = Optional.ofNullable(byPod.get(pod))
@@ -57,6 +59,10 @@ final class Refusals {
     /** Returns whether the latest request for the pod came from the StatefulSet controller. */
     boolean isUpdated(String pod) {
         return kinds.get(pod) == Disruption.Kind.CONTROLLER_DELETION;
+    }
+
+    boolean wasJustAdmitted(String pod) {
+        return admittedAt.getOrDefault(pod, -1) == run.story.now();
     }
 
     List<Held> held() {

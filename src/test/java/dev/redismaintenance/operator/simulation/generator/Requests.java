@@ -16,7 +16,7 @@ final class Requests {
     static final String DRAIN = "drain of ";
     static final String DRAINED = "drained: ";
 
-    /** The notice of a spot instance. */
+    /** The notice of a spot instance, and the patience of cluster-autoscaler. */
     private static final int NOTICE = 120;
 
     private final Run run;
@@ -37,7 +37,7 @@ final class Requests {
         return switch (dice.between(0, 19)) {
             case 0, 1, 2, 3, 4, 5, 6, 7 -> service(worker, drain(worker));
             case 8 -> service(worker, shortDrains(worker, dice.between(1, 3), dice.oneIn(2)));
-            case 9 -> service(worker, spotNotice(worker));
+            case 9 -> service(worker, dice.oneIn(3) ? autoscaler(worker) : spotNotice(worker));
             case 10, 11, 12, 13 -> service(worker, maintainWorker(worker));
             case 14 -> maintainPod(dice.any(cluster.pods()));
             case 15, 16 ->
@@ -53,10 +53,11 @@ final class Requests {
         return turn.then(work).then(Activity.once(() -> run.serviced.remove(worker)));
     }
 
-    /** Some outages are longer than the operator waits for an absent replica. */
+    /** Some outages last longer than two minutes, for which the operator waits for a replica. With local volumes, the pods are down. */
     private Activity outage() {
+        boolean local = run.clusters.stream().anyMatch(cluster -> cluster.volumes == Volumes.LOCAL);
         return Activity.once(() -> run.firstRequestIsOver = true)
-                .then(run.pause(dice.oneIn(4) ? dice.between(150, 190) : dice.between(0, 40)));
+                .then(run.pause(dice.oneIn(local ? 2 : 8) ? dice.between(170, 200) : dice.between(0, 40)));
     }
 
     private Activity drain(String worker) {
@@ -98,12 +99,22 @@ final class Requests {
         return givesUp ? all : all.then(drain(worker));
     }
 
+    /** cluster-autoscaler gives up after two minutes, and removes its taint. */
+    private Activity autoscaler(String worker) {
+        return run.begin("cluster-autoscaler removes " + worker)
+                .then(Activity.once(() -> namespace.taintWithDeadline(worker, true)))
+                .then(atMost(NOTICE, activities.evictAll(worker)))
+                .then(run.pause(dice.between(5, 20)))
+                .then(run.begin("the taint of " + worker + " ends"))
+                .then(Activity.once(() -> namespace.taintWithDeadline(worker, false)));
+    }
+
     /** The worker gets a removal taint, and goes down with whatever is left on it. A new one of the same name replaces it. */
     private Activity spotNotice(String worker) {
         return run.begin("spot notice for " + worker)
                 .then(Activity.once(() -> {
                     run.doomed.add(worker);
-                    namespace.taintWithDeadline(worker, true);
+                    namespace.spotNotice(worker);
                 }))
                 .then(atMost(NOTICE, activities.evictAll(worker)))
                 .then(Activity.once(() -> namespace.on(worker).forEach(run::delete)))

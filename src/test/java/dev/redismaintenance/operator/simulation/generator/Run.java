@@ -17,8 +17,10 @@ import java.util.stream.Collectors;
 
 /** One run of a case: its namespace, the true state of its clusters, and the events that are still going on. */
 final class Run {
-    /** After so many seconds in which nothing has changed, the operator's passes are as many seconds apart. That saves most of the time. */
-    private static final int QUIET = 8;
+    /** The passes take most of the time of a case. So after this many seconds without a change they are {@link #STRIDE} seconds apart. */
+    private static final int QUIET = 5;
+
+    static final int STRIDE = 10;
 
     final SharedNamespace namespace;
     final Workloads workloads;
@@ -130,7 +132,7 @@ final class Run {
     }
 
     void second() {
-        namespace.second(story.quietFor() < QUIET || story.now() % QUIET == 0);
+        namespace.second(story.quietFor() < QUIET || story.now() % STRIDE == 0);
         if (withOperator && (leaseTaken || !namespace.operators.allRun())) {
             operatorIsHindered();
         }

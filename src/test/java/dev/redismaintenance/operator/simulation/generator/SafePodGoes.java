@@ -47,12 +47,10 @@ final class SafePodGoes implements Oracle {
         }
     }
 
-    /** A primary counts if a replica on an open worker can take over. A pod that a budget would keep anyway does not. */
+    /** A primary counts if a replica on an open worker can take over.  */
     private boolean isSafe(TrueCluster cluster, Refusals.Held held) {
         String pod = held.pod();
-        if (!held.update() && !run.namespace.pods.scheduler().budgetsAllow(pod)) {
-            return false;
-        }
+
         if (cluster.primaryFor(pod).isEmpty()) {
             return true;
         }
@@ -91,7 +89,10 @@ final class SafePodGoes implements Oracle {
                         .anyMatch(other -> refusals.isUpdated(other)
                                 && run.namespace.wasEvicted(other)
                                 && cluster.isBroken(other));
-        return run.findings.exempts(Exemption.ANOTHER_POD_IS_AWAY, away)
+        return run.findings.exempts(
+                        Exemption.BUDGET_KEEPS_POD,
+                        !held.update() && !pods.scheduler().budgetsAllow(held.pod()))
+                || run.findings.exempts(Exemption.ANOTHER_POD_IS_AWAY, away)
                 || run.findings.exempts(Exemption.UPDATED_POD_IS_BROKEN, badUpdate);
     }
 }

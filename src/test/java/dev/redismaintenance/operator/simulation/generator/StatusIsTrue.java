@@ -22,8 +22,8 @@ final class StatusIsTrue implements Oracle {
 
     private static final int ARRIVAL_NOTICED_WITHIN = 5;
 
-    /** The status of a drain's pod leaves out the steps that pass within ten seconds. */
-    private static final int REPORTED_WITHIN = 15;
+    /** The statuses of a drain's pod and of its worker each leave out what passes within ten seconds, and then wait for a pass. */
+    private static final int REPORTED_WITHIN = 2 * (10 + Run.STRIDE);
 
     private final Run run;
     private final Map<String, Integer> arrivedAt = new HashMap<>();

@@ -46,7 +46,11 @@ final class TrueCluster {
     /** No server has room for the slots of another shard. */
     boolean full;
 
+    /** The pods that have started on their old files again, without an eviction by the operator. */
+    final Set<String> onOldFiles = new TreeSet<>();
+
     boolean hasNewPassword;
+    boolean restoreSkipped;
 
     private final SharedNamespace namespace;
     private final Workloads workloads;
@@ -171,6 +175,18 @@ final class TrueCluster {
     /** Returns whether the member runs empty and alone, and waits for a person to join it. */
     boolean runsOutside(String pod) {
         return lostFiles.contains(pod) && shardOf.containsKey(pod) && servers.up(pod) && !servers.isMember(pod);
+    }
+
+    /** Returns whether slots belong to a node whose files are gone, and no pod has their keys. */
+    boolean hasDestroyedShard() {
+        return !lostFiles.isEmpty()
+                && slotsOf.values().stream()
+                        .anyMatch(slots -> pods().stream()
+                                .noneMatch(pod -> primaryFor(pod)
+                                                .filter(primary ->
+                                                        servers.slots(primary).intersects(slots))
+                                                .isPresent()
+                                        && servers.holdsKeys(pod)));
     }
 
     boolean hasMajority() {

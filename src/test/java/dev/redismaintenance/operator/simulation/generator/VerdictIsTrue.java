@@ -17,6 +17,7 @@ final class VerdictIsTrue implements Oracle {
     private final Map<String, ProtectedClusterStatus.Worker> objections = new HashMap<>();
     private final Set<String> withSpare = new HashSet<>();
     private boolean compared;
+    private boolean crashing;
 
     VerdictIsTrue(Run run) {
         this.run = run;
@@ -29,6 +30,9 @@ final class VerdictIsTrue implements Oracle {
             run.second();
         }
         reports.stopped = true;
+        crashing = run.withShards().stream()
+                .flatMap(cluster -> cluster.pods().stream())
+                .anyMatch(run.workloads::crashes);
         if (!run.maintenances().isEmpty()
                 || run.clusters.stream().anyMatch(cluster -> cluster.servers.changeCount() > 0)) {
             run.findings.violated(Rule.VERDICT_IS_TRUE, "the check has changed something");
@@ -69,6 +73,8 @@ final class VerdictIsTrue implements Oracle {
                 objection.map(ProtectedClusterStatus.Worker::drainable).orElse(ConditionStatus.True);
         boolean agrees = verdict == (drained ? ConditionStatus.True : ConditionStatus.False);
         if (!agrees
+                && !run.findings.exempts(
+                        Exemption.UNKNOWN_WHILE_SERVER_CRASHES, verdict == ConditionStatus.Unknown && crashing)
                 && !run.findings.exempts(
                         Exemption.SPARE_LEAVES_WORKER,
                         verdict == ConditionStatus.False && withSpare.contains(worker))) {

@@ -82,14 +82,6 @@ public final class Activities {
         }));
     }
 
-    /** Like a drain that a budget refuses for so many seconds, and that a person then cancels. */
-    public Activity cancelledDrain(String worker, int seconds) {
-        Activity refused = drainAgainstBudget(worker);
-        Activity time = Activity.pause(seconds);
-        Activity attempts = () -> time.act() || refused.act();
-        return attempts.then(Activity.once(() -> namespace.pods.uncordon(worker)));
-    }
-
     /** Asks for all pods of the worker until none is left. */
     public Activity evictAll(String worker) {
         return every(RETRY, () -> {

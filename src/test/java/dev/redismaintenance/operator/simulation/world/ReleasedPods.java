@@ -4,6 +4,7 @@ import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.ConditionList;
@@ -27,7 +28,7 @@ public final class ReleasedPods {
         Set<String> machines = new TreeSet<>();
         all.stream()
                 .filter(m -> says(m)
-                        && !(servesElsewhere(m) && Children.owner(m, all).isPresent())
+                        && !servesElsewhere(world, m)
                         && Children.owner(m, all).filter(o -> !Intent.wants(o)).isEmpty())
                 .forEach(m -> machines.add(machine(world, Children.owner(m, all).orElse(m))));
         return world.pods.known().stream()
@@ -36,9 +37,20 @@ public final class ReleasedPods {
     }
 
     /** The status of a pod that has left its worker says nothing about the pods that remain. The worker's own status does. */
-    private static boolean servesElsewhere(NodeMaintenance m) {
-        return ConditionList.find(m, ConditionType.Closed)
-                .filter(c -> c.getReason().equals(Finding.ServesElsewhere.name()))
+    private static boolean servesElsewhere(World world, NodeMaintenance m) {
+        return hasLeft(world, m)
+                && ConditionList.find(m, ConditionType.Closed)
+                        .filter(c -> c.getReason().equals(Finding.ServesElsewhere.name()))
+                        .isPresent();
+    }
+
+    /** Returns whether the pod of a worker's maintenance is really not on that worker. */
+    static boolean hasLeft(World world, NodeMaintenance m) {
+        Optional<String> worker = Optional.ofNullable(m.getSpec().getPodName())
+                .flatMap(world.pods::find)
+                .flatMap(PodFacts::kubernetesNode);
+        return Children.owner(m, world.kubernetes.maintenances(InMemoryKubernetes.NAMESPACE))
+                .filter(owner -> !worker.equals(Optional.of(owner.getSpec().getNodeName())))
                 .isPresent();
     }
 

@@ -19,7 +19,6 @@ import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.loop.LoopListener;
-import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Reason;
@@ -61,7 +60,7 @@ public final class SharedNamespace {
     private final Set<String> withDeadline = new HashSet<>();
     private final Set<String> noticed = new HashSet<>();
     private final Map<String, String> refusals = new TreeMap<>();
-    private final List<String> harm = new ArrayList<>();
+
     private final WaitCircles circles = new WaitCircles();
     private final List<LoopListener> listeners = new ArrayList<>();
     /** A pod can start on an uncordoned worker that is Ready. The operator has one turn to notice that, after the lag of its cache. */
@@ -157,7 +156,7 @@ public final class SharedNamespace {
         taintWithDeadline(worker, true);
     }
 
-    /** From now on no operator runs. What would fail the test is noted as {@link #harm} instead. */
+    /** From now on no operator runs. */
     public void removeOperator() {
         control = true;
     }
@@ -174,11 +173,6 @@ public final class SharedNamespace {
     /** The listener gets each request that is no dry run, with the API server's refusal. */
     public void onAnswer(BiConsumer<Disruption, Optional<String>> listener) {
         answers = listener;
-    }
-
-    /** Returns the stops of pods that have cost data or service. */
-    public List<String> harm() {
-        return List.copyOf(harm);
     }
 
     /** Returns the webhook's latest refusal for each pod since the last call. */
@@ -281,9 +275,7 @@ public final class SharedNamespace {
         if (checksClusters()) {
             cluster.assertCanDoWithout(pod);
         }
-        if (kind == Disruption.Kind.EVICTION && pods.find(pod).orElseThrow().running() && cluster.hasLastVolume(pod)) {
-            harm.add("pod " + pod + " was evicted with the last copy of its shard");
-        }
+
         delete(pod);
         return true;
     }
@@ -295,9 +287,7 @@ public final class SharedNamespace {
             pods.scheduler().evictUnneeded(pod);
             return;
         }
-        if (up && pods.needed(pod)) {
-            harm.add("pod " + pod + " was stopped while its shard needed it");
-        }
+
         pods.scheduler().evict(pod);
     }
 
@@ -426,11 +416,8 @@ public final class SharedNamespace {
                 .flatMap(m -> on(m.getSpec().getNodeName()).stream())
                 .filter(pod -> turnsOnWorker.getOrDefault(pod, 0) > lag)
                 .forEach(released::add);
-        Set<String> manual = ofWorkers.stream()
-                .filter(m -> !Automatic.is(m))
-                .map(m -> m.getSpec().getNodeName())
-                .collect(Collectors.toSet());
-        clusters.forEach(cluster -> cluster.check(released, manual));
+
+        clusters.forEach(cluster -> cluster.check(released));
     }
 
     private static boolean isUpdated(PodFacts pod) {

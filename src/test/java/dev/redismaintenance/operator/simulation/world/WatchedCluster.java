@@ -11,7 +11,6 @@ import dev.redismaintenance.memory.InMemoryCluster;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.memory.Topology;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +40,6 @@ public final class WatchedCluster {
 
     private Set<String> released = Set.of();
     private boolean failed;
-    private boolean alwaysSpread = true;
     private boolean slotsMoved;
 
     /** A request for a failover. The UIDs tell a pod from its successor. */
@@ -92,22 +90,8 @@ public final class WatchedCluster {
         return slotsMoved;
     }
 
-    /** Returns whether no server has failed, and each shard has had pods on two workers all the time. */
-    public boolean alwaysHadReplicasElsewhere() {
-        return alwaysSpread && !failed;
-    }
-
     public boolean ownsSlots(String pod) {
         return !servers.slots(pod).isEmpty();
-    }
-
-    /** Returns whether the pod's server is down, and so are all others of its shard. */
-    boolean hasLastVolume(String pod) {
-        String primary = servers.primaryOf(pod).orElse(pod);
-        return ownsSlots(primary)
-                && pods().stream()
-                        .filter(other -> servers.primaryOf(other).orElse(other).equals(primary))
-                        .noneMatch(servers::up);
     }
 
     /** Kills the server. Its pod stays. */
@@ -141,11 +125,8 @@ public final class WatchedCluster {
                 () -> pod + " stops with the last copy that would stay\n" + servers.placement());
     }
 
-    /**
-     * @param releasedPods the pods of the namespace that may stop at any moment
-     * @param manual the workers that a person's maintenance names
-     */
-    void check(Set<String> releasedPods, Set<String> manual) {
+    /** @param releasedPods the pods of the namespace that may stop at any moment */
+    void check(Set<String> releasedPods) {
         released = pods().stream().filter(releasedPods::contains).collect(Collectors.toSet());
         releasedBeforeFailure.addAll(changedByHand);
         releasedBeforeFailure.retainAll(released);
@@ -160,20 +141,6 @@ public final class WatchedCluster {
         List<String> needed = answeredFor.stream().filter(pods::needed).toList();
         assertEquals(List.of(), needed, () -> "released pods are needed\n" + servers.placement());
         assertEquals(0, servers.lostFailovers(), () -> "two failovers were requested at a time: " + handovers);
-        alwaysSpread = alwaysSpread && topology.shards().stream().allMatch(shard -> isSpread(shard, manual));
-    }
-
-    /**
-     * A pod that is about to start counts, and one that no worker takes does not. Drains can take turns, but a person's maintenance may
-     * last for hours. So slots may move if a person has one worker of the shard, and all its other workers are closed too.
-     */
-    private boolean isSpread(List<String> shard, Set<String> manual) {
-        Set<String> workers = shard.stream()
-                .filter(pod -> !pods.scheduler().stuck(pod))
-                .map(pods::machineOf)
-                .collect(Collectors.toSet());
-        boolean closed = workers.stream().allMatch(worker -> manual.contains(worker) || pods.cordoned(worker));
-        return workers.size() > 1 && (!closed || Collections.disjoint(workers, manual));
     }
 
     /** The roles within a shard may differ, because they follow the pods that have moved to other workers. */

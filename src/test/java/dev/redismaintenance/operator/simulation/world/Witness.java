@@ -214,7 +214,8 @@ public final class Witness implements LoopListener {
         facts.filter(f -> f.inService().declared()).ifPresent(f -> is(status, ConditionType.EndpointsRebound,
                 (f.inService() == InServiceGate.IN_SERVICE) != Intent.wants(resource), who));
         if (ready(status).getStatus() == ConditionStatus.True && ready(status).getReason().equals(Reason.InMaintenance.name())) {
-            boolean left = find(status, ConditionType.Closed).getReason().equals(Finding.ServesElsewhere.name());
+            boolean left = ReleasedPods.hasLeft(world, resource)
+                    && find(status, ConditionType.Closed).getReason().equals(Finding.ServesElsewhere.name());
             require(marked || facts.isEmpty() || left, who + "without a mark");
             if (resource.getSpec().getOverrideGates().isEmpty() && !left) {
                 Ready.check(world.cluster, world.pods, pod,

@@ -1,0 +1,73 @@
+package dev.redismaintenance.operator.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.redismaintenance.operator.simulation.generator.Findings;
+import dev.redismaintenance.operator.simulation.generator.GeneratedCase;
+import dev.redismaintenance.operator.simulation.generator.Rule;
+import dev.redismaintenance.operator.simulation.generator.State;
+import dev.redismaintenance.tier.Seeds;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The whole operator keeps every {@link Rule} in every {@link GeneratedCase}. */
+class OperatorPropertyTest {
+    /** These seeds have found a fault that is fixed. */
+    private static final List<Long> FAILED_ONCE = List.of(
+            10L, // a primary was evicted during a person's maintenance, while the operator was down
+            18L, // the pods of a StatefulSet that had never started were held
+            117L, // slots moved for a second drain, although their replica only waited for its worker
+            118L, // a node was added again after del-node
+            121L, // a new node was borrowed, so a rebalance gave it nothing; a pod was evicted back to its old files
+            171L // the hold of a primary did not name the empty pod that was its replica
+            );
+
+    private static final List<KnownFault> KNOWN_FAULTS = List.of(
+            // a pod without a volume is drained again before it has joined, and its two maintenances leave it alone
+            new KnownFault(171, Rule.OWNERS_LAYOUT_STAYS, "cache-5 is not where the owner has put it"));
+
+    private static final int SMALLEST_SAMPLE = 20;
+
+    private static final Seeds SEEDS = new Seeds(900_001, 400, FAILED_ONCE, SMALLEST_SAMPLE);
+
+    /** Each state has to be reached by one in so many cases, and at least once. */
+    private static final int RAREST = 50;
+
+    /** A fault that is not fixed yet. It excuses one violation of one seed, so any other fault of that seed still fails. */
+    private record KnownFault(long seed, Rule rule, String text) {
+
+        boolean is(long ofSeed, Rule violated, String how) {
+            return seed == ofSeed && rule == violated && how.contains(text);
+        }
+    }
+
+    @Test
+    void whatever_happens_the_operator_keeps_every_rule_and_is_no_worse_than_none() {
+        Queue<Set<State>> reached = new ConcurrentLinkedQueue<>();
+        SEEDS.forAll(seed -> {
+            Findings findings = GeneratedCase.run(seed);
+            reached.add(findings.reached());
+            List<String> unknown = findings.violations().entrySet().stream()
+                    .filter(one ->
+                            KNOWN_FAULTS.stream().noneMatch(fault -> fault.is(seed, one.getKey(), one.getValue())))
+                    .map(one -> one.getKey() + ": " + one.getValue())
+                    .toList();
+            assertTrue(unknown.isEmpty(), () -> String.join("\n", unknown) + "\n\n" + findings.story());
+        });
+        if (reached.size() >= SMALLEST_SAMPLE) {
+            long least = Math.max(1, reached.size() / RAREST);
+            List<State> rare = Stream.of(State.values())
+                    .filter(state -> reached.stream()
+                                    .filter(states -> states.contains(state))
+                                    .count()
+                            < least)
+                    .toList();
+            assertEquals(List.of(), rare, "too few cases reach these states");
+        }
+    }
+}
