@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.ServerRun;
+import dev.redismaintenance.cluster.node.ServerRun.Standing;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * <li>The operator resets a replica only to detach it, and never lets the others forget a node that runs.</li>
  * </ul>
  *
- * @param runs those in which a maintenance has seen the pod's server in place
+ * @param runs those in which a maintenance has seen the pod's server in place, or removed
  * @param lent the spare nodes of other maintenances
  * @param guests the slots that other maintenances have moved
  */
@@ -49,7 +50,15 @@ public record ChangesByOthers(
 
     /** Returns the run of the node if it is a member with the role that its maintenance has given it. */
     public static Optional<ServerRun> runInPlace(Situation s) {
-        return of(s).flatMap(changes -> s.target().filter(changes::isInPlace)).flatMap(ChangesByOthers::run);
+        return of(s).flatMap(changes -> s.target().filter(changes::isInPlace))
+                .flatMap(node -> run(node, node.role() == Role.PRIMARY ? Standing.PRIMARY : Standing.REPLICA));
+    }
+
+    /** Returns the run of a node after {@code --cluster del-node}. Once its pod has restarted empty, no server shows that any more. */
+    public static Optional<ServerRun> runRemoved(Situation s) {
+        return s.target()
+                .filter(node -> node.isolated() && isForgotten(s.view(), node) && removed(s) && !gaveNewId(s))
+                .flatMap(node -> run(node, Standing.REMOVED));
     }
 
     /** A person who names a snapshot asks for the state in it. */
@@ -82,7 +91,8 @@ public record ChangesByOthers(
         if (!node.isolated()) {
             return isForgotten(view, node) && isSameRun(node);
         }
-        return wasResetHard(node) || (isRecorded(node) && !hasStartedEmpty(node) && !wasDetached(node));
+        boolean wasRemoved = runs.stream().anyMatch(seen -> seen.standing() == Standing.REMOVED);
+        return wasRemoved || wasResetHard(node) || (isRecorded(node) && !hasStartedEmpty(node) && !wasDetached(node));
     }
 
     private boolean wasResetHard(Member node) {
@@ -115,8 +125,8 @@ public record ChangesByOthers(
             return !recorded.slotsMoved() && !own.isEmpty() && !own.equals(shard);
         }
         if (node.role() == Role.PRIMARY) {
-            boolean wasReplica = seenInThisRun(node).anyMatch(seen -> seen.role() == Role.REPLICA);
-            return wasResetHard(node) || (wasReplica && !shard.isEmpty() && !mayBeEmptied());
+            boolean wasNoPrimary = seenInThisRun(node).anyMatch(seen -> seen.standing() != Standing.PRIMARY);
+            return wasResetHard(node) || (wasNoPrimary && !shard.isEmpty() && !mayBeEmptied());
         }
         Optional<SlotRanges> served = served(node).filter(slots -> !shard.isEmpty());
         if (recorded.slotsMoved()) {
@@ -176,11 +186,11 @@ public record ChangesByOthers(
     }
 
     private Stream<ServerRun> seenInThisRun(Member node) {
-        return run(node).stream()
+        return node.report().stream()
                 .flatMap(now -> runs.stream().filter(seen -> seen.runId().equals(now.runId())));
     }
 
-    private static Optional<ServerRun> run(Member node) {
-        return node.report().map(ServerRun::of);
+    private static Optional<ServerRun> run(Member node, Standing standing) {
+        return node.report().map(report -> new ServerRun(report.id(), report.runId(), standing));
     }
 }

@@ -18,18 +18,20 @@ record RunRecorder(Kubernetes kubernetes) {
     private static final Logger LOG = LoggerFactory.getLogger(RunRecorder.class);
 
     void update(Reconciliation r, Situation s, Decision decision) throws KubernetesException {
+        Optional<ServerRun> noted = RunNotes.of(r.resource());
         // the run of a pod that is asked to leave ends in a moment, and is not worth a write
         boolean rests =
                 (decision.reason() == Reason.InMaintenance || decision.reason().postpones())
-                        && !Intent.dryRun(r.resource())
                         && s.pod()
                                 .filter(pod -> !pod.terminating()
                                         && pod.leave().request().isEmpty())
                                 .isPresent();
-        Optional<ServerRun> run = rests ? ChangesByOthers.runInPlace(s) : Optional.empty();
-        if (run.isEmpty()
-                || run.equals(RunNotes.of(r.resource()))
-                || r.lease().take(r.name()).isPresent()) {
+        boolean wasRemoved = noted.filter(seen -> seen.standing() == ServerRun.Standing.REMOVED)
+                .isPresent();
+        Optional<ServerRun> run = ChangesByOthers.runRemoved(s)
+                .or(() -> rests || wasRemoved ? ChangesByOthers.runInPlace(s) : Optional.empty())
+                .filter(seen -> !Intent.dryRun(r.resource()));
+        if (run.isEmpty() || run.equals(noted) || r.lease().take(r.name()).isPresent()) {
             return;
         }
         try {

@@ -2,7 +2,6 @@ package dev.redismaintenance.operator.resource;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.node.ServerRun;
 import java.util.List;
 import java.util.Optional;
@@ -11,11 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Stores the run in which a maintenance has last seen its server in place, in the form {@code NODE_ID/RUN_ID/ROLE}. */
+/** Stores the run in which a maintenance has last seen its server, in the form {@code NODE_ID/RUN_ID/STANDING}. */
 public final class RunNotes {
     public static final String ANNOTATION = "redis-maintenance.dev/server-run";
 
-    private static final Pattern FORM = Pattern.compile("([0-9a-f]{40})/(\\w+)/(PRIMARY|REPLICA)");
+    private static final Pattern FORM = Pattern.compile("([0-9a-f]{40})/(\\w+)/(PRIMARY|REPLICA|REMOVED)");
 
     private RunNotes() {}
 
@@ -32,10 +31,11 @@ public final class RunNotes {
         return Intent.annotation(m, ANNOTATION)
                 .map(FORM::matcher)
                 .filter(Matcher::matches)
-                .map(parts -> new ServerRun(new NodeId(parts.group(1)), parts.group(2), Role.valueOf(parts.group(3))));
+                .map(parts -> new ServerRun(
+                        new NodeId(parts.group(1)), parts.group(2), ServerRun.Standing.valueOf(parts.group(3))));
     }
 
     public static String text(ServerRun run) {
-        return run.node().value() + "/" + run.runId() + "/" + run.role().name();
+        return run.node().value() + "/" + run.runId() + "/" + run.standing().name();
     }
 }

@@ -142,6 +142,19 @@ class OwnersChangesTest {
     }
 
     @Test
+    void also_if_the_pod_restarts_empty_afterwards() {
+        drained(Volume.EMPTY_DIR);
+        owner.delNode("cache-5");
+        namespace.seconds(5);
+
+        namespace.delete("cache-5");
+        namespace.seconds(30);
+        uncordon("worker-0");
+
+        assertFalse(cache.servers.isMember("cache-5"));
+    }
+
+    @Test
     void also_if_the_others_have_only_forgotten_it() {
         drained(Volume.NETWORK);
         int changes = cache.servers.changeCount();

@@ -29,7 +29,7 @@ class OwnersChangesIT {
             scene.maintenances.awaitReady("patch", Reason.InMaintenance);
             scene.recreateOnAnEmptyDisk(POD);
             String id = scene.cluster.nodeId(POD);
-            NodeMaintenance joined = scene.maintenances.await(
+            scene.maintenances.await(
                     "patch",
                     "the new node is in place",
                     m -> RunNotes.of(m)
@@ -38,10 +38,15 @@ class OwnersChangesIT {
 
             scene.stopOperator();
             if (!noted) {
-                scene.ground.client.resource(joined).edit(m -> {
-                    m.getMetadata().getAnnotations().remove(RunNotes.ANNOTATION);
-                    return m;
-                });
+                scene.ground
+                        .client
+                        .resources(NodeMaintenance.class)
+                        .inNamespace(scene.ground.namespace)
+                        .withName("patch")
+                        .edit(m -> {
+                            m.getMetadata().getAnnotations().remove(RunNotes.ANNOTATION);
+                            return m;
+                        });
             }
             remove(scene, id, reset);
             scene.startOperator();
