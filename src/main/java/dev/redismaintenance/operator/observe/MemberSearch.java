@@ -98,7 +98,8 @@ final class MemberSearch {
     private record Question(PodFacts pod, List<String> hosts, Optional<NodeRow> named, boolean stranger) {
         List<Integer> ports(Route route) {
             return Stream.of(named.map(row -> row.address().port()), Optional.of(route.chosen().port()),
-                    pod.reach().listening().port().filter(own -> stranger)).flatMap(Optional::stream).filter(p -> p > 0).distinct().toList();
+                    pod.reach().listening().port().filter(own -> stranger))
+                    .flatMap(Optional::stream).filter(p -> p > 0).distinct().toList();
         }
 
         Endpoint first(Route route) {
@@ -446,7 +447,8 @@ final class MemberSearch {
             return first;
         }
         return routes.alternatives(q.pod()).stream().map(route -> answer(q, route))
-                .filter(other -> other.report().isPresent() || other.error().filter(e -> e.kind() == ServerException.Kind.Loading).isPresent())
+                .filter(other -> other.report().isPresent()
+                        || other.error().filter(e -> e.kind() == ServerException.Kind.Loading).isPresent())
                 .findFirst().orElse(first);
     }
 
@@ -495,7 +497,8 @@ final class MemberSearch {
         List<String> addresses = absent.stream().filter(r -> !r.addressUnknown() && !recorded.contains(r.id()))
                 .filter(r -> at(r.address().host(), r.address().port()).filter(PodFacts::running).isEmpty())
                 .map(r -> r.address().host()).toList();
-        return PodQuery.named(asked.keySet()).and(PodQuery.named(borrowed.keySet())).and(PodQuery.ownedBy(controllers())).and(PodQuery.at(addresses))
+        return PodQuery.named(asked.keySet()).and(PodQuery.named(borrowed.keySet()))
+                .and(PodQuery.ownedBy(controllers())).and(PodQuery.at(addresses))
                 .and(PodQuery.ownedBy(around.stream().toList()))
                 .and(PodQuery.named(absent.stream().flatMap(r -> r.podByHostname().stream()).toList()));
     }

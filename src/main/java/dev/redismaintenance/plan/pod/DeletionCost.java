@@ -232,8 +232,8 @@ public enum DeletionCost {
     }
 
     /**
-     * A primary keeps its slots if it restarts before an election. It then has a new replication ID, and the offset of its RDB file or none.
-     * After an append-only file, the offset says nothing of the data (measured on Redis 7.0 and 8.8, and Valkey 9.1).
+     * A primary keeps its slots if it restarts before an election. It then has a new replication ID, and the offset of its RDB file or
+     * none. After an append-only file, the offset says nothing of the data (measured on Redis 7.0 and 8.8, and Valkey 9.1).
      */
     private static boolean hasLostKeysOf(Member primary, Member replica) {
         Optional<NodeReport> copy = replica.report().filter(r -> r.keys() > 0 && !replica.receivesStream());

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ServerDataTest {
 
     private static PodFacts crashed(
-            String volume, boolean readOnly, boolean probe, String unreadySince, String lastStart) {
+            String volume, boolean readOnly, boolean probe, String unreadySince, String lastStart, int restarts) {
         return PodReader.read(Serialization.unmarshal(
                 """
                 apiVersion: v1
@@ -20,7 +20,10 @@ class ServerDataTest {
                 metadata: {name: cache-0}
                 spec:
                   containers:
-                    - {name: server, args: [valkey-server], volumeMounts: [{name: data, mountPath: /data, readOnly: %s}], readinessProbe: %s}
+                    - name: server
+                      args: [valkey-server]
+                      volumeMounts: [{name: data, mountPath: /data, readOnly: %s}]
+                      readinessProbe: %s
                   volumes: [{name: data, %s}]
                 status:
                   phase: Running
@@ -29,9 +32,16 @@ class ServerDataTest {
                   containerStatuses:
                     - name: server
                       containerID: id
+                      restartCount: %d
                       state: {waiting: {reason: CrashLoopBackOff}}
                       lastState: {terminated: {startedAt: '2026-01-01T%sZ', finishedAt: '2026-01-01T01:00:00Z'}}
-                """.formatted(readOnly, probe ? "{tcpSocket: {port: 6379}}" : "null", volume, unreadySince, lastStart),
+                """.formatted(
+                                readOnly,
+                                probe ? "{tcpSocket: {port: 6379}}" : "null",
+                                volume,
+                                unreadySince,
+                                restarts,
+                                lastStart),
                 Pod.class));
     }
 
@@ -50,25 +60,27 @@ class ServerDataTest {
             String volume, boolean readOnly, boolean expected) {
         assertEquals(
                 expected,
-                crashed(volume, readOnly, true, "00:00:00", "00:59:59").mayHaveStoredData());
+                crashed(volume, readOnly, true, "00:00:00", "00:59:59", 15).mayHaveStoredData());
     }
 
     @ParameterizedTest
     @CsvSource({
-        "ready in a short last run, true, 01:00:00, 00:59:55, true, true",
-        "ready only in an earlier run, true, 00:30:00, 00:59:59, true, false",
-        "never ready in a long last run, true, 00:00:00, 00:59:00, false, false",
-        "ready for a moment without a probe, false, 01:00:00, 00:59:59, false, false",
-        "ready for long without a probe, false, 01:00:00, 00:00:01, true, true"
+        "ready in a short last run, true, 01:00:00, 00:59:55, 15, true, true",
+        "ready only in an earlier run, true, 00:30:00, 00:59:59, 15, true, false",
+        "never ready in a long last run, true, 00:00:00, 00:59:00, 15, false, false",
+        "ready for a moment without a probe, false, 01:00:00, 00:59:59, 15, false, false",
+        "ready for long before a few crashes without a probe, false, 00:58:00, 00:59:59, 3, true, false",
+        "ready for long without a probe, false, 01:00:00, 00:00:01, 15, true, true"
     })
     void the_readiness_of_a_server_shows_whether_its_empty_dir_has_data(
             String history,
             boolean probe,
             String unreadySince,
             String lastStart,
+            int restarts,
             boolean stored,
             boolean restartsWithData) {
-        PodFacts pod = crashed("emptyDir: {}", false, probe, unreadySince, lastStart);
+        PodFacts pod = crashed("emptyDir: {}", false, probe, unreadySince, lastStart, restarts);
 
         assertEquals(stored, pod.mayHaveStoredData(), history);
         assertEquals(restartsWithData, pod.reach().restartsWithData(), history);
