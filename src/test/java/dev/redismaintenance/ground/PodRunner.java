@@ -27,7 +27,6 @@ final class PodRunner {
     private final Optional<PodRunner> before;
     private final Optional<Path> program;
     private final ServerProcess server;
-    private final Instant begin = Instant.now();
     private final Thread thread;
     private Pod pod;
     private boolean stopping;
@@ -36,7 +35,7 @@ final class PodRunner {
     private int failures;
     private int tick;
     private String run = "";
-    private Instant runBegin = begin;
+    private Instant runBegin = Instant.now();
     private Optional<Reported> reported = Optional.empty();
 
     /** This version of the pod already has this status, so a tick need not build it again. */
@@ -184,7 +183,7 @@ final class PodRunner {
     }
 
     private void report(Optional<String> waiting) {
-        PodStatusReport report = new PodStatusReport(address, hostAddress, run, ready, server.restarts(), waiting, begin, runBegin);
+        PodStatusReport report = new PodStatusReport(address, hostAddress, run, ready, server.restarts(), waiting, runBegin);
         Pod seen = current();
         Optional<Reported> now = Optional.of(new Reported(report, seen.getMetadata().getResourceVersion()));
         if (now.equals(reported) || report.applyTo(seen).equals(seen.getStatus())) {

@@ -27,7 +27,7 @@ import java.util.Optional;
  * @param startedAt when this run of the server began
  */
 record PodStatusReport(String address, String hostAddress, String containerId, boolean containerReady, int restarts,
-        Optional<String> waiting, Instant podStart, Instant startedAt) {
+        Optional<String> waiting, Instant startedAt) {
     PodStatus applyTo(Pod pod) {
         PodStatus now = Optional.ofNullable(pod.getStatus()).orElseGet(PodStatus::new);
         List<PodCondition> conditions = new ArrayList<>(now.getConditions());
@@ -43,7 +43,8 @@ record PodStatusReport(String address, String hostAddress, String containerId, b
                 .withPhase(pending ? "Pending" : "Running")
                 .withPodIP(address).withPodIPs(new PodIP(address))
                 .withHostIP(hostAddress)
-                .withStartTime(time(podStart))
+                // the kubelet sets it once, after the first conditions (updateStatusInternal)
+                .withStartTime(Optional.ofNullable(now.getStartTime()).orElseGet(() -> time(Instant.now())))
                 .withConditions(conditions)
                 .withContainerStatuses(all.stream().map(this::container).toList())
                 .build();

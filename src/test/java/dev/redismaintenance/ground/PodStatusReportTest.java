@@ -34,7 +34,7 @@ class PodStatusReportTest {
 
     private static PodStatusReport report() {
         return new PodStatusReport("127.9.0.1", "127.9.255.1", "process://1", true, 0, Optional.empty(),
-                Instant.EPOCH, Instant.EPOCH);
+                Instant.EPOCH);
     }
 
     private static Pod gated(String value) {
