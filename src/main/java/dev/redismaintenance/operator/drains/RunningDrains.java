@@ -3,7 +3,6 @@ package dev.redismaintenance.operator.drains;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.api.NodeStatus;
-import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.memory.ClusterMemory;
@@ -65,9 +64,10 @@ record RunningDrains(
         Set<String> uids = automatic.stream().map(RunningDrains::uid).collect(Collectors.toSet());
         known().keep(uids);
         known().setWithoutTurn(automatic.stream()
-                .filter(m -> !Intent.hasNodeName(m) && !where(m).areAwaited(away(m)))
-                .filter(m ->
-                        Intent.wants(m) && Intent.wants(Children.owner(m, all).orElse(m)))
+                .filter(m -> !Intent.hasNodeName(m) && Intent.wants(m))
+                .filter(m -> (!where(m).areAwaited(away(m))
+                                && Intent.wants(Children.owner(m, all).orElse(m)))
+                        || failsElsewhere(m))
                 .map(RunningDrains::uid)
                 .collect(Collectors.toSet()));
     }
@@ -260,9 +260,15 @@ record RunningDrains(
     /** A pod that was down when its maintenance began may never be ready on another worker. */
     private boolean arrived(PodFacts pod) {
         return pod.ready()
-                || snapshots.stream()
-                        .anyMatch(s -> s.placement().filter(Placement::wasDown).isPresent()
-                                && pod.mark().map(Mark::snapshot).equals(Optional.of(s.name())));
+                || placements().anyMatch(p -> p.wasDown() && p.podName().equals(pod.name()));
+    }
+
+    /** No wait makes such a pod a copy again: it was down before, or its status says that it does not start. */
+    private boolean failsElsewhere(NodeMaintenance m) {
+        return where(m) != DrainPlanner.Pods.HERE
+                && podOf(m).filter(pod -> !pod.ready() && pod.kubernetesNode().isPresent())
+                        .filter(pod -> arrived(pod) || pod.reach().standstill().isPresent())
+                        .isPresent();
     }
 
     private Duration away(NodeMaintenance m) {

@@ -255,7 +255,8 @@ public final class EnterPlanner {
     private boolean needsSpare(Member primary, Member replica) {
         boolean bound = s.automatic().map(automatic -> automatic.copy().bound()).orElse(true);
         boolean demanded = primary.setting(Setting.MIN_REPLICAS_TO_WRITE).filter(count -> !count.equals("0")).isPresent();
-        return !hasOther(primary, replica) && (bound || demanded || !s.loans().isEmpty());
+        boolean borrowed = s.loans().stream().anyMatch(loan -> !loan.spare().equals(primary.id()));
+        return !hasOther(primary, replica) && (bound || demanded || borrowed);
     }
 
     private boolean hasOther(Member primary, Member replica) {
