@@ -106,7 +106,7 @@ public final class LeavePlanner {
         return Stream.<Supplier<Optional<Decision>>>of(
                         this::reunite, this::stopMoves, this::load, this::mend, this::finishHalfWay, this::awaitName, this::open,
                         this::restoreFunctions, this::giveBackSlots, this::giveBackRole, this::gatherReplicas, this::returnSpares,
-                        this::returnMigratedReplicas, this::chooseRoles, this::putSettingsBack, this::cleanUp)
+                        this::returnMigratedReplicas, this::chooseRoles, this::putSettingsBack, this::awaitSuccessor, this::cleanUp)
                 .flatMap(step -> step.get().stream()).findFirst().orElseThrow();
     }
 
@@ -532,6 +532,13 @@ public final class LeavePlanner {
         return settings.next().or(() -> silent.isEmpty() ? Optional.empty() : Optional.of(Decisions.wait(Reason.WaitingForPod, "the "
                 + "settings of " + String.join(", ", silent)
                 + " could not be restored, because the server does not answer. The operator tries for a while, and then skips this step")));
+    }
+
+    /** The successor of a pod without a volume starts outside the cluster, and only the snapshot tells where it belongs. */
+    private Optional<Decision> awaitSuccessor() {
+        return s.pod().filter(p -> !keepsRole() && p.terminating() && p.volumes().isEmpty() && p.reach().controller().isPresent())
+                .map(p -> Decisions.wait(Reason.WaitingForPod, "pod " + p.name() + " is stopping and has no volume. The maintenance ends "
+                        + "when its successor has joined the cluster"));
     }
 
     private Optional<Decision> cleanUp() {

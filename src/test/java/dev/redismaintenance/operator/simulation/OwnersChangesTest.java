@@ -325,6 +325,19 @@ class OwnersChangesTest {
     }
 
     @Test
+    void a_pod_without_a_volume_that_stops_while_its_maintenance_ends_is_joined_again() {
+        begin(Topology.of(3, 1, 0), Flavour.VALKEY_9, Volume.EMPTY_DIR);
+        namespace.pods.scheduler().gracePeriod(20);
+        enter("cache-3");
+
+        namespace.delete("cache-3");
+        leave();
+        namespace.seconds(30);
+
+        assertEquals(Optional.of("cache-0"), cache.servers.primaryOf("cache-3"));
+    }
+
+    @Test
     void a_borrowed_node_that_has_lost_its_disk_is_not_waited_for() {
         begin(Topology.of(3, 1, 1), Flavour.VALKEY_9, Volume.EMPTY_DIR);
         enter("cache-3");
