@@ -11,6 +11,7 @@ import dev.redismaintenance.gate.AwayReplica;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.plan.Scope;
@@ -41,7 +42,9 @@ record AwayReplicaSurvey(
         for (Member replica : primary.map(p -> ShardCopies.of(s.view(), p)).orElse(List.of())) {
             if (!wasDown(replica) && !leavesWithPrimary(s, replica)) {
                 Optional<AwayReplica> found = inMaintenance(s, replica);
-                (found.isPresent() ? found : unscheduled(s, replica)).ifPresent(away::add);
+                (found.isPresent() ? found : unscheduled(s, replica))
+                        .or(() -> restarting(s, replica))
+                        .ifPresent(away::add);
             }
         }
         return s.with(s.others().withAway(away));
@@ -71,16 +74,19 @@ record AwayReplicaSurvey(
     private Optional<AwayReplica> inMaintenance(Situation s, Member replica) {
         return podName(s, replica)
                 .flatMap(pod -> s.peers().stream()
-                        .filter(peer -> peer.wants() && !peer.is(Peer.Is.SIBLING) && keepsAway(peer, replica, pod))
+                        .filter(peer -> (peer.wants() || peer.settled())
+                                && !peer.is(Peer.Is.SIBLING)
+                                && keepsAway(peer, replica, pod))
                         .min(Comparator.comparing(peer -> !peer.podName().equals(pod)))
                         .map(peer -> new AwayReplica(
                                 replica.id(),
                                 pod,
                                 "is out of service for NodeMaintenance " + peer.name(),
                                 peer.machine()
-                                        .filter(worker -> !peer.is(Peer.Is.ALONE))
+                                        .filter(worker -> peer.wants() && !peer.is(Peer.Is.ALONE))
                                         .map(worker -> "End the maintenance or drain of worker " + worker + " first")
-                                        .orElse("Let that maintenance end first"))));
+                                        .orElse("Let that maintenance end first"),
+                                false)));
     }
 
     private boolean keepsAway(Peer peer, Member replica, String name) {
@@ -91,6 +97,17 @@ record AwayReplicaSurvey(
                 own && replica.reachable() && pod.filter(PodFacts::closed).isPresent();
         boolean onReleasedWorker = worker.isEmpty() ? own : worker.equals(peer.machine());
         return closed || (peer.released() && !peer.is(Peer.Is.ALONE) && onReleasedWorker);
+    }
+
+    /** An automatic maintenance waits for every absent replica anyway, and for a limited time ({@link AutomaticSurvey}). */
+    private Optional<AwayReplica> restarting(Situation s, Member replica) {
+        return peersOf(s, replica)
+                .filter(peer -> !Automatic.is(self) && peer.begun())
+                .flatMap(peer -> Optional.ofNullable(pods.get(peer.podName())).stream())
+                .filter(pod -> pod.terminating()
+                        || (!pod.running() && pod.reach().standstill().isEmpty()))
+                .findFirst()
+                .map(pod -> new AwayReplica(replica.id(), pod.name(), "is restarting", "Wait until it is back", true));
     }
 
     /** A drain can leave a pod pending without a maintenance, as when the operator was down. */
@@ -116,7 +133,8 @@ record AwayReplicaSurvey(
                         replica.id(),
                         pending.get().name(),
                         "is pending until worker " + worker + " is back",
-                        "When that worker is ready: kubectl uncordon " + ShellText.quote(worker) + " "));
+                        "When that worker is ready: kubectl uncordon " + ShellText.quote(worker) + " ",
+                        false));
     }
 
     /** The drain of that worker may be held in the same way, and the two would wait for each other. It may also be the own worker. */

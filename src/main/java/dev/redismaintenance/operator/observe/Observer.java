@@ -5,6 +5,7 @@ import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
+import dev.redismaintenance.cluster.pod.LeaveRequest;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.pod.UpdatePlan;
@@ -391,7 +392,9 @@ public final class Observer {
 
         /** The webhook holds the next pod of this update, maybe until this maintenance has ended. So the end must not wait for it. */
         private boolean isHeld(Rollout rollout) {
-            return rollout.away().isEmpty() && all.stream()
+            boolean behindDrain = rollout.revisions().values().stream().flatMap(List::stream)
+                    .flatMap(name -> pods.get(name).leave().request().stream()).anyMatch(asked -> asked.kind() == LeaveRequest.Kind.Drain);
+            return behindDrain || rollout.away().isEmpty() && all.stream()
                     .filter(m -> Automatic.ofSinglePod(m) && rollout.toCome().contains(m.getSpec().getPodName()))
                     .map(StageReader::of).anyMatch(Stage::held);
         }

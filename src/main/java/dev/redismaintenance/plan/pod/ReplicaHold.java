@@ -3,6 +3,7 @@ package dev.redismaintenance.plan.pod;
 import dev.redismaintenance.cluster.text.ShellText;
 import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.gate.AwayReplica;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.CliCommand;
 import dev.redismaintenance.plan.Decision;
@@ -29,11 +30,14 @@ final class ReplicaHold {
 
     private static Optional<Decision> away(Situation s, Member primary) {
         return s.others().away().stream()
-                .findFirst()
-                .map(replica -> Decisions.refuse(
-                        Reason.ReplicaAway,
-                        primary.name() + " waits for its replica " + replica.pod() + ", which " + replica.cause() + ". "
-                                + replica.end() + OR_MIGRATE));
+                .max(Comparator.comparing(AwayReplica::restarts))
+                .map(replica -> {
+                    String message = primary.name() + " waits for its replica " + replica.pod() + ", which "
+                            + replica.cause() + ". " + replica.end() + OR_MIGRATE;
+                    return replica.restarts()
+                            ? Decisions.wait(Reason.WaitingForReplica, message)
+                            : Decisions.refuse(Reason.ReplicaAway, message);
+                });
     }
 
     private static Optional<Decision> unjoined(Situation s, Member primary) {
