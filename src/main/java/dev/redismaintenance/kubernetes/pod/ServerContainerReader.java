@@ -48,7 +48,9 @@ final class ServerContainerReader {
                 server.map(one -> new ServerContainerReader(pod.getSpec(), one).tls())
                         .orElse(TlsFiles.NONE),
                 server.flatMap(one -> ListeningReader.variable(one, PEERS)).isPresent(),
-                status.mayHaveData());
+                status.mayHaveData(),
+                ServerData.writesVolume(
+                        pod, server.map(List::of).orElse(pod.getSpec().getContainers())));
     }
 
     /** Returns empty if the spec leaves open which container is the server's. */

@@ -45,6 +45,13 @@ record ServerData(Pod pod, List<Container> servers, List<ContainerStatus> status
                 || (served && writable().findAny().isPresent());
     }
 
+    static boolean writesVolume(Pod pod, List<Container> servers) {
+        return new ServerData(pod, servers, List.of(), false)
+                .writable()
+                .findAny()
+                .isPresent();
+    }
+
     boolean outlastsPod() {
         return writable().anyMatch(volume -> !endsWithPod(volume));
     }

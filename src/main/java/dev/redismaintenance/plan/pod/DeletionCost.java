@@ -39,7 +39,7 @@ public enum DeletionCost {
             return NOTHING;
         }
         if (isStopped(s)) {
-            boolean empty = s.pod().filter(pod -> !pod.mayHaveStoredData()).isPresent();
+            boolean empty = s.pod().filter(pod -> !mayHaveData(s.view(), pod)).isPresent();
             return empty || areShardsServed(s) ? NOTHING : VOLUME;
         }
         if (s.view().blind()) {
@@ -53,7 +53,14 @@ public enum DeletionCost {
     static DeletionCost ofStopped(Situation s, PodFacts pod) {
         List<Member> shards = shardOf(s.view(), s.view().ofPod(pod.name()))
                 .orElseGet(() -> s.view().voters().toList());
-        return !pod.mayHaveStoredData() || areServed(s, shards) ? NOTHING : VOLUME;
+        return !mayHaveData(s.view(), pod) || areServed(s, shards) ? NOTHING : VOLUME;
+    }
+
+    /** A server has served in this very pod if other nodes know it at the pod's address, whatever the pod's status still shows. */
+    static boolean mayHaveData(ClusterView view, PodFacts pod) {
+        boolean hasServed =
+                view.all().stream().anyMatch(node -> pod.at(node.address().host()));
+        return pod.mayHaveStoredData() || (hasServed && pod.reach().container().writesVolume());
     }
 
     public boolean isHarmless() {

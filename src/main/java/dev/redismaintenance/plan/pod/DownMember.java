@@ -73,12 +73,12 @@ public final class DownMember {
                         .map(primary -> Decisions.refuse(
                                 Reason.LastCopy,
                                 "pod " + node.name() + " is down, and no other copy of the slots " + primary.slots()
-                                        + " is alive. " + wayOut(node, primary))));
+                                        + " is alive. " + wayOut(view, node, primary))));
     }
 
-    private static String wayOut(Member node, Member primary) {
+    private static String wayOut(ClusterView view, Member node, Member primary) {
         if (node.pod()
-                .filter(pod -> pod.containerIsDown() && !pod.mayHaveStoredData())
+                .filter(pod -> pod.containerIsDown() && !DeletionCost.mayHaveData(view, pod))
                 .isPresent()) {
             return "This pod has no volume with data. Bring back another server of the shard, or assign the slots to another primary";
         }
