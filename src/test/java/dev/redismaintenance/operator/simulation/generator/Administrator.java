@@ -73,9 +73,7 @@ final class Administrator implements Oracle {
         Optional<String> done =
                 held.stream().flatMap(one -> follow(one).stream()).findFirst().or(this::skipRestore);
         run.findings.reach(State.PERSON_ENDS_HOLD, done.isPresent());
-        boolean budgetRefuses = run.serviced.stream()
-                .flatMap(worker -> run.namespace.on(worker).stream())
-                .anyMatch(pod -> !run.namespace.pods.scheduler().budgetsAllow(pod));
+        boolean budgetRefuses = run.namespace.pods.known().stream().filter(pod -> refusals.isAdmitted(pod) || run.serviced.contains(run.namespace.pods.machineOf(pod))).anyMatch(pod -> !run.namespace.pods.scheduler().budgetsAllow(pod));
         if (done.isEmpty() && !held.isEmpty() && !run.findings.exempts(Exemption.BUDGET_STOPS_DRAIN, budgetRefuses)) {
             run.findings.violated(
                     Rule.HOLD_NAMES_WAY_OUT,
@@ -115,6 +113,10 @@ final class Administrator implements Oracle {
             cluster.full = false;
             cluster.pods().forEach(pod -> cluster.servers.memory(pod, 64 << 20, 0));
             return Optional.of("maxmemory is raised");
+        }
+        if (message.contains("VolumeBound") && message.toLowerCase(Locale.ROOT).contains("add a replica")) {
+            // the simulated person has no further pod to add
+            return Optional.of(cancel());
         }
         return message.contains("PodDisruptionBudget") ? removeBudgets() : Optional.empty();
     }

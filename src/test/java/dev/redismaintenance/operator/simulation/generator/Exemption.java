@@ -15,7 +15,7 @@ public enum Exemption {
     /** A budget would refuse the eviction of the held pod anyway. */
     BUDGET_KEEPS_POD(Rule.SAFE_POD_GOES),
 
-    /** A drain stands still because a budget refuses one of its pods. The API server names that budget. */
+    /** A budget refuses a pod of a drain, or one that the webhook has admitted. The API server names that budget. */
     BUDGET_STOPS_DRAIN(Rule.HOLD_NAMES_WAY_OUT),
     /** The primary with the empty pod is not next: another pod was refused earlier, or another worker is being serviced. */
     ANOTHER_REQUEST_IS_AHEAD(Rule.HOLD_NAMES_WAY_OUT),

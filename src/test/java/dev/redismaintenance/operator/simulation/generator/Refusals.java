@@ -61,6 +61,11 @@ final class Refusals {
         return kinds.get(pod) == Disruption.Kind.CONTROLLER_DELETION;
     }
 
+    /** Returns whether a tool keeps asking for the pod, and the webhook admits that. */
+    boolean isAdmitted(String pod) {
+        return admittedAt.containsKey(pod) && run.story.now() - admittedAt.get(pod) <= REPEATED_WITHIN;
+    }
+
     boolean wasJustAdmitted(String pod) {
         return admittedAt.getOrDefault(pod, -1) == run.story.now();
     }
