@@ -49,7 +49,9 @@ final class Administrator implements Oracle {
                             .filter(pod -> !pod.equals(held.pod()))
                             .toList()
                     : List.of();
-            boolean behind = all.stream().anyMatch(other -> other.since() < held.since()) || run.serviced.size() > 1;
+            boolean behind = all.stream().anyMatch(other -> other.since() < held.since())
+                    || run.serviced.size() > 1
+                    || !run.namespace.pods.labelled().isEmpty();
             if (!run.operatorWasHinderedWithin(1)
                     && !replicas.isEmpty()
                     && replicas.stream().allMatch(cluster::runsOutside)
@@ -73,7 +75,9 @@ final class Administrator implements Oracle {
         Optional<String> done =
                 held.stream().flatMap(one -> follow(one).stream()).findFirst().or(this::skipRestore);
         run.findings.reach(State.PERSON_ENDS_HOLD, done.isPresent());
-        boolean budgetRefuses = run.namespace.pods.known().stream().filter(pod -> refusals.isAdmitted(pod) || run.serviced.contains(run.namespace.pods.machineOf(pod))).anyMatch(pod -> !run.namespace.pods.scheduler().budgetsAllow(pod));
+        boolean budgetRefuses = run.namespace.pods.known().stream()
+                .filter(pod -> refusals.isAdmitted(pod) || run.serviced.contains(run.namespace.pods.machineOf(pod)))
+                .anyMatch(pod -> !run.namespace.pods.scheduler().budgetsAllow(pod));
         if (done.isEmpty() && !held.isEmpty() && !run.findings.exempts(Exemption.BUDGET_STOPS_DRAIN, budgetRefuses)) {
             run.findings.violated(
                     Rule.HOLD_NAMES_WAY_OUT,

@@ -17,7 +17,7 @@ public enum Exemption {
 
     /** A budget refuses a pod of a drain, or one that the webhook has admitted. The API server names that budget. */
     BUDGET_STOPS_DRAIN(Rule.HOLD_NAMES_WAY_OUT),
-    /** The primary with the empty pod is not next: another pod was refused earlier, or another worker is being serviced. */
+    /** The primary with the empty pod is not next: another pod is released or was refused earlier, or another worker is being serviced. */
     ANOTHER_REQUEST_IS_AHEAD(Rule.HOLD_NAMES_WAY_OUT),
 
     /** The primary's worker has got the notice of a spot instance. */

@@ -182,7 +182,9 @@ final class Requests {
     }
 
     private Activity resize(List<String> pods) {
-        return run.begin("VPA for " + pods).then(unlessCancelled(activities.resize(pods)));
+        Activity evictions = activities.resize(pods);
+        return run.begin("VPA for " + pods)
+                .then(unlessCancelled(() -> pods.stream().anyMatch(namespace.scaledDown::contains) || evictions.act()));
     }
 
     /** An update may cure crashing servers, bring a new password, or be rolled back. */
