@@ -219,7 +219,8 @@ final class Administrator implements Oracle {
 
     private String cancel() {
         if (refusals.held().isEmpty() && run.withOperator) {
-            run.findings.violated(Rule.EVERYTHING_ENDS, "nothing is held or broken, and nothing moves");
+            run.findings.violated(
+                    Rule.EVERYTHING_ENDS, "nothing is held or broken, and nothing moves\n" + run.namespace);
         }
         run.cancelled = true;
         return "the requests are cancelled";
