@@ -245,7 +245,8 @@ final class Bus {
 
     /** Both know each other then, the one that was met learns its own address, and hears of all the others. */
     private void introduce(Meeting meeting) {
-        at(meeting.host()).or(() -> behindService(meeting.host())).filter(met -> met != meeting.via() && meeting.via().up).ifPresent(met -> {
+        at(meeting.host()).or(() -> behindService(meeting.host()))
+                .filter(met -> met != meeting.via() && meeting.via().up).ifPresent(met -> {
             met.tell(met.ip, now);
             met.resetAt = 0;
             MemoryNode via = meeting.via();

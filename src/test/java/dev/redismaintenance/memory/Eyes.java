@@ -75,7 +75,8 @@ final class Eyes {
 
     private Replication replication(MemoryNode node) {
         if (node.role() == Role.PRIMARY) {
-            List<ReplicaLink> links = replicas.of(node).stream().filter(r -> r.up && !r.linkCut && Replicas.logsIn(r, node) && !bus.misses(r, node))
+            List<ReplicaLink> links = replicas.of(node).stream().filter(r -> r.up && !r.linkCut && Replicas.logsIn(r, node)
+                    && !bus.misses(r, node))
                     .map(r -> new ReplicaLink(new Address(r.ip, MemoryNode.PORT), replicas.linkUp(r))).toList();
             return new Replication(Role.PRIMARY, true, false, node.offset, 0, 0, 0, links);
         }

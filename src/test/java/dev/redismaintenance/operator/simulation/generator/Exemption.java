@@ -37,7 +37,10 @@ public enum Exemption {
 
     /** The servers have moved this replica to a shard that had lost its own. */
     SERVERS_MIGRATED_REPLICA(Rule.OWNERS_LAYOUT_STAYS),
-    /** The pod has lost its files by a deletion that the operator has not admitted, or while its server was down, or a drain has brought it back to old files. */
+    /**
+     * The pod has lost its files by a deletion that the operator has not admitted, or while its server was down. Or somebody else's
+     * eviction has brought it back to its old files on a hostPath.
+     */
     FILES_LOST_WITHOUT_RELEASE(Rule.OWNERS_LAYOUT_STAYS),
     /**
      * A person has set {@code skipShardsRestore} as the status advises, because a scale-down has removed a pod in maintenance, or because

@@ -453,7 +453,8 @@ public final class InMemoryKubernetes implements Kubernetes {
     public synchronized ReschedulingVerdict elsewhere(String namespace, String pod) {
         return pods.scheduler().elsewhere(pod).map(machine -> new ReschedulingVerdict(ReschedulingVerdict.Kind.POSSIBLE, machine + " could take it"))
                 .orElseGet(() -> pods.scheduler().isBound(pod)
-                ? new ReschedulingVerdict(ReschedulingVerdict.Kind.VOLUME_BOUND, "its volume is on " + pods.machineOf(pod) + " only")
+                ? new ReschedulingVerdict(ReschedulingVerdict.Kind.VOLUME_BOUND, "its volume is on " + pods.machineOf(pod)
+                                + " only. Add a replica or an empty node on another worker")
                         : new ReschedulingVerdict(ReschedulingVerdict.Kind.NO_MACHINE, "no other worker takes it"));
     }
 
