@@ -167,7 +167,7 @@ public final class GeneratedCase {
 
     /** Returns whether even a cancellation of all requests has changed nothing. */
     private boolean isStuck() {
-        return run.cancelled && run.story.now() - progressAt >= STANDSTILL;
+        return run.cancelled && run.story.now() - Math.max(progressAt, run.pausesUntil()) >= STANDSTILL;
     }
 
     private boolean isDestroyed() {
