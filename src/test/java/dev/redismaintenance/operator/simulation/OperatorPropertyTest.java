@@ -27,14 +27,14 @@ class OperatorPropertyTest {
             171L, // the hold of a primary did not name the empty pod that was its replica
             900_038L, // the slots that a rebalance had given to a node in maintenance did not return
             900_137L, // a released node was removed, and its successor was joined
-            900_173L // all requests waited for a pod that crashed on its new worker
+            900_173L, // all requests waited for a pod that crashed on its new worker
+            900_311L, // slots moved while their replica was starting
+            900_404L // a maintenance ended while its pod terminated, so nobody joined the successor
             );
 
     private static final List<KnownFault> KNOWN_FAULTS = List.of(
-            // a pod without its files stops again before it has joined, and no snapshot covers its successor
-            new KnownFault(171, Rule.OWNERS_LAYOUT_STAYS, "cache-5 is not where"),
+            // a spare without its files stops again before it has joined, and no snapshot covers its successor
             new KnownFault(900_240, Rule.OWNERS_LAYOUT_STAYS, "cache-6 is not where"),
-            new KnownFault(900_315, Rule.OWNERS_LAYOUT_STAYS, "queue-5 is not where"),
             new KnownFault(900_379, Rule.OWNERS_LAYOUT_STAYS, "cache-8 is not where"),
             // a spare is released without a snapshot while a shard is down, so nobody joins its empty successor
             new KnownFault(900_086, Rule.OWNERS_LAYOUT_STAYS, "queue-8 is not where"),
@@ -46,23 +46,18 @@ class OperatorPropertyTest {
             new KnownFault(900_094, Rule.NO_NEEDLESS_BORROWING, "cache-6 is borrowed"),
             new KnownFault(900_327, Rule.OWNERS_LAYOUT_STAYS, "cache-2 is not where"),
             new KnownFault(900_445, Rule.NO_NEEDLESS_BORROWING, "cache-4 is borrowed"),
-            // of overlapping maintenances, one copies instead of waiting for the pod of the other
+            // a snapshot has recorded its node as another maintenance's spare, and is restored after that has ended
             new KnownFault(900_213, Rule.NO_NEEDLESS_BORROWING, "cache-5 is borrowed"),
-            new KnownFault(900_301, Rule.NO_NEEDLESS_MIGRATION, "the slots of queue-2 move"),
-            new KnownFault(900_311, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-3 move"),
+            // slots move while another maintenance joins their replica
             new KnownFault(900_453, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-5 move"),
-            new KnownFault(900_479, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-3 move"),
-            // a maintenance ends while its pod terminates, so nobody joins the empty successor
-            new KnownFault(900_404, Rule.OWNERS_LAYOUT_STAYS, "cache-4 is not where"),
+            // after an earlier migration, a hold no longer names the empty replica
+            new KnownFault(900_066, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-2 move"),
             // a pod whose slots have moved is evicted back to its old files
             new KnownFault(900_234, Rule.EVERYTHING_ENDS, "IdentityLost"),
             // a person's maintenance cannot end after a rebalance
             new KnownFault(900_376, Rule.EVERYTHING_ENDS, "CannotRestore"),
             new KnownFault(900_394, Rule.EVERYTHING_ENDS, "CannotRestore"),
-            new KnownFault(900_419, Rule.EVERYTHING_ENDS, "CannotRestore"),
-            // the hold names no way out
-            new KnownFault(900_261, Rule.HOLD_NAMES_WAY_OUT, "VolumeBound"),
-            new KnownFault(900_343, Rule.HOLD_NAMES_WAY_OUT, "VolumeBound"));
+            new KnownFault(900_419, Rule.EVERYTHING_ENDS, "CannotRestore"));
 
     private static final int SMALLEST_SAMPLE = 20;
 

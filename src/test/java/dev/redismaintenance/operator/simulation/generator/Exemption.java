@@ -25,8 +25,8 @@ public enum Exemption {
     /** A person's maintenance of the primary has {@code demoteNode: false}. */
     PERSON_ASKS_FOR_MIGRATION(Rule.NO_NEEDLESS_MIGRATION),
     /** A person's maintenance names the primary, and its replica runs empty outside the cluster. */
-PERSON_MAINTAINS_PRIMARY_WITHOUT_REPLICA(Rule.NO_NEEDLESS_MIGRATION),
-/** All replicas are on the primary's worker, and no other worker takes them. */
+    PERSON_MAINTAINS_PRIMARY_WITHOUT_REPLICA(Rule.NO_NEEDLESS_MIGRATION),
+    /** All replicas are on the primary's worker, and no other worker takes them. */
     REPLICAS_CANNOT_LEAVE_WORKER(Rule.NO_NEEDLESS_MIGRATION),
 
     /** Every replica waits for a worker whose drain is held by a primary that lacks its own replica, so neither could go on. */

@@ -126,7 +126,9 @@ final class NoNeedlessCopies implements Oracle {
                     Rule.NO_NEEDLESS_MIGRATION,
                     "the slots of " + source + " move, although " + replicas + " can take over or return");
         } else if (hasReplicaToJoin(cluster, shard, source)) {
-            run.findings.violated(Rule.NO_NEEDLESS_MIGRATION, "the slots of " + source + " move, although its empty replica only has to be joined");
+            run.findings.violated(
+                    Rule.NO_NEEDLESS_MIGRATION,
+                    "the slots of " + source + " move, although its empty replica only has to be joined");
         } else if (isRefusedByBudget(source)) {
             run.findings.violated(
                     Rule.NO_NEEDLESS_MIGRATION,
@@ -135,8 +137,12 @@ final class NoNeedlessCopies implements Oracle {
     }
 
     private boolean hasReplicaToJoin(TrueCluster cluster, int shard, String primary) {
-        boolean outside = cluster.members(shard).stream().anyMatch(pod -> cluster.runsOutside(pod) && !pods.cordoned(pods.machineOf(pod)));
-        return outside && !run.findings.exempts(Exemption.PERSON_MAINTAINS_PRIMARY_WITHOUT_REPLICA, personsMaintenances(List.of(primary)).findAny().isPresent());
+        boolean outside = cluster.members(shard).stream()
+                .anyMatch(pod -> cluster.runsOutside(pod) && !pods.cordoned(pods.machineOf(pod)));
+        return outside
+                && !run.findings.exempts(
+                        Exemption.PERSON_MAINTAINS_PRIMARY_WITHOUT_REPLICA,
+                        personsMaintenances(List.of(primary)).findAny().isPresent());
     }
 
     private boolean awaitsHeldDrain(TrueCluster cluster, String replica) {
