@@ -170,10 +170,10 @@ public final class PodLocations {
         Set<String> withNewId = kubernetes.snapshots(namespace).stream()
                 .filter(snapshot -> !snapshot.predecessors().isEmpty())
                 .flatMap(snapshot -> snapshot.placement().stream())
-                .map(Placement::activation)
+                .map(Placement::podName)
                 .collect(Collectors.toSet());
         return children.stream()
-                .filter(child -> !withNewId.contains(child.getMetadata().getUid()))
+                .filter(child -> !withNewId.contains(child.getSpec().getPodName()))
                 .filter(child -> podOf(child, pods)
                         .filter(pod -> !pod.volumes().isEmpty()
                                 && pod.reach().controller().isPresent())
