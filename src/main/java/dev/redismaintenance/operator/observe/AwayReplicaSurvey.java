@@ -1,6 +1,7 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.Role;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.text.ShellText;
@@ -47,7 +48,30 @@ record AwayReplicaSurvey(
                         .ifPresent(away::add);
             }
         }
+        primary.stream().flatMap(p -> rejoining(s, p)).forEach(away::add);
         return s.with(s.others().withAway(away));
+    }
+
+    /** A pod that has lost its files is no replica until its maintenance has attached it. Only its snapshot names its shard. */
+    private Stream<AwayReplica> rejoining(Situation s, Member primary) {
+        return snapshots.stream()
+                .filter(p -> !p.wasDown()
+                        && p.positions().containsKey(primary.id())
+                        && p.shardSlots(p.node()).equals(primary.slots()))
+                .filter(p -> s.view()
+                        .member(p.node())
+                        .filter(m -> m.role() == Role.PRIMARY && !m.voter())
+                        .isPresent())
+                .filter(p -> ShardCopies.of(s.view(), primary).stream().noneMatch(m -> m.id().equals(p.node())))
+                .flatMap(p -> s.peers().stream()
+                        .filter(peer -> peer.podName().equals(p.podName()) && !peer.is(Peer.Is.SIBLING))
+                        .filter(peer -> peer.released() || !peer.settled())
+                        .map(peer -> new AwayReplica(
+                                p.node(),
+                                p.podName(),
+                                "is detached from its shard until NodeMaintenance " + peer.name() + " has restored it",
+                                "Let that maintenance end first",
+                                false)));
     }
 
     private boolean wasDown(Member replica) {
