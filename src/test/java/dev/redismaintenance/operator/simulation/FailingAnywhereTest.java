@@ -105,6 +105,7 @@ class FailingAnywhereTest {
     void a_permission_that_is_missing_is_named_in_the_status_and_once_it_is_granted_it_goes_on(String missing, int replicas, int spares, boolean whole) {
         World world = new World(Topology.of(3, replicas, spares)).tryingAgain();
         world.kubernetes.putSecret("auth", Map.of("password", "secret"));
+        world.topology.pods().forEach(pod -> world.cluster.requirePassword(pod, "secret"));
         boolean[] granted = new boolean[1];
         MaintenanceLoop operator = lacking(world, missing, () -> !granted[0]);
         world.kubernetes.apply("patch", whole ? null : POD, spec -> {
