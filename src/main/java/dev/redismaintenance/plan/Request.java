@@ -23,7 +23,7 @@ public record Request(String name, String uid, String podName, String reason, St
     public enum Relief {
         /** Where there is one: the shard has as many copies as before. */
         ALWAYS,
-        /** Only where the shard would have no other replica until the worker is back. A copy takes time, and the spare may have a purpose. */
+        /** Only where the shard would have no other replica until the worker is back. The spare may be part of a scale-up. */
         WHEN_LAST,
         /** Somebody else gives it back each time. */
         NEVER

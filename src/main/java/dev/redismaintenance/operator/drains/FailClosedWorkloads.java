@@ -17,7 +17,7 @@ public interface FailClosedWorkloads {
         }
     };
 
-    /** Returns those with a pod that was asked to leave or is in maintenance. It sends no request, so it may be called several times a second. */
+    /** Returns those with a pod that was asked to leave or is in maintenance. It sends no request, so it may be called often. */
     Set<Workload> urgent();
 
     /** Returns all that have to fail closed. One of the present ones is left out only if the API server confirms that. */

@@ -71,7 +71,8 @@ public final class StandIn {
 
     /** Does its primary list it? */
     private boolean copies(Member spare) {
-        return source.report().stream().flatMap(r -> r.replication().replicas().stream()).anyMatch(link -> ShardCopies.leadsTo(link, spare));
+        return source.report().stream().flatMap(r -> r.replication().replicas().stream())
+                .anyMatch(link -> ShardCopies.leadsTo(link, spare));
     }
 
     /** The one lent before, or the one that would be. */

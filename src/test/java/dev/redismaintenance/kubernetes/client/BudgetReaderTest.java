@@ -58,9 +58,9 @@ class BudgetReaderTest {
             strings = {"observedGeneration: 1, expectedPods: 3, currentHealthy: 3, desiredHealthy: 2", "expectedPods: 0"
             })
     void a_failed_sync_is_quoted_also_if_the_budget_has_never_had_counts(String counts) {
-        DrainForecast forecast = drain(
-                        counts + ", disruptionsAllowed: 0, "
-                                + "conditions: [{type: DisruptionAllowed, status: 'False', reason: SyncFailed, message: no scale subresource}]")
+        DrainForecast forecast = drain(counts + ", disruptionsAllowed: 0, "
+                        + "conditions: [{type: DisruptionAllowed, status: 'False', reason: SyncFailed, "
+                        + "message: no scale subresource}]")
                 .orElseThrow();
 
         assertEquals(DrainForecast.Outcome.REFUSED, forecast.outcome());

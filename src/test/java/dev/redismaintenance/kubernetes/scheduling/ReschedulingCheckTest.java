@@ -119,8 +119,8 @@ class ReschedulingCheckTest {
         Pod pending = pod("cache-0", "null", "");
         Map<String, PersistentVolume> local = Map.of(
                 "data-cache-0",
-                volume(
-                        "nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: zone, operator: In, values: [zone-1]}]}]}}"));
+                volume("nodeAffinity: {required: {nodeSelectorTerms: "
+                        + "[{matchExpressions: [{key: zone, operator: In, values: [zone-1]}]}]}}"));
         nodes.set(0, node("worker-1", "unschedulable: true", "Unknown", "zone-1"));
         assertEquals(List.of("worker-1"), new ReschedulingCheck(pending, nodes, pods, local).awaitedWorkers());
         assertEquals(List.of(), new ReschedulingCheck(pending, nodes, pods, Map.of()).awaitedWorkers());

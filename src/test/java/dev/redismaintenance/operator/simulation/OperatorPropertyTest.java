@@ -27,6 +27,7 @@ class OperatorPropertyTest {
             171L, // the hold of a primary did not name the empty pod that was its replica
             900_038L, // the slots that a rebalance had given to a node in maintenance did not return
             900_137L, // a released node was removed, and its successor was joined
+            900_234L, // a pod with the snapshot of another maintenance was evicted back to its old files
             900_173L, // all requests waited for a pod that crashed on its new worker
             900_311L, // slots moved while their replica was starting
             900_404L // a maintenance ended while its pod terminated, so nobody joined the successor
@@ -52,8 +53,7 @@ class OperatorPropertyTest {
             new KnownFault(900_453, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-5 move"),
             // after an earlier migration, a hold no longer names the empty replica
             new KnownFault(900_066, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-2 move"),
-            // a pod whose slots have moved is evicted back to its old files
-            new KnownFault(900_234, Rule.EVERYTHING_ENDS, "IdentityLost"),
+
             // a person's maintenance cannot end after a rebalance
             new KnownFault(900_376, Rule.EVERYTHING_ENDS, "CannotRestore"),
             new KnownFault(900_394, Rule.EVERYTHING_ENDS, "CannotRestore"),

@@ -66,7 +66,8 @@ public final class E2e {
             failures = e2e.failures;
             installation.show();
         }
-        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds) + verdicts + releases
+        String text = results.text() + SickResult.table(sick) + DisruptionResult.table(disruptions) + HoldScenario.table(holds)
+                + verdicts + releases
                 + restraint + soak + loops + costs
                 + comparisons.stream().map(Comparison::text).collect(Collectors.joining()) + ClientResult.tables(clients)
                 + scale.stream().map(report -> "\n### " + report.scaleCase().text() + "\n" + report.text()).collect(Collectors.joining());
