@@ -50,8 +50,8 @@ final class TlsSplit {
         return !s.begun()
                 && s.automatic().filter(AutomaticRequest::isUpdate).isPresent()
                 && s.pod()
-                        .map(pod -> pod.reach().controller())
-                        .equals(updated.pod().map(pod -> pod.reach().controller()));
+                        .flatMap(pod -> pod.reach().controller())
+                        .equals(updated.pod().flatMap(pod -> pod.reach().controller()));
     }
 
     /** A server that was built without TLS does not know the setting. */
