@@ -71,7 +71,7 @@ final class OwnersLayoutStays implements Oracle {
     public void atEnd() {
         for (TrueCluster cluster : run.withShards()) {
             cluster.shardOf.forEach((pod, shard) -> {
-                if (!isInPlace(cluster, pod, shard) && !isExempt(cluster, pod, shard)) {
+                if (!isInPlace(cluster, pod, shard) && !isExempt(cluster, pod)) {
                     violated(pod + " is not where the owner has put it: " + cluster.roles());
                 }
             });
@@ -85,7 +85,7 @@ final class OwnersLayoutStays implements Oracle {
         return cluster.isCopy(pod) && cluster.primaryFor(pod).equals(cluster.primaryOf(shard));
     }
 
-    private boolean isExempt(TrueCluster cluster, String pod, int shard) {
+    private boolean isExempt(TrueCluster cluster, String pod) {
         return run.findings.exempts(
                         Exemption.SERVERS_MIGRATED_REPLICA, cluster.servers.hasMigrated(pod) && cluster.isCopy(pod))
                 || run.findings.exempts(Exemption.FILES_LOST_WITHOUT_RELEASE, cluster.lostFiles.contains(pod))
