@@ -89,6 +89,8 @@ class TwoPrimariesIT {
         maintenances.on("one", "cache-2");
         maintenances.awaitReady("one", Reason.InMaintenance);
         maintenances.on("two", "cache-1");
+        maintenances.awaitStalled("two", Reason.ReplicaAway);
+        scene.edit("two", spec -> spec.setDemoteNode(false));
         NodeMaintenance second = maintenances.awaitReady("two", Reason.InMaintenance);
         assertEquals(0, second.getStatus().getFailureTolerance().getNow());
         assertFalse(scene.servesSlots("cache-1"));
