@@ -98,7 +98,7 @@ record AwayReplicaSurvey(
     private Optional<AwayReplica> inMaintenance(Situation s, Member replica) {
         return podName(s, replica)
                 .flatMap(pod -> s.peers().stream()
-                        .filter(peer -> (peer.wants() || peer.settled())
+                        .filter(peer -> (peer.wants() || (peer.begun() && peer.settled()))
                                 && !peer.is(Peer.Is.SIBLING)
                                 && keepsAway(peer, replica, pod))
                         .min(Comparator.comparing(peer -> !peer.podName().equals(pod)))

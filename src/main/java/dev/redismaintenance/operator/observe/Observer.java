@@ -218,8 +218,9 @@ public final class Observer {
             SlotsSeen slots = moving.map(m -> m.with(left)).orElseGet(() -> memory.workers().seen(podName, left, now));
             Situation plain = new Situation(view, subject, beside, rights, slots, choice.recorded(), Remembered.NOTHING);
             boolean forced = pod.flatMap(PodFacts::kubernetesNode).filter(memory.drains().forced()::contains).isPresent();
-            // a worker that goes down regardless cannot wait for another one
-            Situation withAway = forced || purpose == Purpose.RELEASE ? plain
+            // a worker that goes down regardless cannot wait for another one, nor can a request of rladmin or the REST API
+            boolean cannotWait = forced || Children.owner(self, all).orElse(self).getSpec().isGiveUpWhenRefused();
+            Situation withAway = cannotWait || purpose == Purpose.RELEASE ? plain
                     : new AwayReplicaSurvey(kubernetes, self, pods, going()).addTo(plain);
             Situation situation = new AutomaticSurvey(kubernetes, self, all, members, chosen, forced)
                     .addTo(CredentialSurvey.addTo(withAway, endpoints), pods.values(),
