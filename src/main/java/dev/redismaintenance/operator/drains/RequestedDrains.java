@@ -127,7 +127,7 @@ final class RequestedDrains {
 
     /** Only a request starts a maintenance. A copy from a backup has none, even if its worker is cordoned. */
     private static boolean hasStarted(NodeMaintenance worker, List<NodeMaintenance> all) {
-        return worker.getStatus() != null || !Children.of(worker, all).isEmpty();
+        return Reported.exists(worker) || !Children.of(worker, all).isEmpty();
     }
 
     /**

@@ -69,7 +69,7 @@ record PassingStatus(Reconciliation r, Pace pace) {
         return Automatic.requestedBy(m).isPresent()
                 && !Intent.dryRun(m)
                 && (Intent.hasNodeName(m)
-                        ? m.getStatus() != null
+                        ? Reported.exists(m)
                         : Children.owner(m, r.all()).isPresent());
     }
 

@@ -68,7 +68,7 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
         NodeMaintenance m = r.resource();
         return checksDrains
                 && Intent.wants(m)
-                && m.getStatus() == null
+                && !Reported.exists(m)
                 && Automatic.target(m)
                         .filter(target -> !r.namespace().drains().isLeaving(target))
                         .isPresent();
@@ -76,7 +76,7 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
 
     private boolean endsWithRestoredState(Reconciliation r) throws KubernetesException {
         boolean neverStarted =
-                r.resource().getStatus() == null && r.memory().phases().isNew();
+                !Reported.exists(r.resource()) && r.memory().phases().isNew();
         return neverStarted
                 && r.resource().isMarkedForDeletion()
                 && (wouldRestoreMarkedSnapshot(r) || !unmarkedSnapshots(r).isEmpty());

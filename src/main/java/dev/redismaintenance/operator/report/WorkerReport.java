@@ -23,6 +23,7 @@ import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PodFindings;
 import dev.redismaintenance.operator.resource.PresenceReader;
+import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Stage;
@@ -121,7 +122,7 @@ public final class WorkerReport {
 
     /** Those that have a status. */
     private Stream<NodeMaintenance> children() {
-        return seen.children().stream().filter(c -> c.getStatus() != null);
+        return seen.children().stream().filter(Reported::exists);
     }
 
     /** As its first pod says; without any, by its own time. */

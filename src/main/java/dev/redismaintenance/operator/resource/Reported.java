@@ -37,6 +37,11 @@ public final class Reported {
         return other;
     }
 
+    /** Returns whether the operator has written a status. The API server gives each new resource one with the generation -1. */
+    public static boolean exists(NodeMaintenance m) {
+        return m.getStatus() != null && !Long.valueOf(-1).equals(m.getStatus().getObservedGeneration());
+    }
+
     /** Returns whether the status describes the present generation of the spec. */
     public static boolean answered(NodeMaintenance m) {
         return m.getStatus() != null

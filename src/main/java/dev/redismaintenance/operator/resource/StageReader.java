@@ -89,7 +89,7 @@ public final class StageReader {
 
     /** Returns whether it is ending, nothing hinders it, and it has not found its node restored yet. */
     public static boolean restores(NodeMaintenance m) {
-        return m.getStatus() != null
+        return Reported.exists(m)
                 && !Intent.wants(m)
                 && !Intent.dryRun(m)
                 && !Reported.is(m, ConditionType.Stalled)

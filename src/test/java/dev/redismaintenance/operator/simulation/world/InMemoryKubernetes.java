@@ -84,8 +84,8 @@ public final class InMemoryKubernetes implements Kubernetes {
         m.setMetadata(new ObjectMetaBuilder().withNamespace(NAMESPACE).withName(name).withGeneration(generation)
                 .withUid(old == null ? "%08d-0000".formatted(++created) : old.getMetadata().getUid())
                 .withCreationTimestamp(old == null ? creationTime() : old.getMetadata().getCreationTimestamp()).build());
+        m.setStatus(old == null ? defaultStatus() : old.getStatus());
         if (old != null) {
-            m.setStatus(old.getStatus());
             m.getMetadata().setAnnotations(old.getMetadata().getAnnotations());
         }
         copies.remove(name);
@@ -404,8 +404,16 @@ public final class InMemoryKubernetes implements Kubernetes {
             m.getMetadata().setGeneration(1L);
             m.getMetadata().setUid("%08d-0000".formatted(++created));
             m.getMetadata().setCreationTimestamp(creationTime());
+            m.setStatus(defaultStatus());
             resources.put(m.getMetadata().getName(), m);
         }
+    }
+
+    /** The API server drops the status of a new resource, and applies the default of the CRD. */
+    private static NodeMaintenanceStatus defaultStatus() {
+        NodeMaintenanceStatus status = new NodeMaintenanceStatus();
+        status.setObservedGeneration(-1L);
+        return status;
     }
 
     @Override
