@@ -29,17 +29,17 @@ record ServerData(Pod pod, List<Container> servers, List<ContainerStatus> status
     /** Without a probe, the kubelet reports even a server as ready that rejects its arguments. The time is an estimate. */
     private static final Duration SHORTEST_SERVICE = Duration.ofSeconds(10);
 
-    /** The kubelet waits at most five minutes before a restart (MaxCrashLoopBackOff), and may act a minute later. */
-    private static final Duration LONGEST_RESTART = Duration.ofMinutes(6);
-
     /** Returns whether the next start of the server may find data that a deletion of the pod would lose. */
     boolean restartsWithData(Optional<Instant> runningSince) {
         return writable().anyMatch(ServerData::endsWithPod) && (servedInPresentRun(runningSince) || servedInLastRun());
     }
 
-    /** A container that still runs also has the files that its server has written outside of volumes. */
+    /**
+     * The status keeps only the last run, so a volume may have data if the pod has ever been ready. A container that still runs also
+     * has the files that its server has written outside of volumes.
+     */
     boolean mayExist(Optional<Instant> runningSince) {
-        boolean served = hasProbe() ? !isUnreadySince(podStart()) : servedInLastRun() || servedInEarlierRun();
+        boolean served = !isUnreadySince(podStart());
         return outlastsPod()
                 || servedInPresentRun(runningSince)
                 || (served && writable().findAny().isPresent());
@@ -68,21 +68,6 @@ record ServerData(Pod pod, List<Container> servers, List<ContainerStatus> status
                 .filter(run -> run.getStartedAt() != null && run.getFinishedAt() != null)
                 .filter(run -> !Instant.parse(run.getStartedAt()).equals(Instant.EPOCH))
                 .anyMatch(run -> served(Instant.parse(run.getStartedAt()), Instant.parse(run.getFinishedAt())));
-    }
-
-    /** The status keeps only the last run. An earlier one has lasted if the restarts are too few to fill the age of the pod. */
-    private boolean servedInEarlierRun() {
-        return podStart().filter(start -> !isUnreadySince(Optional.of(start))).stream()
-                .anyMatch(start -> statuses.stream().anyMatch(status -> hasFewRestartsSince(start, status)));
-    }
-
-    private static boolean hasFewRestartsSince(Instant start, ContainerStatus status) {
-        long runs = Objects.requireNonNullElse(status.getRestartCount(), 0) + 1L;
-        return lastRun(status)
-                .map(ContainerStateTerminated::getStartedAt)
-                .map(Instant::parse)
-                .filter(start.plus(LONGEST_RESTART.multipliedBy(runs))::isBefore)
-                .isPresent();
     }
 
     private boolean served(Instant start, Instant end) {

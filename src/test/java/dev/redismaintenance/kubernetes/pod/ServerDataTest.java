@@ -68,7 +68,8 @@ class ServerDataTest {
         "ready in a short last run, true, 01:00:00, 00:59:55, 15, true, true",
         "ready only in an earlier run, true, 00:30:00, 00:59:59, 15, true, false",
         "never ready in a long last run, true, 00:00:00, 00:59:00, 15, false, false",
-        "ready for a moment without a probe, false, 01:00:00, 00:59:59, 15, false, false",
+        "never ready without a probe, false, 00:00:00, 00:59:59, 15, false, false",
+        "ready in an unknown number of runs without a probe, false, 01:00:00, 00:59:59, 15, true, false",
         "ready for long before a few crashes without a probe, false, 00:58:00, 00:59:59, 3, true, false",
         "ready for long without a probe, false, 01:00:00, 00:00:01, 15, true, true"
     })

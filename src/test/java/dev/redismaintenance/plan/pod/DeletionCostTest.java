@@ -36,6 +36,7 @@ class DeletionCostTest {
                   phase: Running
                   podIP: %s
                   startTime: '2026-01-01T00:00:00Z'
+                  conditions: [{type: ContainersReady, status: 'False', lastTransitionTime: '2026-01-01T00:00:00Z'}]
                   containerStatuses:
                     - name: server
                       containerID: id
