@@ -82,6 +82,11 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
         return superseded.orElse(snapshot);
     }
 
+    /** Returns whether a person has named this snapshot, and so asks for exactly the state in it. */
+    public boolean isNamed() {
+        return kept || superseded.isPresent();
+    }
+
     /** The node's slots went by moving; else its shard was handed over, or it had none. */
     public boolean slotsMoved() {
         return !transfers.isEmpty();

@@ -58,6 +58,7 @@ public final class InMemoryCluster implements Servers {
     private boolean replacesLostPrimaries;
     private int addresses;
     private int changes;
+    private SlotRanges movedByPerson = SlotRanges.NONE;
 
     public InMemoryCluster(Topology topology) {
         this(topology, Flavour.VALKEY_9, Timing.PROMPT);
@@ -518,6 +519,23 @@ public final class InMemoryCluster implements Servers {
         return up.stream().allMatch(n -> n.owners().equals(bus.truth()) && up.stream().allMatch(m -> m == n || m.claim().equals(n.known.get(m.id))));
     }
 
+    /** Returns whether all running servers that know the node have heard whose replica it is. */
+    public synchronized boolean othersKnowPrimaryOf(String pod) {
+        MemoryNode node = bus.named(pod);
+        return bus.nodes().stream().filter(n -> n.up && n != node && n.known.containsKey(node.id))
+                .allMatch(n -> n.known.get(node.id).primary().equals(node.primary()));
+    }
+
+    /** Returns all slots that {@link #personMovesSlots} has moved. */
+    public synchronized SlotRanges movedByPerson() {
+        return movedByPerson;
+    }
+
+    /** Returns whether a running server knows a node ID that no server has any more. */
+    public synchronized boolean remembersLostNode() {
+        return bus.nodes().stream().filter(n -> n.up).flatMap(n -> n.known.keySet().stream()).anyMatch(id -> bus.node(id).isEmpty());
+    }
+
     /** As {@link #agreed}, among the servers that know another one. */
     public synchronized boolean membersAgree() {
         List<MemoryNode> up = bus.nodes().stream().filter(n -> n.up && !n.alone()).toList();
@@ -759,6 +777,7 @@ public final class InMemoryCluster implements Servers {
     public synchronized void personMovesSlots(String from, String to, SlotRanges slots) {
         MemoryNode source = bus.named(from);
         MemoryNode target = bus.named(to);
+        movedByPerson = movedByPerson.plus(slots);
         long epoch = bus.nodes().stream().mapToLong(n -> Math.max(n.currentEpoch, n.epoch())).max().orElse(0) + 1;
         source.data.forEach((slot, value) -> {
             if (slots.intersects(SlotRanges.of(slot, slot))) {

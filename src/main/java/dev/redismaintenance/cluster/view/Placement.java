@@ -175,7 +175,9 @@ public record Placement(NodeId node, String podName, String activation, String t
         // a rebalance may have changed the shard since
         Optional<NodeId> followed = Optional.ofNullable(home.get(away.id())).flatMap(Position::primary)
                 .filter(id -> home.containsKey(id) && home.get(id).slots().intersects(away.slots()));
-        owner(home, away.slots()).or(() -> followed).filter(id -> !id.equals(away.id())).ifPresent(standIn -> {
+        Optional<NodeId> withMost = home.values().stream().filter(p -> 2 * p.slots().common(away.slots()).count() > away.slots().count())
+                .map(Position::id).findFirst();
+        owner(home, away.slots()).or(() -> followed).or(() -> withMost).filter(id -> !id.equals(away.id())).ifPresent(standIn -> {
             SlotRanges shard = home.get(standIn).slots();
             home.replaceAll((id, p) -> id.equals(standIn) || p.primary().filter(standIn::equals).isPresent() ? p.with(SlotRanges.NONE).following(Optional.of(away.id())) : p);
             home.computeIfPresent(away.id(), (id, p) -> p.with(shard).following(Optional.empty()));

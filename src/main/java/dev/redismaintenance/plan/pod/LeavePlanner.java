@@ -299,9 +299,9 @@ public final class LeavePlanner {
     private SlotRanges shard() {
         Position own = placement().own();
         SlotRanges recorded = placement().shardSlots(own.id());
-        // nobody could accept the difference for an automatic maintenance, so it follows a shard that a rebalance has changed
-        Optional<SlotRanges> rebalanced = s.automatic().filter(request -> s.transfers().isEmpty() && s.guests().isEmpty())
-                .flatMap(request -> RecordedShard.primary(s)).map(Member::slots);
+        // a rebalance is the owner's change, so the node returns to its shard as that is now
+        Optional<SlotRanges> rebalanced = s.recorded().filter(r -> !r.isNamed() && s.transfers().isEmpty() && s.guests().isEmpty())
+                .flatMap(r -> RecordedShard.primary(s)).map(Member::slots);
         if (rebalanced.isPresent()) {
             return rebalanced.get();
         }
@@ -534,10 +534,10 @@ public final class LeavePlanner {
                 + " could not be restored, because the server does not answer. The operator tries for a while, and then skips this step")));
     }
 
-    /** The successor of a pod without a volume starts outside the cluster, and only the snapshot tells where it belongs. */
+    /** The successor may start empty, even with a claim (hostPath). Only the snapshot tells where it belongs then. */
     private Optional<Decision> awaitSuccessor() {
-        return s.pod().filter(p -> !keepsRole() && p.terminating() && p.volumes().isEmpty() && p.reach().controller().isPresent())
-                .map(p -> Decisions.wait(Reason.WaitingForPod, "pod " + p.name() + " is stopping and has no volume. The maintenance ends "
+        return s.pod().filter(p -> !keepsRole() && p.terminating() && p.reach().controller().isPresent())
+                .map(p -> Decisions.wait(Reason.WaitingForPod, "pod " + p.name() + " is stopping. The maintenance ends "
                         + "when its successor has joined the cluster"));
     }
 

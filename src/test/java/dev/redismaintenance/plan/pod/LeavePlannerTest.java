@@ -18,6 +18,7 @@ import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.Story;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -194,20 +195,19 @@ class LeavePlannerTest {
     }
 
     @Test
-    void slots_that_have_moved_on_cannot_be_given_back() {
+    void a_primary_returns_to_its_shard_without_the_slots_that_its_owner_has_moved_meanwhile() {
         Story story = Story.of(SMALL, "cache-0").enters();
         story.cluster().personMovesSlots("cache-3", "cache-1", SlotRanges.of(0, 99));
-        story.tick(5).off().isRefused(Reason.CannotRestore, "the slots 0-5460 of the shard of cache-0 have moved: now", "0-99 5461-10921 on cache-1",
-                "name another snapshot in snapshotName, or set skipShardsRestore: true");
-        assertTrue(story.pods().closed().contains("cache-0"), "it stays closed");
+        story.tick(5).leaves();
+        assertEquals(SlotRanges.of(100, 5460), story.cluster().slots("cache-0"));
+        assertEquals(Optional.of("cache-0"), story.cluster().primaryOf("cache-3"));
     }
 
     @Test
     void slots_that_are_put_right_again_can_be_given_back() {
         Story story = Story.of(SMALL, "cache-0").enters();
         story.cluster().personMovesSlots("cache-3", "cache-1", SlotRanges.of(0, 99));
-        story.tick(5).off().isRefused(Reason.CannotRestore);
-        story.cluster().personMovesSlots("cache-1", "cache-3", SlotRanges.of(0, 99));
+        story.tick(5).cluster().personMovesSlots("cache-1", "cache-3", SlotRanges.of(0, 99));
         story.tick(5).leaves().isAsBefore();
     }
 

@@ -139,12 +139,13 @@ class LeaveRefusalsIT {
     }
 
     @Test
-    void slots_that_somebody_moved_on_meanwhile() {
+    void a_named_snapshot_whose_slots_somebody_has_moved_on() {
+        snapshot("of-cache-1", HandmadeSnapshot.of(scene, "cache-1", "cache-4", "5461-10921", "cache-1"));
         String id = scene.cluster.nodeId("cache-0");
         String home = scene.cluster.nodeId("cache-4");
         move(6000, id);
         try {
-            refused(spec -> { }, Reason.CannotRestore, "5461-10921", "cache-0", "skipShardsRestore");
+            refused(spec -> spec.setSnapshotName("of-cache-1"), Reason.CannotRestore, "5461-10921", "cache-0", "skipShardsRestore");
         } finally {
             move(6000, home);
         }

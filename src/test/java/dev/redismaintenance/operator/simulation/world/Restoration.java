@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  * <li>Of every recorded node that is up: it differs if and only if the message names it, whatever the finding. What another maintenance has taken it gives
  *     back: that is not named.</li>
  * <li>The node itself never differs by less than it had: it is a primary with all its slots again, or a replica of the same primary or of whoever has its shard (or, promoted
- *     meanwhile, has it itself), also where it was primary in the place of one that has its shard again, or stands in for another maintenance. Slots of other maintenances (guests) are theirs to give back.</li>
+ *     meanwhile, has it itself), also where it was primary in the place of one that has its shard again, or stands in for another maintenance. Slots of other maintenances (guests) are theirs to give back.
+ *     Slots that a person has moved stay where they are.</li>
  * <li>A spare that was lent is home, unless it was promoted with nobody to pass the role on to, or has no home any more.</li>
  * </ol>
  * What is left in place because a person skipped the restoring is only told. While the servers differ in what they say, or one is
@@ -164,7 +165,12 @@ final class Restoration {
             return;
         }
         String pod = up.get();
-        SlotRanges shard = placement.shardSlots(was.id()).minus(guests);
+        // it had the shard only as the spare of another maintenance, which has taken it home
+        boolean home = later.primary().isPresent() && later.primary().equals(cluster.primaryOf(pod).map(cluster::id));
+        if (home && !placement.shardSlots(later.primary().get()).equals(placement.shardSlots(then.id()))) {
+            return;
+        }
+        SlotRanges shard = placement.shardSlots(was.id()).minus(guests).minus(cluster.movedByPerson());
         if (was.role() == Role.PRIMARY && cluster.primaryOf(pod).isPresent() && rolesWereChosen(placement, said)) {
             require(shard.minus(cluster.slots(cluster.primaryOf(pod).get())).isEmpty(), who + pod + " has left its shard: " + is(pod));
         } else if (was.role() == Role.PRIMARY && !was.slots().isEmpty()) {
