@@ -29,7 +29,9 @@ public final class OthersAtWork {
 
     public synchronized boolean since(Collection<PodFacts> pods) {
         Optional<Map<String, Mark>> before = marks;
-        marks = Optional.of(pods.stream().filter(p -> p.mark().isPresent()).collect(Collectors.toMap(PodFacts::uid, p -> acted(p).get())));
+        // a pod that has returned to its old files stands for two node IDs
+        marks = Optional.of(pods.stream().filter(p -> p.mark().isPresent())
+                .collect(Collectors.toMap(PodFacts::uid, p -> acted(p).get(), (first, same) -> first)));
         return !acting.getAsBoolean()
                 && pods.stream().anyMatch(p -> before.isPresent() && !Optional.ofNullable(before.get().get(p.uid())).equals(acted(p)));
     }

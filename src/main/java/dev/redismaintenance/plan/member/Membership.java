@@ -41,6 +41,11 @@ public final class Membership {
         if (s.node().equals(Optional.of(id)) ? ChangesByOthers.removed(s) : isRemovedSpare(s, member)) {
             return Optional.empty();
         }
+        Optional<Member> unknown = primaryUnknownToOldFiles(s, member);
+        if (unknown.isPresent()) {
+            return unknown.map(via -> Decisions.act(meet(via, member, ip.get(), List.of()), Reason.WaitingForMember,
+                    member.name() + " has started with old files, and does not know " + via.name() + "; running CLUSTER MEET there"));
+        }
         List<Member> others = member.isolated() ? List.of() : recordedOthers(s, member);
         boolean forgotten = others.stream().anyMatch(m -> m.row(id).isEmpty());
         if (!member.isolated() && !forgotten && !tellsAnotherAddress(member)) {
@@ -59,17 +64,32 @@ public final class Membership {
             return Optional.of(Decisions.wait(Reason.WaitingForMember, member.name() + " must be added to the cluster again, and no other "
                     + "node answers" + cause(s).orElse(". Bring one back")));
         }
-        String host = announced(member).orElseGet(() -> likeThatOf(via.get(), member).orElse(ip.get()));
-        NodeRow own = member.report().get().own();
         List<NodeId> alsoVia = member.isolated() ? strangersTo(member, via.get(), s) : List.of();
-        Step meet = new Step.Meet(via.get().id(), id, host, own.address().port(), own.busPort(), alsoVia);
+        Step.Meet meet = meet(via.get(), member, ip.get(), alsoVia);
         if (member.isolated() || forgotten) {
             String servers = via.get().name() + (alsoVia.isEmpty() ? "" : " and " + Plural.of(alsoVia.size(), "other node"));
             return Optional.of(Decisions.act(meet, Reason.WaitingForMember,
                     forgotten ? known : member.name() + " knows no other node; running CLUSTER MEET on " + servers));
         }
         return Optional.of(Decisions.act(meet, Reason.ReportingAddress, member.name() + " announces " + own(member)
-                        + " to clients, but its address is " + host + "; running CLUSTER MEET on " + via.get().name()));
+                        + " to clients, but its address is " + meet.host() + "; running CLUSTER MEET on " + via.get().name()));
+    }
+
+    private static Step.Meet meet(Member via, Member member, String ip, List<NodeId> alsoVia) {
+        String host = announced(member).orElseGet(() -> likeThatOf(via, member).orElse(ip));
+        NodeRow own = member.report().orElseThrow().own();
+        return new Step.Meet(via.id(), member.id(), host, own.address().port(), own.busPort(), alsoVia);
+    }
+
+    /** A hostPath can bring back files from a time when the other nodes had other IDs and addresses. No gossip reaches such a node. */
+    private static Optional<Member> primaryUnknownToOldFiles(Situation s, Member member) {
+        Set<NodeId> recorded = s.recorded().map(r -> r.placement().positions().keySet()).orElse(Set.of());
+        // a node that knows no recorded node may belong to another cluster by now
+        List<NodeRow> owners = member.report().filter(r -> !member.voter() && knowsAnother(r, recorded)).stream()
+                .flatMap(r -> r.rows().stream()).filter(row -> !row.slots().isEmpty()).toList();
+        return s.view().voters().filter(m -> m.reachable() && ofTheCluster(s, m))
+                .filter(m -> owners.stream().anyMatch(row -> m.row(row.id()).isEmpty()))
+                .filter(m -> m.row(member.id()).isEmpty() && member.row(m.id()).isEmpty() && !isMeeting(m, member)).findFirst();
     }
 
     /** The operator resets only a spare that was an empty primary before, and the others go on knowing that one. */

@@ -119,9 +119,9 @@ public final class Succession {
                 || s.ownerOfAll(shard()).filter(o -> o.id().equals(newcomer.id()) || newcomer.replicaOf(o.id())).isPresent());
     }
 
-    /** A volume without node affinity has other files on each worker. Those of a replica of this cluster hold no data that it lacks. */
+    /** A volume without node affinity has other files on each worker. Those of a replica or an empty node hold no data that is missing. */
     private boolean hasOldFiles(Member newcomer) {
-        return newcomer.role() == Role.REPLICA && ChangesByOthers.isForgotten(s.view(), newcomer)
+        return (newcomer.role() == Role.REPLICA || isEmpty(newcomer)) && ChangesByOthers.isForgotten(s.view(), newcomer)
                 && s.view().voters().anyMatch(primary -> newcomer.row(primary.id()).isPresent());
     }
 
@@ -185,7 +185,7 @@ public final class Succession {
         boolean repairs = s.target().filter(Member::reachable).isPresent() && !ChangesByOthers.removed(s) && !ChangesByOthers.gaveNewId(s);
         // a pod can return to the files of an earlier ID
         return recorded.predecessors().stream().filter(old -> repairs && !old.equals(recorded.placement().node()))
-                .flatMap(old -> follow(old).or(() -> forget(old)).stream()).findFirst();
+                .flatMap(old -> follow(old).or(() -> joinLastShard(old)).or(() -> forget(old)).stream()).findFirst();
     }
 
     private Optional<Decision> follow(NodeId old) {
@@ -196,6 +196,18 @@ public final class Succession {
                 .orElseGet(() -> Decisions.gated(s, s.view().afterReplicate(m.id(), primary), s.awayWithoutTarget(), Set.of(m.id()),
                         new Step.Replicate(m.id(), primary.orElseThrow()), Reason.TakingItsPlace, m.name() + " becomes a replica of "
                                 + node.name() + " under its new ID")));
+    }
+
+    /** Somebody may have moved the old node to another shard since the snapshot. The others know that only until they forget its ID. */
+    private Optional<Decision> joinLastShard(NodeId old) {
+        Member node = s.target().orElseThrow();
+        boolean movedByOperator = s.lent().contains(old) || s.lent().contains(node.id()) || recorded.slotsMoved() || !s.guests().isEmpty()
+                || recorded.placement().afterwards().containsKey(node.id());
+        return s.view().primaryOf(old)
+                .filter(primary -> isEmpty(node) && !movedByOperator && !recorded.isNamed() && !shard().isEmpty())
+                .filter(primary -> primary.voter() && primary.reachable() && !primary.slots().intersects(shard()))
+                .map(primary -> Decisions.replicate(s, node.id(), primary.id(), s.awayWithoutTarget(), Set.of(node.id()),
+                        Reason.TakingItsPlace, node.name() + " becomes a replica of " + primary.name() + ", as it was before its restart"));
     }
 
     private Optional<Decision> forget(NodeId old) {
