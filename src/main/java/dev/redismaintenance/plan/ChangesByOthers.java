@@ -61,12 +61,9 @@ public record ChangesByOthers(
                 .flatMap(node -> run(node, Standing.REMOVED));
     }
 
-    /** A person who names a snapshot asks for the state in it. */
     private static Optional<ChangesByOthers> of(Situation s) {
         return s.recorded()
-                .filter(recorded -> recorded.thisActivation()
-                        && !recorded.kept()
-                        && recorded.superseded().isEmpty())
+                .filter(recorded -> recorded.thisActivation() && !recorded.isNamed())
                 .map(recorded ->
                         new ChangesByOthers(s.view(), recorded, s.remembered().runs(), s.lent(), s.guests()));
     }
@@ -134,7 +131,10 @@ public record ChangesByOthers(
                     && served.filter(slots -> !slots.minus(shard).isEmpty()).isPresent();
         }
         return served.filter(slots -> !slots.intersects(shard)).isPresent()
-                && (isSameRun(node) || wasResetHard(node) || !mayMigrate());
+                && (isSameRun(node)
+                        || wasResetHard(node)
+                        || !recorded.predecessors().isEmpty()
+                        || !mayMigrate());
     }
 
     private boolean isInPlace(Member node) {
@@ -146,11 +146,15 @@ public record ChangesByOthers(
                 .orElseGet(() -> node.role() == Role.PRIMARY && !node.voter());
     }
 
-    /** A restart resets {@code cluster-allow-replica-migration}. Only a shard with two replicas gives one away (clusterCron). */
+    /**
+     * A restart resets {@code cluster-allow-replica-migration}. Only a shard with two replicas gives one away (clusterCron). A node also
+     * follows its last primary into another shard, if that primary was the spare of an overlapping maintenance and has gone home.
+     */
     private boolean mayMigrate() {
         Placement placement = recorded.placement();
         SlotRanges shard = placement.shardSlots(placement.node());
         return !recorded.loans().isEmpty()
+                || placement.afterwards().containsKey(placement.node())
                 || placement.positions().keySet().stream()
                                 .filter(id -> placement.shardSlots(id).equals(shard))
                                 .count()

@@ -12,11 +12,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 
 /** Finds the nodes of a snapshot in the present cluster. A pod without a volume returns with a new node ID, and perhaps a new name. */
 public final class RecordedNodes {
     private final Map<NodeId, Member> present = new HashMap<>();
+    private final Set<NodeId> added;
 
     public RecordedNodes(Placement recorded, ClusterView view) {
         recorded.positions().keySet().forEach(id -> view.member(id).ifPresent(m -> present.put(id, m)));
@@ -31,6 +34,12 @@ public final class RecordedNodes {
                 .toList());
         match(missing, newcomers, (was, is) -> is.name().equals(was.podName()));
         match(missing, newcomers, (was, is) -> isRenamed(was, is, recorded, view));
+        added = newcomers.stream().map(Member::id).collect(Collectors.toSet());
+    }
+
+    /** Returns the members that have joined since the snapshot, and have replaced no recorded node. */
+    public Set<NodeId> added() {
+        return added;
     }
 
     /** Returns the member with this recorded ID, or the one that has replaced it. */

@@ -13,6 +13,7 @@ import dev.redismaintenance.gate.Backlog;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Recorded;
+import dev.redismaintenance.plan.RecordedNodes;
 import dev.redismaintenance.plan.Situation;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +41,7 @@ final class Spares {
     /** These replicas have failed to replicate for long. RedundancyKept would refuse each as a spare for just as long. */
     private final Set<NodeId> overdue;
     private final Optional<Recorded> recorded;
+    private final Set<NodeId> added;
     private final boolean takesOver;
     private final KeyLoss keyLoss;
 
@@ -54,6 +56,7 @@ final class Spares {
         this.avoided = s.avoided();
         this.overdue = s.automatic().map(AutomaticRequest::overdue).orElse(Set.of());
         this.recorded = s.recorded();
+        this.added = recorded.map(r -> new RecordedNodes(r.placement(), view).added()).orElse(Set.of());
     }
 
     /** The spare, as the loan to be recorded. */
@@ -85,7 +88,8 @@ final class Spares {
     }
 
     private boolean fits(Member m) {
-        return isFree(m) && objection(m).isEmpty();
+        // the owner is about to give a new node its role, and only a shard that has to leave is worth getting in the way
+        return isFree(m) && (takesOver || !added.contains(m.id())) && objection(m).isEmpty();
     }
 
     /** A server cannot load a copy with keys of a module that it lacks, and no command tells whether there are such keys. */
