@@ -30,34 +30,33 @@ class OperatorPropertyTest {
             900_234L, // a pod with the snapshot of another maintenance was evicted back to its old files
             900_173L, // all requests waited for a pod that crashed on its new worker
             900_311L, // slots moved while their replica was starting
-            900_404L // a maintenance ended while its pod terminated, so nobody joined the successor
+            900_404L, // a maintenance ended while its pod terminated, so nobody joined the successor
+            900_069L, // a replica that the owner had moved restarted empty, and was joined to its old shard
+            900_094L, // a replica that the owner had moved into the maintained shard was sent back
+            900_240L, // an empty node was released while it waited for its turn, so nobody joined its successor
+            900_327L, // the owner moved a replica that had just been joined, and it was sent back
+            900_376L, // a person's maintenance could not end after a rebalance
+            910_005L, // a node that the owner was adding was borrowed, and detached at the end
+            910_016L, // a restarted replica followed a spare into its home shard, and was left there
+            910_080L, // a maintenance ended while its pod on a hostPath terminated
+            910_120L, // a pod on its old files had two node IDs, and the observation failed
+            910_156L, // a node on its old files knew none of the present nodes
+            910_170L, // the owner moved a replica that had just restarted, and it was sent back
+            910_175L, // an empty primary on its old files was refused, so its slots did not return
+            910_192L // a replica that had followed the slots kept another replica from returning
             );
 
     private static final List<KnownFault> KNOWN_FAULTS = List.of(
-            // a spare without its files stops again before it has joined, and no snapshot covers its successor
-            new KnownFault(900_240, Rule.OWNERS_LAYOUT_STAYS, "cache-6 is not where"),
-            new KnownFault(900_379, Rule.OWNERS_LAYOUT_STAYS, "cache-8 is not where"),
-            // a spare is released without a snapshot while a shard is down, so nobody joins its empty successor
+            // a shard is down, so an empty node is released without a maintenance, and no record leads its successor
+            // back
             new KnownFault(900_086, Rule.OWNERS_LAYOUT_STAYS, "queue-8 is not where"),
             new KnownFault(900_475, Rule.OWNERS_LAYOUT_STAYS, "cache-3 is not where"),
             new KnownFault(900_496, Rule.OWNERS_LAYOUT_STAYS, "cache-8 is not where"),
-            // a snapshot from before the owner's CLUSTER REPLICATE is restored
-            new KnownFault(900_069, Rule.OWNERS_LAYOUT_STAYS, "cache-4 is not where"),
-            new KnownFault(900_094, Rule.OWNERS_LAYOUT_STAYS, "cache-6 is not where"),
-            new KnownFault(900_094, Rule.NO_NEEDLESS_BORROWING, "cache-6 is borrowed"),
-            new KnownFault(900_327, Rule.OWNERS_LAYOUT_STAYS, "cache-2 is not where"),
-            new KnownFault(900_445, Rule.NO_NEEDLESS_BORROWING, "cache-4 is borrowed"),
-            // a snapshot has recorded its node as another maintenance's spare, and is restored after that has ended
-            new KnownFault(900_213, Rule.NO_NEEDLESS_BORROWING, "cache-5 is borrowed"),
-            // slots move while another maintenance joins their replica
-            new KnownFault(900_453, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-5 move"),
-            // after an earlier migration, a hold no longer names the empty replica
-            new KnownFault(900_066, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-2 move"),
-
-            // a person's maintenance cannot end after a rebalance
-            new KnownFault(900_376, Rule.EVERYTHING_ENDS, "CannotRestore"),
-            new KnownFault(900_394, Rule.EVERYTHING_ENDS, "CannotRestore"),
-            new KnownFault(900_419, Rule.EVERYTHING_ENDS, "CannotRestore"));
+            // a borrowed node has a snapshot of its own, and gets a new ID that the borrower does not know
+            new KnownFault(910_173, Rule.OWNERS_LAYOUT_STAYS, "cache-6 is not where"),
+            // only a status ties the replica's second maintenance to the snapshot of the first, so its primary does not
+            // wait for it
+            new KnownFault(900_453, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-5 move"));
 
     private static final int SMALLEST_SAMPLE = 20;
 

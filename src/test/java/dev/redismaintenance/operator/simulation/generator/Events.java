@@ -8,32 +8,34 @@ import java.util.function.Function;
 final class Events {
     private Events() {}
 
-    static void draw(Run run, Dice dice) {
+    /** @param granted ends when the first request is over. Both runs of a case use the same second, so that their faults overlap alike */
+    static void draw(Run run, Dice dice, Activity granted) {
         Dice ofRequests = dice.part();
         Requests requests = new Requests(run, ofRequests);
         int series = ofRequests.any(List.of(1, 1, 1, 1, 2, 2, 2, 2, 2, 3));
         for (int i = 0; i < series; i++) {
-            Activity all = i == 0 ? run.pause(8) : moment(run, ofRequests);
+            Activity all = i == 0 ? run.pause(8) : moment(run, ofRequests, granted);
             for (int left = ofRequests.any(List.of(1, 1, 1, 1, 1, 1, 2, 2, 4)); left > 0; left--) {
-                all = all.then(requests.any()).then(Activity.once(() -> run.firstRequestIsOver = true));
+                all = all.then(requests.any()).then(Activity.once(run::requestIsOver));
             }
             run.start(all);
         }
-        some(run, dice.part(), List.of(0, 0, 0, 1, 1, 2), own -> new ServerFaults(run, own).any());
-        some(run, dice.part(), List.of(0, 0, 1), own -> new OperatorFaults(run, own).any());
-        some(run, dice.part(), List.of(0, 0, 1, 1, 2), own -> new OwnerChanges(run, own).any());
+        some(run, dice.part(), granted, List.of(0, 0, 0, 1, 1, 2), own -> new ServerFaults(run, own).any());
+        some(run, dice.part(), granted, List.of(0, 0, 1), own -> new OperatorFaults(run, own).any());
+        some(run, dice.part(), granted, List.of(0, 0, 1, 1, 2), own -> new OwnerChanges(run, own).any());
     }
 
-    private static void some(Run run, Dice dice, List<Integer> counts, Function<Dice, Activity> event) {
+    private static void some(
+            Run run, Dice dice, Activity granted, List<Integer> counts, Function<Dice, Activity> event) {
         for (int left = dice.any(counts); left > 0; left--) {
             Dice own = dice.part();
-            run.start(moment(run, own).then(event.apply(own)));
+            run.start(moment(run, own, granted).then(event.apply(own)));
         }
     }
 
     /** Returns the wait for a moment around the first request, or for one soon after that has been granted. */
-    private static Activity moment(Run run, Dice dice) {
-        Activity granted = () -> run.firstRequestIsOver;
+    private static Activity moment(Run run, Dice dice, Activity granted) {
+
         return dice.oneIn(2) ? run.pause(dice.between(3, 35)) : granted.then(run.pause(dice.between(0, 20)));
     }
 }

@@ -26,6 +26,8 @@ public enum Exemption {
     PERSON_ASKS_FOR_MIGRATION(Rule.NO_NEEDLESS_MIGRATION),
     /** A person's maintenance names the primary, and its replica runs empty outside the cluster. */
     PERSON_MAINTAINS_PRIMARY_WITHOUT_REPLICA(Rule.NO_NEEDLESS_MIGRATION),
+    /** The replica runs empty outside the cluster, and no server remembers its old ID. It looks like a pod of a scale-up. */
+    NO_SERVER_KNOWS_LOST_REPLICA(Rule.NO_NEEDLESS_MIGRATION),
     /** All replicas are on the primary's worker, and no other worker takes them. */
     REPLICAS_CANNOT_LEAVE_WORKER(Rule.NO_NEEDLESS_MIGRATION),
 
@@ -49,6 +51,10 @@ public enum Exemption {
      * somebody else's eviction has brought a pod back to its old files on a hostPath.
      */
     RESTORE_SKIPPED(Rule.OWNERS_LAYOUT_STAYS),
+    /** The owner has moved the pod to another shard, and the pod has lost its files before the other nodes had heard of that. */
+    CHANGE_LOST_WITH_FILES(Rule.OWNERS_LAYOUT_STAYS),
+    /** The owner has taken the last own node out of a shard, so the node that was borrowed for the shard has to keep it. */
+    BORROWED_NODE_IS_LAST_COPY(Rule.OWNERS_LAYOUT_STAYS),
     /** A maintenance has named a pod of the shard since the person's failover. */
     FAILOVER_IN_MAINTAINED_SHARD(Rule.OWNERS_LAYOUT_STAYS),
     /** One worker has half of the primaries or more, so the operator spreads them. */

@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.simulation.generator;
 
 import dev.redismaintenance.cluster.pod.DisruptionApproval;
 import dev.redismaintenance.memory.Call;
+import dev.redismaintenance.operator.simulation.world.Activity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,9 +74,10 @@ public final class GeneratedCase {
     public static Findings run(long seed) {
         GeneratedCase ours = new GeneratedCase(seed, true);
         GeneratedCase control = new GeneratedCase(seed, false);
-        control.play();
         try {
-            boolean ended = ours.play();
+            boolean ended = ours.play(() -> ours.run.firstRequestOverAfter().isPresent());
+            int granted = ours.run.firstRequestOverAfter().orElse(0);
+            control.play(() -> control.run.secondsOfEvents() >= granted);
             ours.compareWith(control.run, ended);
         } catch (AssertionError | RuntimeException e) {
             ours.run.findings.violated(
@@ -111,12 +113,13 @@ public final class GeneratedCase {
     }
 
     /** Returns whether everything has ended. */
-    private boolean play() {
+    private boolean play(Activity granted) {
         seconds(SETTLED);
         if (run.withOperator) {
             verdicts.takeVerdicts();
         }
-        Events.draw(run, events);
+        run.beginEvents();
+        Events.draw(run, events, granted);
         progressAt = run.story.now();
         boolean finished = finishEvents();
         if (isDestroyed()) {
@@ -155,7 +158,7 @@ public final class GeneratedCase {
             second();
             if (run.story.now() - progressAt > STANDSTILL && run.story.now() > run.pausesUntil() + SETTLED) {
                 oracles.forEach(Oracle::atStandstill);
-                run.firstRequestIsOver = true;
+                run.requestIsOver();
                 run.begun.add("standstill");
                 administrator.act();
                 progressAt = run.story.now();

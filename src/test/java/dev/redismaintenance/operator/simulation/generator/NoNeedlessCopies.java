@@ -24,6 +24,8 @@ final class NoNeedlessCopies implements Oracle {
     private final Map<String, Integer> immobileAt = new HashMap<>();
     private final Map<String, Integer> allowedAt = new HashMap<>();
 
+    /** The shard to which the servers have moved a replica. A return to that shard borrows nothing. */
+    private final Map<String, Integer> migratedTo = new HashMap<>();
     /** The primaries whose migration has been judged, until they own no slot or all slots are back. */
     private final Set<String> migrating = new HashSet<>();
 
@@ -40,6 +42,10 @@ final class NoNeedlessCopies implements Oracle {
         for (TrueCluster cluster : run.withShards()) {
             for (String pod : cluster.pods()) {
                 note(brokenAt, pod, cluster.isBroken(pod));
+                if (cluster.servers.hasMigrated(pod)) {
+                    cluster.primaryFor(pod)
+                            .ifPresent(primary -> migratedTo.putIfAbsent(pod, cluster.servedBy(primary)));
+                }
                 note(immobileAt, pod, isImmobile(pod));
                 note(
                         allowedAt,
@@ -140,6 +146,7 @@ final class NoNeedlessCopies implements Oracle {
         boolean outside = cluster.members(shard).stream()
                 .anyMatch(pod -> cluster.runsOutside(pod) && !pods.cordoned(pods.machineOf(pod)));
         return outside
+                && !run.findings.exempts(Exemption.NO_SERVER_KNOWS_LOST_REPLICA, !cluster.servers.remembersLostNode())
                 && !run.findings.exempts(
                         Exemption.PERSON_MAINTAINS_PRIMARY_WITHOUT_REPLICA,
                         personsMaintenances(List.of(primary)).findAny().isPresent());
@@ -160,6 +167,7 @@ final class NoNeedlessCopies implements Oracle {
         boolean follows =
                 cluster.servers.slots(primary).intersects(cluster.slotsOf.getOrDefault(home, SlotRanges.NONE));
         if (home == shard
+                || migratedTo.getOrDefault(node, home) == shard
                 || cluster.primaryFor(node)
                         .filter(other -> cluster.servedBy(other) == shard)
                         .isPresent()

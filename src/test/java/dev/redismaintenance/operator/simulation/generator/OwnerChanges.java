@@ -138,6 +138,7 @@ final class OwnerChanges {
         String primary = cluster.primaryOf(shard).orElseThrow();
         tell("CLUSTER REPLICATE " + primary + " on " + pod);
         cluster.shardOf.put(pod, shard);
+        cluster.movedByOwner.add(pod);
         owner.replicate(pod, primary);
     }
 

@@ -13,6 +13,9 @@ final class OwnersLayoutStays implements Oracle {
     /** The pods that a maintenance has named since a person has promoted a replica of their shard. */
     private final Set<String> maintained = new HashSet<>();
 
+    /** The pods that have lost their files before the other nodes had heard of their new primary. */
+    private final Set<String> unheard = new HashSet<>();
+
     OwnersLayoutStays(Run run) {
         this.run = run;
     }
@@ -59,6 +62,15 @@ final class OwnersLayoutStays implements Oracle {
                 });
     }
 
+    @Override
+    public void beforeStop(TrueCluster cluster, String pod) {
+        if (cluster.movedByOwner.contains(pod)
+                && !cluster.volumes.keepsNodeId()
+                && !cluster.servers.othersKnowPrimaryOf(pod)) {
+            unheard.add(pod);
+        }
+    }
+
     private boolean isCrowded(TrueCluster cluster) {
         List<String> places = cluster.pods().stream()
                 .filter(cluster::ownsSlots)
@@ -89,7 +101,12 @@ final class OwnersLayoutStays implements Oracle {
         return run.findings.exempts(
                         Exemption.SERVERS_MIGRATED_REPLICA, cluster.servers.hasMigrated(pod) && cluster.isCopy(pod))
                 || run.findings.exempts(Exemption.FILES_LOST_WITHOUT_RELEASE, cluster.lostFiles.contains(pod))
-                || run.findings.exempts(Exemption.RESTORE_SKIPPED, cluster.restoreSkipped);
+                || run.findings.exempts(Exemption.RESTORE_SKIPPED, cluster.restoreSkipped)
+                || run.findings.exempts(Exemption.CHANGE_LOST_WITH_FILES, unheard.contains(pod) && cluster.isCopy(pod))
+                || run.findings.exempts(
+                        Exemption.BORROWED_NODE_IS_LAST_COPY,
+                        cluster.ownsSlots(pod)
+                                && cluster.members(cluster.servedBy(pod)).isEmpty());
     }
 
     private void violated(String how) {

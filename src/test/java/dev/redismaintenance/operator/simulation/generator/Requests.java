@@ -56,7 +56,7 @@ final class Requests {
     /** Some outages last longer than two minutes, for which the operator waits for a replica. With local volumes, the pods are down. */
     private Activity outage() {
         boolean local = run.clusters.stream().anyMatch(cluster -> cluster.volumes == Volumes.LOCAL);
-        return Activity.once(() -> run.firstRequestIsOver = true)
+        return Activity.once(run::requestIsOver)
                 .then(run.pause(dice.oneIn(local ? 2 : 8) ? dice.between(170, 200) : dice.between(0, 40)));
     }
 

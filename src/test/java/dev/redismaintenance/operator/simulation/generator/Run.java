@@ -10,6 +10,7 @@ import dev.redismaintenance.operator.simulation.world.Workloads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,13 +49,12 @@ final class Run {
     boolean failsOpen;
     boolean leaseTaken;
 
-    /** A request has been granted, or has come to a standstill. */
-    boolean firstRequestIsOver;
-
     /** The people who wait for a request have given up. */
     boolean cancelled;
 
+    private Optional<Integer> firstRequestOverAfter = Optional.empty();
     private boolean forcing;
+    private int eventsBeganAt;
     private int unfinished;
     private int pausesUntil;
     private int hinderedAt = Integer.MIN_VALUE / 2;
@@ -91,6 +91,23 @@ final class Run {
     void start(Activity activity) {
         unfinished++;
         namespace.start(activity.then(Activity.once(() -> unfinished--)));
+    }
+
+    /** Notes that a request has been granted, or has come to a standstill. */
+    void requestIsOver() {
+        firstRequestOverAfter = firstRequestOverAfter.or(() -> Optional.of(secondsOfEvents()));
+    }
+
+    void beginEvents() {
+        eventsBeganAt = story.now();
+    }
+
+    int secondsOfEvents() {
+        return story.now() - eventsBeganAt;
+    }
+
+    Optional<Integer> firstRequestOverAfter() {
+        return firstRequestOverAfter;
     }
 
     boolean isFinished() {

@@ -43,6 +43,8 @@ final class TrueCluster {
     /** The primary that a person has chosen for a shard. */
     final Map<Integer, String> chosenPrimaries = new TreeMap<>();
 
+    /** The replicas that the owner has given another primary. */
+    final Set<String> movedByOwner = new TreeSet<>();
     /** No server has room for the slots of another shard. */
     boolean full;
 
