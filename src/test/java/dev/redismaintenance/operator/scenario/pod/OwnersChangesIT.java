@@ -6,13 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.ground.Placement;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.RunNotes;
 import dev.redismaintenance.operator.support.Scene;
 import dev.redismaintenance.plan.Reason;
+import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClusterResetType;
 
@@ -65,6 +69,58 @@ class OwnersChangesIT {
             try (Jedis jedis = scene.cluster.jedis(POD)) {
                 assertEquals(1, jedis.clusterNodes().lines().count());
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"redis:7.0", "valkey:9.1"})
+    void a_replica_that_its_owner_has_moved_returns_to_its_new_shard_after_it_has_lost_its_disk(String image) {
+        try (Scene scene = new Scene(image)) {
+            scene.maintenances.on("patch", POD);
+            scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+            String primary = scene.cluster.nodeId("cache-0");
+            try (Jedis jedis = scene.cluster.jedis(POD)) {
+                jedis.clusterReplicate(primary);
+            }
+            scene.cluster.awaitHealthy(Duration.ofSeconds(30));
+
+            scene.recreateOnAnEmptyDisk(POD);
+            scene.mode("patch", Mode.Off);
+
+            scene.maintenances.awaitReady("patch", Reason.Restored);
+            scene.cluster.awaitHealthy(Duration.ofSeconds(30));
+            try (Jedis jedis = scene.cluster.jedis(POD)) {
+                assertEquals(
+                        primary,
+                        Placement.parse(jedis.clusterNodes())
+                                .of(jedis.clusterMyId())
+                                .primaryId());
+            }
+        }
+    }
+
+    @Test
+    void a_primary_returns_to_its_shard_without_a_slot_that_its_owner_has_moved() {
+        try (Scene scene = new Scene("valkey:9.1")) {
+            scene.maintenances.on("patch", "cache-1");
+            scene.maintenances.awaitReady("patch", Reason.InMaintenance);
+            String target = scene.cluster.nodeId("cache-0");
+            try (Jedis from = scene.cluster.jedis(POD);
+                    Jedis to = scene.cluster.jedis("cache-0")) {
+                from.clusterGetKeysInSlot(5461, 1000).forEach(from::del);
+                to.clusterSetSlotImporting(5461, from.clusterMyId());
+                to.clusterSetSlotNode(5461, target);
+                from.clusterSetSlotNode(5461, target);
+            }
+            scene.cluster.awaitHealthy(Duration.ofSeconds(30));
+
+            scene.mode("patch", Mode.Off);
+
+            NodeMaintenance over = scene.maintenances.awaitReady("patch", Reason.Restored);
+            String told = ConditionList.find(over, ConditionType.Restored)
+                    .orElseThrow()
+                    .getMessage();
+            assertTrue(told.contains("cache-1 was primary of [5461-10921] and is primary of [5462-10921]"), told);
         }
     }
 
