@@ -78,7 +78,7 @@ public record ChangesByOthers(
     }
 
     public boolean concern(Member node) {
-        return isRemoved(node) || hasOtherRole(node);
+        return isRemoved(node) || hasOtherRole(node) || (node.reachable() && isRecorded(node) && isShardDissolved());
     }
 
     private boolean isRemoved(Member node) {
@@ -135,6 +135,17 @@ public record ChangesByOthers(
                         || wasResetHard(node)
                         || !recorded.predecessors().isEmpty()
                         || !mayMigrate());
+    }
+
+    /** A scale-in gives all slots of a shard to the primaries of other shards, and its nodes follow the last slot. */
+    private boolean isShardDissolved() {
+        List<Member> owners = view.ownersOf(shard());
+        return !recorded.slotsMoved()
+                && !owners.isEmpty()
+                && owners.stream().allMatch(owner -> {
+                    SlotRanges itsOwn = recorded.placement().shardSlots(owner.id());
+                    return !itsOwn.intersects(shard()) && itsOwn.intersects(owner.slots());
+                });
     }
 
     private boolean isInPlace(Member node) {

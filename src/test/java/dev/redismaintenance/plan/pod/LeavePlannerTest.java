@@ -204,6 +204,14 @@ class LeavePlannerTest {
     }
 
     @Test
+    void a_primary_whose_shard_was_dissolved_takes_over_no_other_shard() {
+        Story story = Story.of(SMALL, "cache-0").enters();
+        story.cluster().personMovesSlots("cache-3", "cache-1", SlotRanges.of(0, 5460));
+        story.tick(5).leaves();
+        assertEquals(SlotRanges.of(0, 10921), story.cluster().slots("cache-1"));
+    }
+
+    @Test
     void slots_that_are_put_right_again_can_be_given_back() {
         Story story = Story.of(SMALL, "cache-0").enters();
         story.cluster().personMovesSlots("cache-3", "cache-1", SlotRanges.of(0, 99));
