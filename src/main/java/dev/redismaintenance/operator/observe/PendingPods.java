@@ -314,8 +314,9 @@ public final class PendingPods {
                         : Optional.empty());
         boolean awaitsSibling =
                 candidates.get(0).situation().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && !p.settled());
+        // no pod has to move once the budget allows the copy
         troubles.putAll(
-                refused && moving.isEmpty() && !awaitsSibling
+                refused && moving.isEmpty() && !awaitsSibling && !plain.awaitsBudget()
                         ? choices.present().troubles()
                         : Map.of());
         return moving.filter(r -> awaited || !awaitsSibling).orElse(plain);

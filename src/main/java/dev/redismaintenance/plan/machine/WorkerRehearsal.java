@@ -231,6 +231,13 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
         return stop().filter(One::refused).isPresent();
     }
 
+    /** Returns whether a PodDisruptionBudget keeps a shard from being copied or migrated. */
+    public boolean awaitsBudget() {
+        return stop().map(one -> one.rehearsal().end().reason())
+                .filter(reason -> reason == Reason.BudgetTooSmall || reason == Reason.BudgetsOverlap)
+                .isPresent();
+    }
+
     /** Returns the first of the best. */
     private static WorkerRehearsal best(Stream<WorkerRehearsal> several) {
         return several.reduce((a, b) -> BETTER.compare(b, a) > 0 ? b : a).orElseThrow();

@@ -106,6 +106,29 @@ class VerdictsTest {
     }
 
     @Test
+    void a_budget_that_stops_a_migration_is_named_instead_of_the_local_volumes() {
+        create(SharedNamespace.pairs(0, 0, 1, 1, 2, 2));
+        addBudget("cache", 1, true);
+        addBudget("all", 1, true);
+
+        assertTrue(await(DRAINABLE, "False BudgetsOverlap").endsWith("kubectl delete pdb all -n cache"));
+        namespace.pods.scheduler().removeBudget("all");
+        await(DRAINABLE, "False BudgetTooSmall");
+
+        namespace.start(new Activities(namespace).drain("worker-0"));
+        namespace.within(
+                60,
+                "the status names the budget",
+                () -> namespace
+                        .condition("worker-0", ConditionType.Ready)
+                        .filter(ready -> ready.getMessage().contains("Set maxUnavailable to 2"))
+                        .isPresent());
+        namespace.pods.scheduler().changeBudget("cache", 2);
+        namespace.within(
+                120, "the worker is empty", () -> namespace.on("worker-0").isEmpty());
+    }
+
+    @Test
     void a_cluster_whose_replicas_have_no_copy_yet_gets_no_false_verdict() {
         create(SAMPLE);
         cache.topology.shards().forEach(shard -> cache.servers.cutLink(shard.get(1), true));
