@@ -26,8 +26,6 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         BEGUN,
         /** It has reached what it asked for, or waits for a person. */
         SETTLED,
-        /** It gives back what it took, nothing hinders it, and it has not found all as recorded yet. */
-        RESTORING,
         /** It opens the same pod without giving back what it took; settings are put back all the same. */
         OPENING,
         /** It says that its machine may be serviced, which may go down at any moment. */
@@ -51,13 +49,7 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
         /** Its pod has left its worker, which is in service again. The roles are chosen when the pod has its place. */
         HOMEWARD,
         /** Its pod has left its worker and lost its data. It is about to make the new server a replica of the old shard. */
-        REJOINING,
-        /** It names the same pod as the one that is being decided, but does not share its snapshot. */
-        APART,
-        /** Its status names the snapshot of the one that is being decided, so it finds that snapshot without the pod's label. */
-        JOINED,
-        /** It is apart, has begun, and is the later of the two. */
-        ON_TOP;
+        REJOINING;
 
         /** Those that hold. */
         public static Set<Is> of(Map<Is, Boolean> answers) {
@@ -98,10 +90,6 @@ public record Peer(String name, String podName, Optional<NodeId> node, Optional<
 
     public boolean settled() {
         return is.contains(Is.SETTLED);
-    }
-
-    public boolean restoring() {
-        return is.contains(Is.RESTORING);
     }
 
     public boolean opening() {

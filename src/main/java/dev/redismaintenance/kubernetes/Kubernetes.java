@@ -12,6 +12,7 @@ import dev.redismaintenance.cluster.pod.UpdatePlan;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Instant;
 import java.util.List;
@@ -115,6 +116,11 @@ public interface Kubernetes extends Machines {
 
     /** Keeps what is there already under this name. */
     void createSnapshot(String namespace, String name, String kind, Placement placement) throws KubernetesException;
+
+    /** Does the same for a snapshot with annotations. */
+    void createSnapshot(String namespace, Snapshot snapshot) throws KubernetesException;
+
+    void recordRequests(String namespace, String snapshotName, PodRecord record) throws KubernetesException;
 
     void recordLoans(String namespace, String snapshotName, List<Loan> loans) throws KubernetesException;
 

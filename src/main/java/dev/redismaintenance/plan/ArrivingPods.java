@@ -40,7 +40,7 @@ public record ArrivingPods(Situation s) {
         if (s.automatic().isEmpty() || !(decided instanceof Decision.Refuse) || !PASSING.contains(decided.reason())) {
             return decided;
         }
-        boolean ownPodHasMoved = s.peers().stream().anyMatch(peer -> peer.is(Peer.Is.APART));
+        boolean ownPodHasMoved = s.subject().recordedByOthers() || s.visits();
         if (!s.view().agreed() && (ownPodHasMoved || s.peers().stream().anyMatch(Peer::begun))) {
             return new Decision.Wait(Reason.WaitingForViews, decided.message(), decided.gates());
         }

@@ -21,20 +21,10 @@ import java.util.Optional;
  * @param transfers      where the node's slots were told to go, noted before the first of them went; empty where none had to
  * @param predecessors   ids that the node had before it lost its disk; all else names it by the id that it has now
  * @param kept           it was made ahead and is not this maintenance's to delete
- * @param by             who took it
  */
 public record Recorded(String snapshot, Placement placement, List<Loan> loans, boolean thisActivation,
-                       Optional<String> superseded, List<Transfer> transfers, List<NodeId> predecessors, boolean kept, By by) {
-    /** Who took a snapshot, seen from who uses it. */
-    public enum By {
-        /** This very maintenance, when it began. */
-        ITSELF,
-        /** Another one of the same pod, which goes on. */
-        ANOTHER,
-        /** One that is over, or nobody's maintenance: it was made ahead. */
-        FORMER
-    }
-
+                       Optional<String> superseded, List<Transfer> transfers, List<NodeId> predecessors, boolean kept,
+                               Admission admission) {
     public Recorded {
         loans = List.copyOf(loans);
         transfers = List.copyOf(transfers);
@@ -46,22 +36,22 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
         List<Loan> all = new ArrayList<>(loans);
         all.removeIf(l -> l.spare().equals(loan.spare()));
         all.add(loan);
-        return new Recorded(snapshot, placement, all, thisActivation, superseded, transfers, predecessors, kept, by);
+        return new Recorded(snapshot, placement, all, thisActivation, superseded, transfers, predecessors, kept, admission);
     }
 
     /** Its own one is deleted; the one that the request names is there still. */
     public Recorded withoutSuperseded() {
-        return new Recorded(snapshot, placement, loans, thisActivation, Optional.empty(), transfers, predecessors, kept, by);
+        return new Recorded(snapshot, placement, loans, thisActivation, Optional.empty(), transfers, predecessors, kept, admission);
     }
 
     /** As it is to be put back in the cluster as it is now. */
     Recorded asOf(ClusterView view) {
-        return new Recorded(snapshot, placement.asOf(view), loans, thisActivation, superseded, transfers, predecessors, kept, by);
+        return new Recorded(snapshot, placement.asOf(view), loans, thisActivation, superseded, transfers, predecessors, kept, admission);
     }
 
     /** With other places for the slots to go to. */
     public Recorded with(List<Transfer> told) {
-        return new Recorded(snapshot, placement, loans, thisActivation, superseded, told, predecessors, kept, by);
+        return new Recorded(snapshot, placement, loans, thisActivation, superseded, told, predecessors, kept, admission);
     }
 
     /** With another node in the place of the recorded one. */
@@ -69,12 +59,12 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
         List<NodeId> before = new ArrayList<>(predecessors);
         before.add(placement.node());
         return new Recorded(snapshot, placement.succeededBy(successor), loans, thisActivation, superseded,
-                transfers.stream().map(t -> new Transfer(successor, t.to(), t.slots())).toList(), before, kept, by);
+                transfers.stream().map(t -> new Transfer(successor, t.to(), t.slots())).toList(), before, kept, admission);
     }
 
     /** The same; its pod was made anew under another name. */
     public Recorded inPod(String name) {
-        return new Recorded(snapshot, placement.inPod(name), loans, thisActivation, superseded, transfers, predecessors, kept, by);
+        return new Recorded(snapshot, placement.inPod(name), loans, thisActivation, superseded, transfers, predecessors, kept, admission);
     }
 
     /** Where it is noted what becomes of this maintenance: in its own snapshot, where it has one. */

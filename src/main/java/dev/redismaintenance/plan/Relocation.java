@@ -42,9 +42,9 @@ public final class Relocation {
                         Stream.of(FailureDomain.WORKER))
                 .toList();
         this.nodes = new RecordedNodes(recorded, s.view());
-        this.reserved = s.peers().stream()
-                .filter(peer -> peer.begun() || peer.is(Peer.Is.APART))
-                .flatMap(p -> p.node().stream())
+        this.reserved = Stream.concat(
+                        s.peers().stream().filter(Peer::begun).flatMap(p -> p.node().stream()),
+                        s.node().filter(own -> s.sharesSnapshot()).stream())
                 .collect(Collectors.toSet());
     }
 

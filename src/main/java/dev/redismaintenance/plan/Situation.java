@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Everything a decision is made from.
@@ -55,32 +56,34 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
 
     /** Returns whether the pod is an ordinary node for now. It does not go home while another pod of its cluster is to leave. */
     public boolean servesElsewhere() {
-        return subject.presence() == Presence.AWAY || (hasLeft() && (leavingPeer().isPresent() || laterOnPod().isPresent()));
+        return subject.presence() == Presence.AWAY || (hasLeft() && goesBeforeReturn().isPresent());
     }
 
-    /** Returns a maintenance whose pod is still to leave. */
-    public Optional<Peer> leavingPeer() {
-        return peers().stream().filter(p -> p.is(Peer.Is.LEAVING)).findFirst();
+    /** Returns a request that the pod's way home waits for: it has taken this pod out again, restores it, or its own pod is to leave. */
+    public Optional<Peer> goesBeforeReturn() {
+        boolean superseded = recorded.filter(r -> r.admission().superseded()).isPresent();
+        return otherOnPod().filter(p -> superseded || !p.wants())
+                .or(() -> peers().stream().filter(p -> p.is(Peer.Is.LEAVING)).findFirst());
     }
 
-    /** Returns a maintenance that has begun later on the same pod, with a snapshot of its own. It restores the pod first. */
-    public Optional<Peer> laterOnPod() {
-        return peers().stream().filter(p -> p.is(Peer.Is.ON_TOP)).findFirst();
+    /** Returns another request that keeps the pod closed, or restores it. */
+    public Optional<Peer> otherOnPod() {
+        return ofSamePod().filter(p -> !p.is(Peer.Is.AWAY) && (p.wants() || !p.is(Peer.Is.LEAVING))).findFirst();
     }
 
-    /** Returns the maintenance whose label the pod has, if that one has a snapshot of its own. */
-    public Optional<Peer> labelledBy() {
-        return peers().stream().filter(p -> p.is(Peer.Is.APART) && mark().map(Mark::owner).equals(Optional.of(p.name()))).findFirst();
+    /** Returns another request that is joining the pod to its shard. */
+    public Optional<Peer> rejoiningOnPod() {
+        return ofSamePod().filter(p -> p.is(Peer.Is.REJOINING)).findFirst();
     }
 
-    /** Returns an earlier maintenance of the pod that has to finish a step before this one can record the pod as it is. */
-    public Optional<Peer> unfinishedOnPod() {
-        return labelledBy().or(() -> peers().stream().filter(p -> p.is(Peer.Is.APART) && p.is(Peer.Is.REJOINING)).findFirst());
+    /** Returns whether the snapshot of the pod outlasts this request. */
+    public boolean sharesSnapshot() {
+        return subject.recordedByOthers() || recorded.filter(r -> r.admission().shared()).isPresent();
     }
 
-    /** Returns whether the pod only visits its worker: an earlier maintenance knows its home and its role. */
+    /** Returns whether the pod only visits its worker. An earlier request brings it home, and restores its role. */
     public boolean visits() {
-        return peers().stream().anyMatch(p -> p.is(Peer.Is.APART) && (p.is(Peer.Is.AWAY) || !p.wants()) && !p.is(Peer.Is.ON_TOP));
+        return recorded.map(Recorded::admission).filter(own -> own.visits() && own.shared()).isPresent();
     }
 
     public List<Peer> peers() {
@@ -213,27 +216,19 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
 
     /**
      * All that goes down with the target's machine, whether or not another maintenance has to do with it. Once begun that is the
-     * machine on which the pod was then: it may be away since, or drained onto another machine, which nobody services. A maintenance
-     * with neither an owner nor a snapshot of its own may be for the machine on which the pod is now, or was last. The machines of other
-     * maintenances of the pod count too, until it has left them.
+     * machine on which the pod was then: it may be away since, or drained onto another machine, which nobody services. The machines of
+     * other maintenances of the pod count too, until it has left them.
      */
     public Set<NodeId> machineOfTarget() {
         Set<NodeId> nodes = node().filter(id -> !servesElsewhere()).map(Set::of).orElse(Set.of());
         Set<NodeId> down = down(nodes, began());
-        boolean known = subject.machine().isPresent() || recorded.filter(r -> r.by() == Recorded.By.ITSELF).isPresent();
-        down.addAll(known ? Set.of() : down(nodes, subject.lastWorker()));
-        alsoHeldBy().stream().filter(p -> !p.is(Peer.Is.AWAY) && !p.is(Peer.Is.HOMEWARD))
-                .forEach(p -> down.addAll(down(nodes, p.machine())));
+        alsoHeldBy().stream().filter(p -> !p.is(Peer.Is.HOMEWARD)).forEach(p -> down.addAll(down(nodes, p.machine())));
         return down;
     }
 
-    /**
-     * The Kubernetes Node that is serviced: the one that the owner names, else the one on which the pod was when its maintenance began.
-     * The snapshot of a former maintenance counts only if there is no pod to ask.
-     */
+    /** The Kubernetes Node that is serviced: the one that the owner names, else the one on which the pod was when its request began. */
     public Optional<String> began() {
-        return subject.machine().or(() -> recorded.filter(Recorded::thisActivation)
-                .filter(r -> r.by() != Recorded.By.FORMER || pod().isEmpty()).flatMap(r -> r.placement().machine()));
+        return subject.machine().or(() -> recorded.filter(Recorded::thisActivation).flatMap(r -> r.admission().worker()));
     }
 
     /** What is not counted on while the target stays. */
@@ -296,9 +291,13 @@ public record Situation(ClusterView view, TargetNode subject, OtherOperations ot
         return recorded.filter(Recorded::thisActivation).isPresent();
     }
 
-    /** Other resources that ask for maintenance of the same pod: activations add up. */
+    /** Other resources that keep the same pod in maintenance: activations add up. */
     public List<Peer> alsoHeldBy() {
-        return peers().stream().filter(p -> p.wants() && !p.is(Peer.Is.APART)).filter(p -> pod().filter(f -> f.name().equals(p.podName())).isPresent()
-                || node().isPresent() && p.node().equals(node())).toList();
+        return ofSamePod().filter(p -> p.wants() && !p.is(Peer.Is.AWAY)).toList();
+    }
+
+    private Stream<Peer> ofSamePod() {
+        return peers().stream().filter(p -> pod().map(PodFacts::name).equals(Optional.of(p.podName()))
+                || node().isPresent() && p.node().equals(node()));
     }
 }

@@ -35,6 +35,8 @@ public sealed interface Step {
         MeetAll("CLUSTER MEET on a replica before it takes over, for each node that has its old address or whose new address it lacks."),
         RecordSuccessor("Records in the snapshot the ID of the empty server that replaces the node, before it joins the cluster."),
         Forget("CLUSTER FORGET of an ID that no server uses any more, on every node that still knows it."),
+        UpdateRecord("Adds a further request to the snapshot of its pod, or removes a snapshot that a newer one has replaced."),
+        LeaveRecord("Removes an ended request from the snapshot, which stays for the other requests of the pod."),
         RemoveMark("Removes the maintenance label and annotation from the pod."),
         DeleteSnapshot("Deletes the snapshot. This is the last step, because nothing can be restored without it."),
         CordonNode("nodeName only: cordons the worker, unless someone else has done so, and records on it for which maintenance."),
@@ -179,6 +181,14 @@ public sealed interface Step {
         public Forget {
             by = Set.copyOf(by);
         }
+    }
+
+    /** Store the record of the pod as it is to be, with one snapshot. */
+    record UpdateRecord() implements OfPod {
+    }
+
+    /** Take the request out of the record of its pod, and the spares and slots that it has given back. */
+    record LeaveRecord() implements OfPod {
     }
 
     /** Take the mark off the pod. */

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param node the node ID that the pod's server reports, or else the one in the snapshot
  * @param trouble why the pod's server could not be queried
  * @param machine the Kubernetes Node that the owner of the maintenance names, if it has an owner
- * @param lastWorker where a pod that runs nowhere was last, if the maintenance has neither an owner nor a snapshot of its own
+ * @param recordedByOthers the pod serves, but has the snapshot of an earlier request. This request has to pass the checks of a start
  */
 public record TargetNode(
         Optional<PodFacts> pod,
@@ -19,17 +19,17 @@ public record TargetNode(
         Optional<Trouble> trouble,
         Optional<String> machine,
         Presence presence,
-        Optional<String> lastWorker) {
+        boolean recordedByOthers) {
     public static final TargetNode NOBODY =
             new TargetNode(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     public TargetNode(
             Optional<PodFacts> pod, Optional<NodeId> node, Optional<Trouble> trouble, Optional<String> machine) {
-        this(pod, node, trouble, machine, Presence.HERE, Optional.empty());
+        this(pod, node, trouble, machine, Presence.HERE, false);
     }
 
     /** Returns a copy with another pod, or with newer facts about the same pod. */
     public TargetNode in(Optional<PodFacts> other) {
-        return new TargetNode(other, node, trouble, machine, presence, lastWorker);
+        return new TargetNode(other, node, trouble, machine, presence, recordedByOthers);
     }
 }

@@ -4,6 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.PodRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,12 +18,16 @@ import java.util.Optional;
  * @param placement empty when it cannot be read
  * @param transfers where the node's slots were told to go
  * @param predecessors ids that the node had before it lost its disk; placement and transfers name it by the id that it has now
+ * @param record    the requests that use it
  * @param problem   what is wrong with it, when it cannot be read
  */
 public record Snapshot(String name, Optional<String> kind, String podLabel, String nodeLabel, Optional<Placement> placement, List<Loan> loans,
-                       List<Transfer> transfers, List<NodeId> predecessors, Optional<String> problem) {
+                       List<Transfer> transfers, List<NodeId> predecessors, PodRecord record,
+                       Optional<String> problem) {
     /** The kind of one that was recorded ahead. */
     static final String REQUESTED = "requested";
+
+    private static final int NAME_MAX = 253;
 
     /** Recorded ahead: no maintenance deletes it. */
     public boolean requested() {
@@ -34,7 +39,7 @@ public record Snapshot(String name, Optional<String> kind, String podLabel, Stri
         List<NodeId> before = new ArrayList<>(predecessors);
         before.add(was.node());
         return new Snapshot(name, kind, podLabel, nodeLabel, Optional.of(was.succeededBy(successor)), loans,
-                transfers.stream().map(t -> new Transfer(successor, t.to(), t.slots())).toList(), List.copyOf(before), problem);
+                transfers.stream().map(t -> new Transfer(successor, t.to(), t.slots())).toList(), List.copyOf(before), record, problem);
     }
 
     /**
@@ -44,5 +49,23 @@ public record Snapshot(String name, Optional<String> kind, String podLabel, Stri
     public List<Transfer> guests() {
         return placement.map(p -> transfers.stream().map(t -> new Transfer(t.from(), t.to(), t.slots().common(p.own().slots())))
                 .filter(t -> !t.slots().isEmpty()).toList()).orElse(List.of());
+    }
+
+    /** Returns the stored requests, or else the one that took the snapshot. A copy that a person made under another name has none. */
+    public List<PodRecord.Entry> requests() {
+        return placement.filter(p -> name(p.podName(), p.activation()).equals(name))
+                .map(p -> record.requests().isEmpty() ? List.of(PodRecord.Entry.on(p.activation(), p.machine())) : record.requests())
+                .orElse(List.of());
+    }
+
+    /** Returns whether the NodeMaintenance with this UID uses the snapshot. */
+    public boolean isFor(String uid) {
+        return requests().stream().anyMatch(entry -> entry.uid().equals(uid));
+    }
+
+    static String name(String podName, String activation) {
+        String suffix = "-%08x".formatted(activation.hashCode());
+        String stem = "maintenance-" + podName;
+        return stem.substring(0, Math.min(stem.length(), NAME_MAX - suffix.length())) + suffix;
     }
 }

@@ -4,13 +4,16 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.PodRecord;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The ConfigMap that holds a snapshot: its labels, its immutable data, and beside it in annotations the loans and where slots were told to go. */
 public final class SnapshotMap {
@@ -26,18 +29,17 @@ public final class SnapshotMap {
     public static final String TRANSFERS = "redis-maintenance.dev/slots-to";
     /** Ids that the node came back with, each time that it had lost its disk; the last is the one it has now. */
     public static final String SUCCESSORS = "redis-maintenance.dev/successors";
+    /** The {@link PodRecord}. */
+    public static final String REQUESTS = "redis-maintenance.dev/requests";
+
     static final String KEY = "snapshot.yaml";
     private static final int LABEL_MAX = 63;
-    private static final int NAME_MAX = 253;
-
     private SnapshotMap() {
     }
 
     /** The same for every retry of one activation, so that it is taken once. */
     public static String name(String podName, String activation) {
-        String suffix = "-%08x".formatted(activation.hashCode());
-        String stem = "maintenance-" + podName;
-        return stem.substring(0, Math.min(stem.length(), NAME_MAX - suffix.length())) + suffix;
+        return Snapshot.name(podName, activation);
     }
 
     public static ConfigMap of(String namespace, String name, String kind, Placement placement) {
@@ -48,6 +50,19 @@ public final class SnapshotMap {
                 .withImmutable(true)
                 .withData(Map.of(KEY, SnapshotText.write(placement)))
                 .build();
+    }
+
+    /** Returns the ConfigMap of a readable snapshot with all its annotations, so that one write stores both. */
+    public static ConfigMap of(String namespace, Snapshot snapshot) {
+        Placement placement = snapshot.placement().orElseThrow();
+        List<NodeId> ids = Stream.concat(snapshot.predecessors().stream(), Stream.of(placement.node())).toList();
+        Map<String, String> annotations = new TreeMap<>(Map.of(LOANS, LoansText.write(snapshot.loans()),
+                TRANSFERS, TransfersText.write(snapshot.transfers()), SUCCESSORS, successors(ids.subList(1, ids.size())),
+                REQUESTS, PodRecordText.write(snapshot.record())));
+        annotations.values().removeIf(String::isEmpty);
+        ConfigMap map = of(namespace, snapshot.name(), MAINTENANCE, placement.succeededBy(ids.get(0)));
+        map.getMetadata().setAnnotations(annotations);
+        return map;
     }
 
     /** A label's value is shorter than a pod's name may be. */
@@ -67,11 +82,13 @@ public final class SnapshotMap {
             Placement placement = placement(map);
             List<Loan> loans = LoansText.read(annotation(map, LOANS));
             List<Transfer> transfers = TransfersText.read(placement.node(), annotation(map, TRANSFERS));
-            Snapshot taken = new Snapshot(name, kind, pod, node, Optional.of(placement), loans, transfers, List.of(), Optional.empty());
+            Snapshot taken = new Snapshot(name, kind, pod, node, Optional.of(placement), loans, transfers, List.of(),
+                    PodRecordText.read(annotation(map, REQUESTS)), Optional.empty());
             return Arrays.stream(annotation(map, SUCCESSORS).split(",")).filter(id -> !id.isBlank()).map(id -> successor(id.strip()))
                     .reduce(taken, Snapshot::succeededBy, (a, b) -> b);
         } catch (UnreadableSnapshot e) {
-            return new Snapshot(name, kind, pod, node, Optional.empty(), List.of(), List.of(), List.of(), Optional.of(e.getMessage()));
+            return new Snapshot(name, kind, pod, node, Optional.empty(), List.of(), List.of(), List.of(), PodRecord.NONE,
+                    Optional.of(e.getMessage()));
         }
     }
 

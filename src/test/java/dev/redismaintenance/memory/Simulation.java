@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.cluster.view.Probe;
 import dev.redismaintenance.cluster.view.ViewBuilder;
@@ -18,6 +19,7 @@ import dev.redismaintenance.gate.OtherOperations;
 import dev.redismaintenance.gate.Overrides;
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.gate.Room;
+import dev.redismaintenance.plan.Admission;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Reason;
@@ -77,7 +79,9 @@ public final class Simulation {
         }
 
         List<Transfer> guests() {
-            return new dev.redismaintenance.snapshot.Snapshot(name, Optional.empty(), "", "", Optional.of(placement), loans, transfers, predecessors, Optional.empty())
+            return new dev.redismaintenance.snapshot.Snapshot(name, Optional.empty(), "", "", Optional.of(placement), loans, transfers,
+                    predecessors, PodRecord.NONE,
+                    Optional.empty())
                     .guests();
         }
     }
@@ -303,13 +307,13 @@ public final class Simulation {
 
     private Recorded recorded(Snapshot snapshot, Maintenance maintenance) {
         return new Recorded(snapshot.name(), snapshot.placement(), snapshot.loans(), inUse(snapshot, maintenance), Optional.empty(), snapshot.transfers(),
-                snapshot.predecessors(), false, by(snapshot, maintenance));
+                snapshot.predecessors(), false, admission(snapshot, maintenance));
     }
 
-    private Recorded.By by(Snapshot snapshot, Maintenance maintenance) {
-        String taker = snapshot.placement().activation();
-        return taker.equals(maintenance.request().uid()) ? Recorded.By.ITSELF
-                : maintenances.stream().anyMatch(m -> m.wants() && m.pod().equals(maintenance.pod()) && m.request().uid().equals(taker)) ? Recorded.By.ANOTHER : Recorded.By.FORMER;
+    private Admission admission(Snapshot snapshot, Maintenance maintenance) {
+        boolean taker = snapshot.placement().activation().equals(maintenance.request().uid());
+        Optional<String> worker = pods.find(maintenance.pod()).filter(pod -> !taker).flatMap(PodFacts::kubernetesNode);
+        return Admission.sole(worker.or(snapshot.placement()::machine));
     }
 
     /** Taken by this maintenance or another that asks for the same pod, or the one that the pod's mark or the resource's status names. */

@@ -14,6 +14,7 @@ import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.pod.Reach;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.cluster.view.Position;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -138,6 +139,7 @@ class NodeLocatorTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                PodRecord.NONE,
                 Optional.empty());
     }
 

@@ -143,7 +143,8 @@ public record Placement(NodeId node, String podName, String activation, String t
         return with(sparesHome(positions, lentByOthers, others), afterwards);
     }
 
-    private static Map<NodeId, Position> sparesHome(Map<NodeId, Position> positions, Collection<NodeId> lentByOthers, Collection<Placement> others) {
+    static Map<NodeId, Position> sparesHome(Map<NodeId, Position> positions, Collection<NodeId> lentByOthers,
+            Collection<Placement> others) {
         Map<NodeId, Position> home = new TreeMap<>(positions);
         lentByOthers.forEach(spare -> home.computeIfPresent(spare, (id, now) -> others.stream().flatMap(o -> Optional.ofNullable(o.positions().get(id)).stream())
                 .filter(was -> now.role() == Role.REPLICA && was.slots().isEmpty() && !was.primary().equals(now.primary())).findFirst()
@@ -171,7 +172,7 @@ public record Placement(NodeId node, String podName, String activation, String t
         return with(positions, changed);
     }
 
-    private static void giveBack(Map<NodeId, Position> home, Position away) {
+    static void giveBack(Map<NodeId, Position> home, Position away) {
         // a rebalance may have changed the shard since
         Optional<NodeId> followed = Optional.ofNullable(home.get(away.id())).flatMap(Position::primary)
                 .filter(id -> home.containsKey(id) && home.get(id).slots().intersects(away.slots()));
@@ -191,11 +192,11 @@ public record Placement(NodeId node, String podName, String activation, String t
         }
     }
 
-    private static Function<NodeId, Optional<SlotRanges>> slots(Map<NodeId, Position> positions) {
+    static Function<NodeId, Optional<SlotRanges>> slots(Map<NodeId, Position> positions) {
         return id -> Optional.ofNullable(positions.get(id)).map(Position::slots);
     }
 
-    private static Optional<NodeId> owner(Map<NodeId, Position> positions, SlotRanges shard) {
+    static Optional<NodeId> owner(Map<NodeId, Position> positions, SlotRanges shard) {
         return positions.values().stream().filter(p -> !shard.isEmpty() && p.slots().equals(shard)).map(Position::id).findFirst();
     }
 
@@ -205,7 +206,7 @@ public record Placement(NodeId node, String podName, String activation, String t
         return asOf(id -> view.member(id).or(() -> view.ofPod(afterwards.get(id).podName())).map(Member::slots));
     }
 
-    private Placement asOf(Function<NodeId, Optional<SlotRanges>> slotsNow) {
+    Placement asOf(Function<NodeId, Optional<SlotRanges>> slotsNow) {
         Map<NodeId, Position> now = new TreeMap<>(positions);
         afterwards.values().stream().filter(p -> !p.slots().isEmpty() && slotsNow.apply(p.id()).filter(has -> p.slots().minus(has).isEmpty()).isPresent())
                 .forEach(back -> now.replaceAll((id, p) -> id.equals(back.id()) || shardSlots(id).equals(back.slots()) ? afterwards.getOrDefault(id, p) : p));
@@ -241,7 +242,7 @@ public record Placement(NodeId node, String podName, String activation, String t
                 others, gated, afterwards, controller);
     }
 
-    private Placement with(Map<NodeId, Position> others, Map<NodeId, Position> later) {
+    Placement with(Map<NodeId, Position> others, Map<NodeId, Position> later) {
         return new Placement(node, podName, activation, takenBy, takenAt, reason, server, currentEpoch, dataBytes, volumes, others,
                 settings, gated, later, controller);
     }

@@ -14,6 +14,7 @@ import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.kubernetes.ApiCalls;
 import dev.redismaintenance.kubernetes.ApiWrites;
 import dev.redismaintenance.kubernetes.ExtraMetadata;
@@ -41,6 +42,7 @@ import dev.redismaintenance.kubernetes.watch.ListedNodes;
 import dev.redismaintenance.kubernetes.watch.PodSource;
 import dev.redismaintenance.kubernetes.watch.RecentReads;
 import dev.redismaintenance.snapshot.LoansText;
+import dev.redismaintenance.snapshot.PodRecordText;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import dev.redismaintenance.snapshot.TransfersText;
@@ -355,6 +357,16 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
     @Override
     public void createSnapshot(String namespace, String name, String kind, Placement placement) throws KubernetesException {
         writeSnapshot(namespace, () -> writes.createIfAbsent(SnapshotMap.of(namespace, name, kind, placement)));
+    }
+
+    @Override
+    public void createSnapshot(String namespace, Snapshot snapshot) throws KubernetesException {
+        writeSnapshot(namespace, () -> writes.createIfAbsent(SnapshotMap.of(namespace, snapshot)));
+    }
+
+    @Override
+    public void recordRequests(String namespace, String snapshotName, PodRecord record) throws KubernetesException {
+        annotate(namespace, snapshotName, SnapshotMap.REQUESTS, PodRecordText.write(record));
     }
 
     @Override

@@ -197,18 +197,14 @@ record RunningDrains(
     /** Returns whether one of the maintenance's pods has a snapshot. */
     boolean hasBegun(NodeMaintenance m) {
         return ofPods(m).stream()
-                .anyMatch(own -> Reported.notedBegun(own)
-                        || placements().anyMatch(p -> p.activation().equals(uid(own))));
+                .anyMatch(own -> Reported.notedBegun(own) || snapshots.stream().anyMatch(s -> s.isFor(uid(own))));
     }
 
     /** Returns whether the maintenance moves slots or copies a shard to a spare, or has done so. */
     boolean copiesData(NodeMaintenance m) {
         Set<String> uids = ofPods(m).stream().map(RunningDrains::uid).collect(Collectors.toSet());
         return snapshots.stream()
-                .filter(s -> s.placement()
-                        .map(Placement::activation)
-                        .filter(uids::contains)
-                        .isPresent())
+                .filter(s -> s.requests().stream().anyMatch(entry -> uids.contains(entry.uid())))
                 .anyMatch(s -> !s.transfers().isEmpty() || !s.loans().isEmpty());
     }
 

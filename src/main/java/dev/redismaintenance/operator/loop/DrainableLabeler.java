@@ -1,7 +1,6 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.resource.Children;
@@ -60,12 +59,10 @@ record DrainableLabeler(Kubernetes kubernetes) {
         }
     }
 
-    /** A dry run has closed no pod. A pod that has left, or that a later maintenance has, may be released for another request. */
+    /** A dry run has closed no pod. A pod that has left may be released for another request. */
     private static boolean answersFor(Reconciliation r, Situation seen, PodFacts pod) {
-        boolean own = Children.isMarkedBy(r.name(), pod)
-                && seen.alsoHeldBy().stream().allMatch(peer -> peer.is(Peer.Is.AWAY));
-        if (seen.hasLeft() || release(r).isLeftToLaterMaintenance(seen)) {
-            return own;
+        if (seen.hasLeft()) {
+            return Children.isMarkedBy(r.name(), pod) && seen.alsoHeldBy().isEmpty();
         }
         return !Intent.dryRun(r.resource()) || Children.isMarkedBy(r.name(), pod);
     }

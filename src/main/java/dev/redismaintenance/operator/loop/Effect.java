@@ -84,7 +84,9 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
                     Meet,
                     MeetAll,
                     RemoveMark,
-                    DeleteSnapshot -> Kind.OWN_POD;
+                    DeleteSnapshot,
+                    UpdateRecord,
+                    LeaveRecord -> Kind.OWN_POD;
             case Handover -> Kind.FAILOVER;
             case RecordTransfers, MoveSlots, Adopt, StopSlots -> Kind.SLOTS;
             default -> Kind.SHARD;

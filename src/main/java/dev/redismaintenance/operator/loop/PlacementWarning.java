@@ -33,7 +33,8 @@ final class PlacementWarning {
         if (!ends
                 || Intent.dryRun(r.resource())
                 || Intent.endsWithNamespace(r.resource())
-                || s.peers().stream().anyMatch(peer -> peer.begun() || peer.is(Peer.Is.APART))) {
+                || s.sharesSnapshot()
+                || s.peers().stream().anyMatch(Peer::begun)) {
             return;
         }
         AtRiskPods labels = new AtRiskPods(kubernetes, r.namespace().name());

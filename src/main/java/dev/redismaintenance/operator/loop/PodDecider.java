@@ -2,6 +2,7 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.kubernetes.ManagingOperator;
+import dev.redismaintenance.operator.observe.LiveSnapshot;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.PodDecision;
 import dev.redismaintenance.operator.resource.FieldAdvice;
@@ -13,6 +14,7 @@ import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Remembered;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.member.Reunion;
 import dev.redismaintenance.plan.pod.AwayPlanner;
 import dev.redismaintenance.plan.pod.EnterPlanner;
@@ -65,6 +67,12 @@ final class PodDecider {
     }
 
     private PodDecision plan() {
+        if (seen.live().filter(LiveSnapshot::isOutdated).isPresent() && !Intent.dryRun(resource)) {
+            return PodDecision.of(Decisions.act(
+                    new Step.UpdateRecord(),
+                    Reason.TakingSnapshot,
+                    "recording the requests of pod " + resource.getSpec().getPodName() + " in its snapshot"));
+        }
         boolean outOfPatience = situation.remembered().outOfPatience();
         Optional<Decision> upgrade = outOfPatience
                 ? Optional.empty()
@@ -115,7 +123,7 @@ final class PodDecider {
     private Decision withoutRelease(Decision rehearsed) {
         boolean watches = situation
                 .recorded()
-                .filter(r -> Reported.onlyWatches(resource, r.placement()))
+                .filter(r -> Intent.wants(resource) && !r.admission().listed())
                 .isPresent();
         return watches && rehearsed instanceof Decision.Done
                 ? new Decision.Planned(

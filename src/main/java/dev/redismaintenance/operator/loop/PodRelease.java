@@ -38,18 +38,8 @@ record PodRelease(NodeMaintenance resource, List<NodeMaintenance> all, Duration 
     boolean grants(Situation seen, Decision decision) {
         return seen.pod().filter(pod -> !pod.leave().drainable()).isPresent()
                 && !Intent.dryRun(resource)
-                && !isLeftToLaterMaintenance(seen)
                 && (seen.mark().isEmpty() || !(redirectsClients(seen) || awaitsFailoverOfSibling(seen)))
                 && holds(seen, decision);
-    }
-
-    /**
-     * The latest maintenance of a pod decides about its release. But one that ends waits for an earlier one whose worker has the pod again,
-     * so that one decides then.
-     */
-    boolean isLeftToLaterMaintenance(Situation seen) {
-        boolean hasPod = Intent.wants(resource) && !seen.hasLeft();
-        return seen.peers().stream().anyMatch(peer -> peer.is(Peer.Is.ON_TOP) && (peer.wants() || !hasPod));
     }
 
     /** Returns whether a release is right at this moment. */

@@ -119,10 +119,7 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
 
     private static boolean isInUse(Snapshot snapshot, List<NodeMaintenance> all) {
         return all.stream()
-                .anyMatch(m -> snapshot.placement()
-                                .filter(p ->
-                                        p.activation().equals(m.getMetadata().getUid()))
-                                .isPresent()
+                .anyMatch(m -> snapshot.isFor(m.getMetadata().getUid())
                         || Reported.restoresFrom(m).map(SnapshotStatus::getName).equals(Optional.of(snapshot.name())));
     }
 }

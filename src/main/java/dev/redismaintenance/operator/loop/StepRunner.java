@@ -38,13 +38,18 @@ public record StepRunner(Kubernetes kubernetes, Servers servers, OperatorMemory 
         NamespaceMemory known = memory.of(namespace);
         String pod = resource.getSpec().getPodName();
         Optional<Recorded> recorded = seen.situation().recorded();
+        RecordWriter records = new RecordWriter(kubernetes, namespace);
         // the switch over a sealed type is not in Java 17; one line a step keeps it readable
         if (step instanceof Step.TakeSnapshot s) {
             Placement placement = placement(request, seen);
             if (s.replace().isPresent()) {
                 kubernetes.deleteSnapshot(namespace, s.replace().get());
             }
-            kubernetes.createSnapshot(namespace, SnapshotMap.name(request.podName(), request.uid()), SnapshotMap.MAINTENANCE, placement);
+            records.admit(placement, seen.live());
+        } else if (step instanceof Step.UpdateRecord) {
+            records.update(seen.live().orElseThrow());
+        } else if (step instanceof Step.LeaveRecord) {
+            records.leave(seen.live().orElseThrow(), request.uid());
         } else if (step instanceof Step.RecordSnapshot s) {
             kubernetes.createSnapshot(namespace, s.name(), SnapshotMap.REQUESTED, placement(request, seen));
         } else if (step instanceof Step.WriteMark s) {

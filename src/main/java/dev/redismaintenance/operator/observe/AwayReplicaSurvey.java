@@ -41,7 +41,13 @@ record AwayReplicaSurvey(
         Optional<Member> primary = s.target().filter(node -> node.voter() && Intent.wants(self));
         List<AwayReplica> away = new ArrayList<>();
         for (Member replica : primary.map(p -> ShardCopies.of(s.view(), p)).orElse(List.of())) {
-            if (!wasDown(replica) && !leavesWithPrimary(s, replica)) {
+            if (wasDown(replica)) {
+                continue;
+            }
+            if (leavesWithPrimary(s, replica)) {
+                // its successor may start on another worker
+                restarting(s, replica).ifPresent(away::add);
+            } else {
                 Optional<AwayReplica> found = inMaintenance(s, replica);
                 (found.isPresent() ? found : unscheduled(s, replica))
                         .or(() -> restarting(s, replica))
@@ -81,7 +87,7 @@ record AwayReplicaSurvey(
     /** A primary that waited for such a replica would wait for the end of its own maintenance. */
     private boolean leavesWithPrimary(Situation s, Member replica) {
         return (Children.scope(self) != Scope.MOVE && s.machineOfTarget().contains(replica.id()))
-                || peersOf(s, replica).anyMatch(peer -> peer.is(Peer.Is.SIBLING));
+                || peersOf(s, replica).anyMatch(peer -> peer.is(Peer.Is.SIBLING) && !peer.is(Peer.Is.AWAY));
     }
 
     private static Stream<Peer> peersOf(Situation s, Member replica) {

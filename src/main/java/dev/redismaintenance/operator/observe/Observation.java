@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
  * @param others    the placements in the snapshots of other pods, including leftover snapshots
  * @param going     those of {@code others} whose maintenances are in progress
  * @param guests    the slots that those maintenances move away, with their source
+ * @param live      the snapshot of the pod, even if this request has not been admitted to it
  * @param wanted    the snapshot that {@code takeSnapshot} requests
  * @param copies    the progress of the replicas' synchronisation
  * @param blocked   why nothing can be decided: the snapshot or the connection settings are unusable
@@ -45,6 +46,7 @@ public record Observation(
         List<Placement> others,
         List<Placement> going,
         List<Transfer> guests,
+        Optional<LiveSnapshot> live,
         Optional<WantedSnapshot> wanted,
         Copies copies,
         Optional<Trouble> blocked,
@@ -57,7 +59,7 @@ public record Observation(
     }
 
     Observation with(Situation other) {
-        return new Observation(other, pods, endpoints, others, going, guests, wanted, copies, blocked, cluster);
+        return new Observation(other, pods, endpoints, others, going, guests, live, wanted, copies, blocked, cluster);
     }
 
     /** Returns the servers that have no room for an atomic migration. */

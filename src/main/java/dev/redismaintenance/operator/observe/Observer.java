@@ -53,15 +53,12 @@ import dev.redismaintenance.snapshot.NodeLocator;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -153,10 +150,8 @@ public final class Observer {
         /** As the request names it; its pod may have been made anew under another name. */
         private final String podName;
         private Map<String, PodFacts> pods;
-        private List<Snapshot> listed;
-        /** Those of other pods, and those of this one that its maintenance may use. */
         private List<Snapshot> snapshots;
-        private PodSnapshots ofPod;
+        private PodRecords records;
         private Optional<PodFacts> pod = Optional.empty();
         private ConnectionChoice chosen;
         private MemberSearch members;
@@ -175,8 +170,8 @@ public final class Observer {
             NamespaceMemory memory = operatorMemory.of(namespace);
             // a move that ends while the servers are asked is half done in what they say
             Optional<SlotsSeen> moving = Optional.of(memory.workers().seen(podName, SlotRanges.NONE, now)).filter(SlotsSeen::moving);
-            listed = kubernetes.snapshots(namespace);
-            snapshots = listed;
+            snapshots = kubernetes.snapshots(namespace);
+            records = new PodRecords(all, snapshots, Map.of());
             ClusterDiscovery.Found found = discovery.find(namespace, Optional.ofNullable(self.getSpec().getConnection()),
                     recordedPods(), this,
                     answers);
@@ -205,9 +200,9 @@ public final class Observer {
                     : cluster.leftSlots().look(view, ours, endpoints, servers::keysInSlot, now);
             TargetNode subject = new TargetNode(pod.map(p -> asFound(p, choice)), node, trouble(view, node, begun),
                     Children.owner(self, all).map(owner -> owner.getSpec().getNodeName()),
-                    called().equals(podName) ? ofPod.presence(self) : Presence.HERE, Reported.lastWorker(self, pod));
+                    called().equals(podName) ? records.presence(self) : Presence.HERE, records.awaitsAdmission(self));
             SlotRanges guests = SlotRanges.union(guests(view).stream().map(Transfer::slots));
-            List<Peer> peers = new PeerReader(ofPod, view, memory.drains().withoutTurn()).read().stream()
+            List<Peer> peers = new PeerReader(self, all, pods, records, view, memory.drains().withoutTurn()).read().stream()
                     .map(p -> p.podName().equals(podName) ? p.ofPod(called()) : p).toList();
             OtherOperations beside = new OtherOperations(peers, lentByOthers(), guests,
                     rollouts(view), cluster.foreignFailovers().look(view, now))
@@ -226,7 +221,7 @@ public final class Observer {
                     .addTo(CredentialSurvey.addTo(withAway, endpoints), pods.values(),
                             purpose == Purpose.PREVIEW ? new Absences(FOR_LONG) : cluster.absences(), now);
             return new Observation(purpose == Purpose.RELEASE ? situation : withClients(situation, memory, endpoints), pods, endpoints, ofOtherPods(),
-                    going(), guests(view), requested.look(self, all), members.copies(),
+                    going(), guests(view), records.ofPod(podName), requested.look(self, all), members.copies(),
                     found.invalid().or(choice::trouble).or(() -> MissedSnapshot.trouble(self, pod, choice)), cluster);
         }
 
@@ -247,8 +242,7 @@ public final class Observer {
         @Override
         public List<PodFacts> begin(Map<String, PodFacts> known) {
             pods = known;
-            ofPod = new PodSnapshots(self, all, listed, known);
-            snapshots = ofPod.usable();
+            records = new PodRecords(all, snapshots, known);
             pod = find(name -> Optional.empty());
             return Stream.concat(pod.stream(), podsOfSnapshots()).toList();
         }
@@ -315,13 +309,7 @@ public final class Observer {
 
         /** What this maintenance, or another one of the same pod, recorded when it began. */
         private Optional<Snapshot> begun() {
-            Set<String> uids = uids(m -> StageReader.holds(m) || Reported.notedBegun(m) && !Reported.restored(m));
-            uids.add(self.getMetadata().getUid());
-            Optional<String> noted = Reported.restoresFrom(self).map(SnapshotStatus::getName);
-            return snapshots.stream().filter(s -> s.placement().filter(p -> p.podName().equals(podName)).isPresent())
-                    .filter(s -> uids.contains(s.placement().get().activation()) || noted.filter(s.name()::equals).isPresent())
-                    .min(Comparator.comparing((Snapshot s) -> noted.filter(s.name()::equals).isEmpty())
-                            .thenComparing(s -> s.placement().get().takenAt()));
+            return records.of(self).map(LiveSnapshot::snapshot).filter(s -> s.placement().isPresent());
         }
 
         /** On the way out clients are sent to it again. */
@@ -333,8 +321,8 @@ public final class Observer {
 
         /** Who says which gates are passed over: the one that this was made for, as long as it is of the Kubernetes Node that that one names. */
         private NodeMaintenance overrider(SnapshotChoice choice) {
-            Optional<String> machine = choice.recorded().filter(r -> r.thisActivation() && r.by() == Recorded.By.ITSELF).map(Recorded::placement)
-                    .flatMap(Placement::machine).or(() -> pod.flatMap(PodFacts::kubernetesNode));
+            Optional<String> machine = choice.recorded().filter(Recorded::thisActivation).flatMap(r -> r.admission().worker())
+                    .or(() -> pod.flatMap(PodFacts::kubernetesNode));
             return Children.owner(self, all).filter(o -> machine.filter(o.getSpec().getNodeName()::equals).isPresent())
                     .filter(o -> !o.getSpec().getOverrideGates().isEmpty()).orElse(self);
         }
@@ -352,7 +340,8 @@ public final class Observer {
         }
 
         private Stream<Placement> ofThisPod() {
-            return snapshots.stream().flatMap(s -> s.placement().stream()).filter(p -> p.podName().equals(podName));
+            return snapshots.stream().filter(s -> !records.awaitsAdmission(self)).flatMap(s -> s.placement().stream())
+                    .filter(p -> p.podName().equals(podName));
         }
 
         private List<Placement> ofOtherPods() {
@@ -361,14 +350,12 @@ public final class Observer {
 
         /** What a leftover recorded was given back long ago, or never will be. */
         private List<Placement> going() {
-            Set<String> serviced = serviced();
-            return ofOtherPods().stream().filter(p -> serviced.contains(p.podName())).toList();
+            return ofOthersGoing().flatMap(s -> s.placement().stream()).toList();
         }
 
         private Stream<Snapshot> ofOthersGoing() {
-            Set<String> serviced = serviced();
-            return snapshots.stream().filter(s -> s.placement().filter(p -> !p.podName().equals(podName) && serviced.contains(p.podName()))
-                    .isPresent());
+            Optional<String> own = records.ofPod(podName).map(live -> live.snapshot().name());
+            return records.live().filter(s -> !own.equals(Optional.of(s.name())));
         }
 
         /** Of this cluster: others of the namespace have the same slots. */
@@ -417,10 +404,8 @@ public final class Observer {
         }
 
         private Set<String> serviced() {
-            Set<String> living = all.stream().map(m -> m.getMetadata().getUid()).collect(Collectors.toSet());
             return Stream.concat(pods.values().stream().filter(p -> p.mark().isPresent()).map(PodFacts::name),
-                    snapshots.stream().flatMap(s -> s.placement().stream()).filter(p -> living.contains(p.activation()))
-                            .map(p -> p.podName().equals(podName) ? called() : p.podName()))
+                    records.live().flatMap(s -> s.placement().stream()).map(p -> p.podName().equals(podName) ? called() : p.podName()))
                     .collect(Collectors.toSet());
         }
 
@@ -432,19 +417,14 @@ public final class Observer {
         }
 
         private SnapshotChoice choice(Optional<NodeId> node) throws KubernetesException {
-            Set<String> activations = uids(StageReader::holds);
-            activations.add(self.getMetadata().getUid());
-            Set<String> returning = uids(m -> Reported.notedBegun(m) && !Reported.restored(m));
             Optional<String> inStatus = Reported.restoresFrom(self).map(SnapshotStatus::getName);
             String name = self.getSpec().getSnapshotName();
             Optional<Snapshot> named = name.isEmpty() ? Optional.empty() : kubernetes.snapshot(namespace, name);
             boolean serves = members.report(called()).filter(r -> !r.own().slots().isEmpty()).isPresent();
-            return SnapshotChoice.of(new SnapshotChoice.Claim(self.getMetadata().getUid(), podName, Intent.wants(self), activations,
-                    returning, inStatus, name, Reported.restored(self), serves), pod, node, snapshots, named);
-        }
-
-        private Set<String> uids(Predicate<NodeMaintenance> which) {
-            return all.stream().filter(m -> podName.equals(m.getSpec().getPodName()) && which.test(m)).map(m -> m.getMetadata().getUid()).collect(Collectors.toCollection(HashSet::new));
+            // a snapshot that another request uses is no leftover
+            List<Snapshot> leftovers = records.ofPod(podName).isPresent() ? List.of() : snapshots;
+            return SnapshotChoice.of(new SnapshotChoice.Claim(podName, Intent.wants(self), records.of(self).map(LiveSnapshot::snapshot),
+                    records.admission(self), inStatus, name, Reported.restored(self), serves), pod, node, leftovers, named);
         }
 
         private Optional<Trouble> trouble(ClusterView view, Optional<NodeId> node, boolean begun) throws KubernetesException {

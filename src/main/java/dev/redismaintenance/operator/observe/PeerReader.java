@@ -17,10 +17,10 @@ import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.operator.resource.RunNotes;
 import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.plan.Admission;
 import dev.redismaintenance.plan.ChangesByOthers;
 import dev.redismaintenance.plan.Presence;
 import dev.redismaintenance.plan.Recorded;
-import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.Comparator;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 
 /** Finds the other NodeMaintenances of a cluster, and how each relates to the one that is being decided. */
 final class PeerReader {
-    private final PodSnapshots ofPod;
+    private final PodRecords records;
     private final NodeMaintenance self;
     private final List<NodeMaintenance> all;
     private final Map<String, PodFacts> pods;
@@ -42,28 +42,30 @@ final class PeerReader {
     private final Set<String> withoutTurn;
     private final Optional<NodeMaintenance> ownWorker;
 
-    /** The snapshots by the UID of the maintenance that took them. */
-    private final Map<String, Snapshot> snapshots = new HashMap<>();
-
     private final Map<String, NodeId> nodes = new HashMap<>();
 
     /** @param withoutTurn the automatic maintenances whose pods have been away for too long to be waited for */
-    PeerReader(PodSnapshots ofPod, ClusterView view, Set<String> withoutTurn) {
-        this.ofPod = ofPod;
-        this.self = ofPod.self();
-        this.all = ofPod.all();
-        this.pods = ofPod.pods();
+    PeerReader(
+            NodeMaintenance self,
+            List<NodeMaintenance> all,
+            Map<String, PodFacts> pods,
+            PodRecords records,
+            ClusterView view,
+            Set<String> withoutTurn) {
+        this.records = records;
+        this.self = self;
+        this.all = all;
+        this.pods = pods;
         this.view = view;
         this.withoutTurn = withoutTurn;
         this.ownWorker = Children.owner(self, all);
-        ofPod.snapshots().forEach(s -> s.placement().ifPresent(p -> this.snapshots.putIfAbsent(p.activation(), s)));
         view.all().forEach(m -> m.pod().ifPresent(pod -> nodes.putIfAbsent(pod.name(), m.id())));
     }
 
     List<Peer> read() {
         List<NodeMaintenance> others = all.stream()
                 .filter(m -> !Intent.hasNodeName(m) && !uid(m).equals(uid(self)))
-                .filter(m -> isOfOwnPod(m) || isOfCluster(m))
+                .filter(m -> isOfOwnPod(m) ? concernsOwnPod(m) : isOfCluster(m))
                 .toList();
         Set<String> started =
                 others.stream().filter(this::hasBegun).map(m -> uid(request(m))).collect(Collectors.toSet());
@@ -76,6 +78,22 @@ final class PeerReader {
                         leavingWithoutMaintenance())
                 .flatMap(peers -> peers)
                 .toList();
+    }
+
+    /** A request that has not been admitted only keeps the pod from going home, and from taking its role back. */
+    private boolean concernsOwnPod(NodeMaintenance m) {
+        Stage stage = StageReader.of(m);
+        if (records.awaitsAdmission(m)) {
+            return isLeaving(m, stage);
+        }
+        return StageReader.holds(m) || (records.of(m).isPresent() && !Intent.wants(m) && stage != Stage.ENDED);
+    }
+
+    private boolean goesBeforeReturnOf(NodeMaintenance m) {
+        return !Intent.wants(self)
+                || (records.presence(self) == Presence.HERE
+                        && (records.awaitsAdmission(self)
+                                || records.admission(m).superseded()));
     }
 
     /** No server knows a pod that has lost its data until its maintenance has introduced it. */
@@ -160,20 +178,20 @@ final class PeerReader {
         boolean sibling = ownWorker.filter(own -> Children.ownedBy(m, own)).isPresent();
         boolean hasTurn = !sibling && hasTurn(m, stage);
         boolean settled = isSettled(m, stage, sibling);
-        boolean left = Intent.wants(m) && ofPod.presence(m) != Presence.HERE;
-        boolean apart = ofPod.isApart(m);
+        boolean left = Intent.wants(m) && records.presence(m) != Presence.HERE;
+        boolean queuedOnPod = isOfOwnPod(m) && records.awaitsAdmission(m);
+        boolean yields = left && isOfOwnPod(m) && goesBeforeReturnOf(m);
         // the status of a pod that has left says nothing about the pods that remain
         boolean released = StageReader.releases(PresenceReader.wasAway(m) ? request(m) : m)
                 && Intent.wants(m)
                 && Intent.wants(request(m));
         boolean skips = m.getSpec().isSkipShardsRestore();
         Set<Peer.Is> is = Peer.Is.of(Map.ofEntries(
-                Map.entry(Peer.Is.WANTING, StageReader.holds(m)),
-                Map.entry(Peer.Is.EARLIER, apart ? Children.OLDEST_FIRST.compare(m, self) < 0 : goesFirst(m)),
+                Map.entry(Peer.Is.WANTING, StageReader.holds(m) && !queuedOnPod),
+                Map.entry(Peer.Is.EARLIER, goesFirst(m)),
                 Map.entry(Peer.Is.BEGUN, hasBegun(m)),
                 Map.entry(Peer.Is.SETTLED, settled),
-                Map.entry(Peer.Is.RESTORING, StageReader.restores(m) && Reported.notedBegun(m) && !skips && !apart),
-                Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && StageReader.restores(m) && skips && !apart),
+                Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && StageReader.restores(m) && skips),
                 Map.entry(Peer.Is.RELEASED, released),
                 Map.entry(Peer.Is.SIBLING, sibling),
                 Map.entry(Peer.Is.STARTED, started),
@@ -184,39 +202,20 @@ final class PeerReader {
                         Peer.Is.EXCLUSIVE,
                         (hasTurn && isUpdate(self)) || (!settled && (movedSlots(m) || beganInOwnShard(m)))),
                 Map.entry(Peer.Is.ENTERING, stage == Stage.ENTERING && !left),
-                Map.entry(Peer.Is.AWAY, isAway(m) || (left && apart && isUnderOwn(m))),
+                Map.entry(Peer.Is.AWAY, isAway(m) || yields),
                 Map.entry(Peer.Is.LEAVING, !left && !sibling && isLeaving(m, stage)),
                 Map.entry(
                         Peer.Is.HOMEWARD,
-                        left && !apart && ofPod.presence(m) == Presence.GOING_HOME && !stage.stalled()),
-                Map.entry(Peer.Is.REJOINING, !stage.stalled() && isRejoining(m)),
-                Map.entry(Peer.Is.APART, apart),
-                Map.entry(Peer.Is.JOINED, ofPod.isJoinedBy(m)),
-                Map.entry(
-                        Peer.Is.ON_TOP,
-                        apart
-                                && ofPod.of(m).isPresent()
-                                && ofPod.of(self).isPresent()
-                                && Children.OLDEST_FIRST.compare(m, self) > 0)));
-        // a snapshot may be another maintenance's, or be taken after the pod has moved; nodeName cannot change
+                        left && !yields && records.presence(m) == Presence.GOING_HOME && !stage.stalled()),
+                Map.entry(Peer.Is.REJOINING, !stage.stalled() && isRejoining(m))));
+        // the pod may have moved before its request was admitted; nodeName cannot change
         Optional<String> serviced = worker.map(o -> o.getSpec().getNodeName())
-                .or(() -> placement(m).flatMap(Placement::machine))
-                .or(() -> formerWorker(m));
+                .or(() -> records.admission(m).worker());
         return new Peer(m.getMetadata().getName(), pod(m), node(m), serviced, is);
     }
 
-    /** A maintenance that shares a snapshot releases the worker of its pod. That holds also after a drain has removed the pod. */
-    private Optional<String> formerWorker(NodeMaintenance m) {
-        Optional<PodFacts> pod = Optional.ofNullable(pods.get(pod(m)));
-        if (Children.scope(m) != Scope.MACHINE
-                || pod.flatMap(PodFacts::kubernetesNode).isPresent()) {
-            return Optional.empty();
-        }
-        return Reported.lastWorker(m, pod).or(() -> ownOrJoinedPlacement(m).flatMap(Placement::machine));
-    }
-
     private boolean isSettled(NodeMaintenance m, Stage stage, boolean sibling) {
-        boolean aboutToReturn = sibling && stage.servesNothing() && returns(m) && ofPod.presence(m) == Presence.HERE;
+        boolean aboutToReturn = sibling && stage.servesNothing() && returns(m) && records.presence(m) == Presence.HERE;
         // an update may wait for a pod that cannot be restored, which must not hold up evictions as well
         boolean queuedUpdate = isUpdate(m) && !isUpdate(self) && stage == Stage.QUEUED && !hasBegun(m);
         // a primary may be waiting for this very replica to leave their worker, or to return to service
@@ -252,12 +251,7 @@ final class PeerReader {
     }
 
     private boolean isAway(NodeMaintenance m) {
-        return Intent.wants(m) && ofPod.servesElsewhere(m);
-    }
-
-    /** A pod does not go home before its later maintenance has ended, even if the earlier one has labelled it. */
-    private boolean isUnderOwn(NodeMaintenance m) {
-        return ofPod.of(self).isPresent() && Children.OLDEST_FIRST.compare(m, self) < 0;
+        return Intent.wants(m) && records.servesElsewhere(m);
     }
 
     /** The status is no help here, because it leaves out steps that pass within seconds. */
@@ -268,7 +262,7 @@ final class PeerReader {
                         .filter(PodFacts::running)
                         .isPresent());
         return empty
-                && ofPod.presence(m) != Presence.HERE
+                && records.presence(m) != Presence.HERE
                 && !m.getSpec().isSkipShardsRestore()
                 && view.voters().anyMatch(primary -> primary.slots().equals(recordedSlots(m)))
                 && !isChangedByOthers(m);
@@ -285,14 +279,13 @@ final class PeerReader {
                         s.transfers(),
                         s.predecessors(),
                         false,
-                        Recorded.By.ITSELF));
+                        Admission.sole(placement.machine())));
     }
 
     private boolean isChangedByOthers(NodeMaintenance m) {
-        return ofPod.of(m)
+        return snapshot(m)
                 .flatMap(PeerReader::recorded)
-                .map(recorded ->
-                        new ChangesByOthers(view, recorded, RunNotes.ofPod(m, ofPod.all()), Set.of(), SlotRanges.NONE))
+                .map(recorded -> new ChangesByOthers(view, recorded, RunNotes.ofPod(m, all), Set.of(), SlotRanges.NONE))
                 .filter(changes ->
                         node(m).flatMap(view::member).filter(changes::concern).isPresent())
                 .isPresent();
@@ -322,7 +315,7 @@ final class PeerReader {
         if (isAway(m)) {
             return 0;
         }
-        return ofPod.presence(m) == Presence.GOING_HOME ? 2 : 1;
+        return records.presence(m) == Presence.GOING_HOME ? 2 : 1;
     }
 
     /** No node can replicate from a primary that is down. */
@@ -342,7 +335,7 @@ final class PeerReader {
     private boolean hasBegun(NodeMaintenance m) {
         boolean marked =
                 Optional.ofNullable(pods.get(pod(m))).flatMap(PodFacts::mark).isPresent();
-        return !isOfOwnPod(m) && (marked || ofPod.of(m).isPresent());
+        return !isOfOwnPod(m) && (marked || records.of(m).isPresent());
     }
 
     /** The maintenance of a worker's pod is as old as that of the worker. */
@@ -364,9 +357,7 @@ final class PeerReader {
     }
 
     private boolean movedSlots(NodeMaintenance m) {
-        return Optional.ofNullable(snapshots.get(uid(m)))
-                .filter(s -> !s.transfers().isEmpty())
-                .isPresent();
+        return snapshot(m).filter(s -> !s.transfers().isEmpty()).isPresent();
     }
 
     /** The view does not show this once a spare has replaced one of the two nodes. */
@@ -379,16 +370,15 @@ final class PeerReader {
     }
 
     private Optional<NodeId> node(NodeMaintenance m) {
-        return Optional.ofNullable(nodes.get(pod(m)))
-                .or(() -> ownOrJoinedPlacement(m).map(Placement::node));
-    }
-
-    private Optional<Placement> ownOrJoinedPlacement(NodeMaintenance m) {
-        return placement(m).or(() -> ofPod.of(m).flatMap(Snapshot::placement));
+        return Optional.ofNullable(nodes.get(pod(m))).or(() -> placement(m).map(Placement::node));
     }
 
     private Optional<Placement> placement(NodeMaintenance m) {
-        return Optional.ofNullable(snapshots.get(uid(m))).flatMap(Snapshot::placement);
+        return snapshot(m).flatMap(Snapshot::placement);
+    }
+
+    private Optional<Snapshot> snapshot(NodeMaintenance m) {
+        return records.of(m).map(LiveSnapshot::snapshot);
     }
 
     /** Returns the maintenance of the worker, or else the given one. */

@@ -1,9 +1,9 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.cluster.NodeId;
-import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.plan.Admission;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Trouble;
@@ -14,15 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Which snapshot does this maintenance use?
  *
- * <p>One belongs to the activation that is going on when it was taken by this resource or by another that asks for the same
- * pod or has yet to restore it, when the pod's mark names it, or when this resource's status already does (the pod, and its mark with it, may be gone).
- * Among those the one that the mark names, else the oldest: it holds the state before the first change. A copy that a person made under
- * another name is a backup. Otherwise the latest leftover of an earlier activation, for entering only, and only while the node does not
+ * <p>The live snapshot of its pod, once the request is admitted to it ({@link PodRecords}).
+ * Otherwise the latest leftover of an earlier activation, for entering only, and only while the node does not
  * serve: else the cluster may have been changed on purpose since. A named snapshot goes before all, for leaving only. One that was made
  * ahead is used only by its name, and outlives the maintenance that was restored from it.
  *
@@ -32,23 +29,19 @@ import java.util.Set;
 record SnapshotChoice(Optional<Recorded> recorded, Optional<Trouble> trouble) {
 
     /**
-     * @param self        uid of this resource
-     * @param activations uids of this resource and of others that ask for maintenance of the same pod
-     * @param returning   uids of those that have not restored yet what they recorded
+     * @param live        the snapshot with which the request works
      * @param inStatus    the snapshot that this resource's status names
      * @param restored    that status says that everything is restored
      * @param serves      the node is a primary with slots
      */
-    record Claim(String self, String podName, boolean entering, Set<String> activations, Set<String> returning, Optional<String> inStatus,
+    record Claim(String podName, boolean entering, Optional<Snapshot> live, Admission admission, Optional<String> inStatus,
             String snapshotName, boolean restored, boolean serves) {
     }
 
     static SnapshotChoice of(Claim claim, Optional<PodFacts> pod, Optional<NodeId> node, List<Snapshot> all, Optional<Snapshot> named) {
         List<Snapshot> mine = all.stream().filter(s -> isOf(s, claim.podName(), node))
                 .sorted(Comparator.comparing((Snapshot s) -> s.placement().map(Placement::takenAt).orElse("")).thenComparing(Snapshot::name)).toList();
-        Optional<Snapshot> current = mine.stream().filter(s -> isMarked(s, pod)).findFirst()
-                .or(() -> mine.stream().filter(s -> belongs(s, claim)).findFirst())
-                .or(() -> mine.stream().filter(s -> noted(s, claim)).findFirst());
+        Optional<Snapshot> current = claim.live();
         boolean unmarked = pod.flatMap(PodFacts::mark).isEmpty();
         boolean begun = current.isPresent() || !unmarked || claim.inStatus().isPresent();
 
@@ -89,20 +82,6 @@ record SnapshotChoice(Optional<Recorded> recorded, Optional<Trouble> trouble) {
         return s.podLabel().equals(SnapshotMap.podLabel(podName)) || node.filter(n -> n.value().equals(s.nodeLabel())).isPresent();
     }
 
-    private static boolean isMarked(Snapshot s, Optional<PodFacts> pod) {
-        return pod.flatMap(PodFacts::mark).map(Mark::snapshot).filter(s.name()::equals).isPresent();
-    }
-
-    private static boolean belongs(Snapshot s, Claim claim) {
-        return s.placement().filter(p -> claim.activations().contains(p.activation()) || claim.returning().contains(p.activation()))
-                .filter(p -> SnapshotMap.name(p.podName(), p.activation()).equals(s.name())).isPresent();
-    }
-
-    /** Where the request names the one to restore from, that is the one in the status, and says nothing of the maintenance's own. */
-    private static boolean noted(Snapshot s, Claim claim) {
-        return claim.inStatus().filter(name -> claim.entering() || !name.equals(claim.snapshotName())).filter(s.name()::equals).isPresent();
-    }
-
     private static SnapshotChoice use(Claim claim, Snapshot s, boolean thisActivation, Optional<Snapshot> superseded) {
         if (s.placement().isEmpty()) {
             return new SnapshotChoice(Optional.empty(), Optional.of(new Trouble(Reason.SnapshotUnusable, "the ConfigMap " + s.name()
@@ -113,14 +92,7 @@ record SnapshotChoice(Optional<Recorded> recorded, Optional<Trouble> trouble) {
         Placement placement = superseded.map(own -> asNoted(s.placement().get(), own)).orElse(s.placement().get());
         return new SnapshotChoice(Optional.of(new Recorded(s.name(), placement, superseded.map(Snapshot::loans).orElse(s.loans()), thisActivation,
                 superseded.map(Snapshot::name), superseded.map(Snapshot::transfers).orElse(s.transfers()),
-                superseded.map(Snapshot::predecessors).orElse(s.predecessors()), s.requested(), by(claim, placement))), Optional.empty());
-    }
-
-    private static Recorded.By by(Claim claim, Placement placement) {
-        if (placement.activation().equals(claim.self())) {
-            return Recorded.By.ITSELF;
-        }
-        return claim.activations().contains(placement.activation()) ? Recorded.By.ANOTHER : Recorded.By.FORMER;
+                superseded.map(Snapshot::predecessors).orElse(s.predecessors()), s.requested(), claim.admission())), Optional.empty());
     }
 
     /** What noted that the node has another id now is gone already: it was deleted after everything was restored to the node that is there. */

@@ -7,6 +7,7 @@ import dev.redismaintenance.api.NodeMaintenanceStatus;
 import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
@@ -29,6 +30,7 @@ import dev.redismaintenance.plan.machine.EvictionSettings;
 import dev.redismaintenance.plan.machine.PodLocation;
 import dev.redismaintenance.plan.machine.WorkerPod;
 import dev.redismaintenance.plan.machine.WorkerSituation;
+import dev.redismaintenance.snapshot.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -75,7 +77,7 @@ public final class WorkerObserver {
     public static WorkerObservation fromResources(NodeMaintenance resource, List<NodeMaintenance> all) {
         List<NodeMaintenance> children = Children.of(resource, all);
         List<WorkerPod> parts = children.stream()
-                .map(child -> part(child, resource, all, Map.of()))
+                .map(child -> part(child, resource, List.of(), Map.of()))
                 .toList();
         return new WorkerObservation(
                 WorkerSituation.unknown(resource.getSpec().getNodeName(), parts, Automatic.is(resource)),
@@ -90,8 +92,11 @@ public final class WorkerObserver {
         String worker = resource.getSpec().getNodeName();
         List<NodeMaintenance> children = Children.of(resource, all);
         Map<String, PodLocation> located = locations.of(children, EvictionNotes.read(resource, now));
+        List<Snapshot> snapshots = children.isEmpty()
+                ? List.of()
+                : kubernetes.snapshots(resource.getMetadata().getNamespace());
         List<WorkerPod> parts = children.stream()
-                .map(child -> part(child, resource, all, located))
+                .map(child -> part(child, resource, snapshots, located))
                 .toList();
         EvictionPolicy evictions = locations.evicting(resource, children, located, settings, now);
         PendingPods.Found coming;
@@ -181,7 +186,10 @@ public final class WorkerObserver {
     }
 
     private static WorkerPod part(
-            NodeMaintenance child, NodeMaintenance owner, List<NodeMaintenance> all, Map<String, PodLocation> located) {
+            NodeMaintenance child, NodeMaintenance owner, List<Snapshot> snapshots, Map<String, PodLocation> located) {
+        boolean visits = snapshots.stream()
+                .flatMap(s -> s.record().of(child.getMetadata().getUid()).stream())
+                .anyMatch(PodRecord.Entry::visits);
         String pod = child.getSpec().getPodName();
         Function<Boolean, WorkerPod> part = told -> new WorkerPod(
                 pod,
@@ -194,7 +202,7 @@ public final class WorkerObserver {
                         .orElse("its maintenance starts"),
                 Children.scope(child) == Scope.MOVE,
                 PresenceReader.serves(child),
-                PresenceReader.visits(child, all),
+                visits,
                 Optional.ofNullable(located.get(pod)));
         WorkerPod known = part.apply(Children.knows(child, owner));
         // a dry run of the end stops a pod that is still on its way in

@@ -25,19 +25,6 @@ public final class PresenceReader {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether the pod of a worker's maintenance only visits that worker: an earlier maintenance knows its home. */
-    public static boolean visits(NodeMaintenance child, List<NodeMaintenance> all) {
-        return all.stream()
-                .filter(m -> child.getSpec().getPodName().equals(m.getSpec().getPodName())
-                        && (serves(m) || !Intent.wants(m)))
-                .filter(m -> worker(m, all).isPresent() && !worker(m, all).equals(worker(child, all)))
-                .anyMatch(m -> Children.OLDEST_FIRST.compare(m, child) < 0);
-    }
-
-    private static Optional<String> worker(NodeMaintenance m, List<NodeMaintenance> all) {
-        return Children.owner(m, all).map(owner -> owner.getSpec().getNodeName());
-    }
-
     /**
      * A pod whose slots have moved stays closed, because they would have to move twice more if it went home. So does one that has another
      * name now, because only its label tells whose it is.

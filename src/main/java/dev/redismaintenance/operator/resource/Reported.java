@@ -12,7 +12,6 @@ import dev.redismaintenance.api.SnapshotOrigin;
 import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.text.TimeText;
-import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Scope;
@@ -59,14 +58,6 @@ public final class Reported {
     /** Returns whether the maintenance has begun: its status names a snapshot to restore from. */
     public static boolean notedBegun(NodeMaintenance m) {
         return restoresFrom(m).isPresent();
-    }
-
-    /** Returns whether this is a dry run of entering that has not begun, and the placement is from another maintenance's snapshot. */
-    public static boolean onlyWatches(NodeMaintenance m, Placement placement) {
-        return Intent.wants(m)
-                && Intent.dryRun(m)
-                && !notedBegun(m)
-                && !placement.activation().equals(m.getMetadata().getUid());
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.redismaintenance.operator.sdk;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
@@ -76,7 +75,7 @@ public final class InServiceKeeper {
         }
         Set<String> uids = asked.stream().map(m -> m.getMetadata().getUid()).collect(Collectors.toSet());
         List<Snapshot> recorded = kubernetes.snapshots(namespace).stream()
-                .filter(s -> s.placement().map(Placement::activation).filter(uids::contains).isPresent()).toList();
+                .filter(s -> uids.stream().anyMatch(s::isFor)).toList();
         return renamed ? madeAnew(namespace, pod, recorded) : !recorded.isEmpty() || its.stream().anyMatch(Reported::notedBegun);
     }
 

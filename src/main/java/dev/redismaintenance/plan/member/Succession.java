@@ -80,14 +80,6 @@ public final class Succession {
                         + ". It lost its disk and takes the place of the old ID, which no node uses any more");
     }
 
-    /** Keeps a snapshot current while another maintenance restores the node. Later, no node of that snapshot may be left to vouch for it. */
-    public static Optional<Decision> record(Situation s, String podName) {
-        return s.recorded()
-                .filter(recorded -> s.target().filter(node -> node.reachable() && !node.id().equals(recorded.placement().node())).isPresent())
-                .map(recorded -> new Succession(s, recorded).claim(podName))
-                .filter(Decision::changes);
-    }
-
     /** Why this is no node that has lost its disk, and what to do. */
     private Optional<String> unlike(String podName) {
         Member newcomer = s.target().orElseThrow();

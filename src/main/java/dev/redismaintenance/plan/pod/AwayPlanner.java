@@ -58,8 +58,7 @@ public final class AwayPlanner {
                 + s.subject().machine().orElseThrow() + ", and is an ordinary node";
         // the others wait until the pod is ready
         boolean ready = s.pod().filter(pod -> pod.ready() && !pod.terminating()).isPresent();
-        String first = s.laterOnPod()
-                .or(s::leavingPeer)
+        String first = s.goesBeforeReturn()
                 .filter(peer -> s.subject().presence() == Presence.GOING_HOME)
                 .map(peer -> ready ? ". It returns after " + peer.request() : ". It is not ready yet")
                 .orElse("");
@@ -67,13 +66,10 @@ public final class AwayPlanner {
     }
 
     private Decision serve() {
-        boolean anotherHasIt =
-                s.laterOnPod().isPresent() || s.alsoHeldBy().stream().anyMatch(peer -> !peer.is(Peer.Is.AWAY));
-        if (!s.begun() || s.pod().filter(PodFacts::terminating).isPresent()) {
+        if (!s.begun()
+                || s.otherOnPod().isPresent()
+                || s.pod().filter(PodFacts::terminating).isPresent()) {
             return rest(s, request);
-        }
-        if (anotherHasIt) {
-            return Succession.record(s, request.podName()).orElseGet(() -> rest(s, request));
         }
         Optional<Decision> step = s.target().filter(Member::reachable).flatMap(this::join);
         // a closed pod is no copy for the others, so its label must not wait for what may wait for them
@@ -114,8 +110,6 @@ public final class AwayPlanner {
 
     private Optional<Decision> unmark() {
         return s.mark()
-                .filter(mark ->
-                        mark.snapshot().equals(s.recorded().orElseThrow().snapshot()))
                 .map(mark -> Decisions.act(
                         new Step.RemoveMark(),
                         Reason.Reopening,

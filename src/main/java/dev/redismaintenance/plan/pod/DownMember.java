@@ -134,7 +134,8 @@ public final class DownMember {
         Optional<NodeId> same = s.node().filter(recorded.placement().node()::equals);
         return same.isPresent()
                 && recorded.predecessors().isEmpty()
-                && recorded.placement().own().role() == Role.PRIMARY;
+                && recorded.placement().own().role() == Role.PRIMARY
+                && recorded.placement().own().slots().isEmpty();
     }
 
     /** Returns what remains to be told at the end, if {@link #needsNoRestore} holds. */

@@ -96,11 +96,12 @@ public final class EnterPlanner {
         if (s.begun()) {
             return Optional.empty();
         }
-        if (s.unfinishedOnPod().isPresent()) {
-            return s.unfinishedOnPod().map(p -> Decisions.wait(Reason.WaitingForTurn,
+        if (s.subject().recordedByOthers() && s.rejoiningOnPod().isPresent()) {
+            return s.rejoiningOnPod().map(p -> Decisions.wait(Reason.WaitingForTurn,
                     "waiting for NodeMaintenance " + p.name() + ", which is still at work on pod " + request.podName()));
         }
-        Optional<Mark> unrecorded = s.mark().filter(m -> s.recorded().isEmpty() && !m.snapshot().isEmpty() && !request.overwriteSnapshot());
+        Optional<Mark> unrecorded = s.mark().filter(m -> s.recorded().isEmpty() && !s.subject().recordedByOthers())
+                .filter(m -> !m.snapshot().isEmpty() && !request.overwriteSnapshot());
         if (unrecorded.isPresent()) {
             return unrecorded.map(m -> Decisions.refuse(Reason.SnapshotMissing, "pod " + request.podName()
                     + " is in maintenance, but its snapshot " + m.snapshot()
@@ -161,9 +162,10 @@ public final class EnterPlanner {
     }
 
     private Optional<Decision> close() {
-        if (s.pod().isPresent() && s.mark().filter(m -> !m.open() && m.whole()).isEmpty()) {
+        String snapshot = s.recorded().orElseThrow().snapshot();
+        if (s.pod().isPresent() && s.mark().filter(m -> !m.open() && m.whole() && m.snapshot().equals(snapshot)).isEmpty()) {
             String since = s.mark().flatMap(Mark::time).orElse(request.since());
-            return Optional.of(Decisions.act(new Step.WriteMark(new Mark(request.name(), request.reason(), since, s.recorded().orElseThrow().snapshot(), false)),
+            return Optional.of(Decisions.act(new Step.WriteMark(new Mark(request.name(), request.reason(), since, snapshot, false)),
                     Reason.Closing, "labelling pod " + request.podName() + " as in maintenance"));
         }
         boolean reverted = s.remembered().reverted().settings().contains(Setting.ALLOW_REPLICA_MIGRATION);

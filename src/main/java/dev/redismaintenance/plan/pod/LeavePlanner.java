@@ -111,40 +111,17 @@ public final class LeavePlanner {
     }
 
     private Optional<Decision> release() {
-        // maintenances of one pod that have a snapshot each end in reverse order, unless the earlier one has closed the pod again
-        Optional<Peer> first = s.laterOnPod()
-                .or(() -> s.peers().stream().filter(p -> p.is(Peer.Is.APART) && p.wants() && p.earlier() && !p.is(Peer.Is.AWAY)).findFirst());
-        if (first.isPresent() && s.begun() && !request.skipShardsRestore()) {
-            return Succession.record(s, request.podName()).or(() -> Optional.of(Decisions.wait(Reason.WaitingToReturn,
-                    "pod " + request.podName() + " is restored after NodeMaintenance " + first.get().name() + ", which needs it too")));
-        }
         if (!s.alsoHeldBy().isEmpty()) {
-            // all is put back and the mark is gone: to whoever asks now its own snapshot would be a stranger's that nobody removes
-            boolean inherited = s.recorded().filter(r -> r.by() == Recorded.By.FORMER && !r.kept() && r.superseded().isEmpty()).isPresent();
-            boolean own = s.begun() && (inherited
-                    || s.recorded().filter(r -> r.placement().activation().equals(request.uid())).isPresent());
-            if (own && s.mark().isEmpty() && putBack() instanceof Decision.Act act && act.step() instanceof Step.DeleteSnapshot) {
-                return Optional.of(act);
-            }
-            // a maintenance whose status names the snapshot needs no mark, and would remove it if the pod has left its worker
-            if (own && s.mark().isEmpty() && s.pod().isPresent() && !s.alsoHeldBy().stream().allMatch(p -> p.is(Peer.Is.JOINED))) {
-                return Optional.of(handOn());
-            }
-            return Optional.of(new Decision.Done(Reason.HeldByOthers, "pod " + request.podName()
-                    + " stays in maintenance, because another NodeMaintenance needs it: "
-                    + String.join(", ", s.alsoHeldBy().stream().map(p -> p.name()).toList()), List.of()));
+            return Optional.of(new Decision.Done(Reason.HeldByOthers,
+                    "pod " + request.podName() + " stays in maintenance, because another NodeMaintenance needs it: "
+                            + String.join(", ", s.alsoHeldBy().stream().map(p -> p.name()).toList()), List.of()));
         }
         // a leftover of an earlier maintenance is no reason to change anything for one that has not begun
-        if (!s.begun() && (s.mark().isEmpty() || s.labelledBy().isPresent())) {
-            return Optional.of(new Decision.Done(Reason.NotInMaintenance, "pod " + request.podName() + " is not in maintenance", List.of()));
+        if (!s.begun() && (s.mark().isEmpty() || s.subject().recordedByOthers())) {
+            return Optional.of(new Decision.Done(Reason.NotInMaintenance, "pod " + request.podName() + " is not in maintenance",
+                    List.of()));
         }
         return Optional.empty();
-    }
-
-    /** A pod that was made anew on its way back has no mark, and nothing else tells whoever goes on which snapshot is to be restored. */
-    private Decision handOn() {
-        return Decisions.act(new Step.WriteMark(new Mark(request.name(), request.reason(), request.since(), s.recorded().orElseThrow().snapshot(), false)),
-                Reason.Closing, "labelling pod " + request.podName() + " as in maintenance again, for another NodeMaintenance");
     }
 
     /** Returns whether the node keeps the role that it has now. */
@@ -551,7 +528,7 @@ public final class LeavePlanner {
             return Optional.of(Decisions.act(new Step.RemoveMark(), Reason.CleaningUp, "removing the maintenance label from pod "
                     + request.podName() + "; " + how));
         }
-        Optional<Decision> awaited = returnToService().or(this::awaitReplicas).or(this::awaitOthers);
+        Optional<Decision> awaited = returnToService().or(this::awaitReplicas);
         if (awaited.isPresent()) {
             return awaited;
         }
@@ -560,6 +537,11 @@ public final class LeavePlanner {
                     + " was created in advance and stays", List.of()));
         }
         String snapshot = recorded.notes();
+        if (s.sharesSnapshot()) {
+            String stays = how + "; the snapshot " + snapshot + " stays for another NodeMaintenance of the pod";
+            return Optional.of(recorded.admission().listed() ? Decisions.act(new Step.LeaveRecord(), Reason.CleaningUp, stays)
+                    : new Decision.Done(Reason.Restored, stays, List.of()));
+        }
         return Optional.of(Decisions.act(new Step.DeleteSnapshot(snapshot), Reason.CleaningUp, "deleting the snapshot " + snapshot + "; " + how));
     }
 
@@ -573,13 +555,6 @@ public final class LeavePlanner {
                 .map(m -> BrokenLink.await(s.view(), m, primary.get(), m.name() + " does not replicate from " + primary.get().name()
                         + " yet; everything else is restored. If this does not change, repair its replication link, or set "
                         + "skipShardsRestore: true"));
-    }
-
-    /** Another one of the pod that comes back as well can tell that all is restored only while it can look at what was recorded. */
-    private Optional<Decision> awaitOthers() {
-        return s.peers().stream().filter(p -> !request.skipShardsRestore() && p.restoring() && p.podName().equals(request.podName())).findFirst()
-                .map(p -> Decisions.wait(Reason.CleaningUp, "pod " + request.podName()
-                        + " is restored. Its snapshot stays until NodeMaintenance " + p.name() + " has confirmed that too"));
     }
 
     /** Whoever restores nothing waits for nothing; with its mark no pod is in service. */

@@ -46,7 +46,7 @@ public final class SnapshotPlanner {
         if (trouble.isPresent()) {
             return trouble.get().beforeBeginning();
         }
-        if (s.mark().isPresent() || !s.alsoHeldBy().isEmpty()) {
+        if (s.mark().isPresent() || !s.alsoHeldBy().isEmpty() || s.sharesSnapshot()) {
             return Decisions.wait(Reason.WaitingForTurn, "pod " + request.podName() + " is in maintenance, or about to be. The snapshot "
                     + "is created when that is over");
         }

@@ -1,7 +1,6 @@
 package dev.redismaintenance.plan.pod;
 
 import dev.redismaintenance.plan.Decision;
-import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.settings.SettingsBack;
 import java.util.Optional;
@@ -16,7 +15,7 @@ public final class UpgradePlanner {
     /** Returns empty if no such setting is left. A dry run restores only what it changed itself before dryRun was set. */
     public static Optional<Decision> decide(Situation s, boolean dryRun, boolean byEarlierVersion) {
         return s.recorded()
-                .filter(r -> r.thisActivation() && (!dryRun || r.by() == Recorded.By.ITSELF))
+                .filter(r -> r.thisActivation() && (!dryRun || r.admission().listed()))
                 .flatMap(r -> new SettingsBack(s, r).ofEarlierVersions(byEarlierVersion));
     }
 }

@@ -11,6 +11,7 @@ import dev.redismaintenance.cluster.view.ClusterView;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.Redescribed;
+import dev.redismaintenance.plan.Admission;
 import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
@@ -47,13 +48,15 @@ final class Imagined {
             return s.with(Optional.of(new Recorded(SNAPSHOT, Placement.of(s.view(), s.node().orElseThrow(), request.podName(),
                     request.uid(),
                     request.name(), request.now(), request.reason()), List.of(), true, Optional.empty(), List.of(), List.of(),
-                    false, Recorded.By.ITSELF)));
+                    false, Admission.sole(s.pod().flatMap(PodFacts::kubernetesNode)))));
         } else if (step instanceof Step.WriteMark w) {
             return marked(Optional.of(w.mark()));
         } else if (step instanceof Step.RemoveMark) {
             return marked(Optional.empty());
         } else if (step instanceof Step.DeleteSnapshot d) {
             return s.with(s.recorded().filter(r -> r.superseded().filter(d.name()::equals).isPresent()).map(Recorded::withoutSuperseded));
+        } else if (step instanceof Step.LeaveRecord) {
+            return s.with(Optional.empty());
         } else if (step instanceof Step.RecordLoan l) {
             return s.with(s.recorded().map(r -> r.with(l.loan())));
         } else if (step instanceof Step.RecordTransfers t) {

@@ -141,8 +141,7 @@ class LoopTest {
             world.reconcile(operator, "first");
             world.pass();
         }
-        assertEquals("False CleaningUp", world.ready("first"));
-        assertTrue(world.message("first").contains("until NodeMaintenance second has confirmed that too"), world.message("first"));
+        assertEquals(1, world.kubernetes.snapshotNames().size(), "the second one needs the snapshot to confirm the restore");
         world.untilReady(operator, "first", Reason.Restored);
         world.untilReady(operator, "second", Reason.Restored);
     }

@@ -36,6 +36,8 @@ class OperatorPropertyTest {
             900_240L, // an empty node was released while it waited for its turn, so nobody joined its successor
             900_327L, // the owner moved a replica that had just been joined, and it was sent back
             900_376L, // a person's maintenance could not end after a rebalance
+            900_453L, // only a status tied a request to the snapshot of a replica, so its primary did not wait for it
+            710_400_057L, // a pod had two snapshots
             910_005L, // a node that the owner was adding was borrowed, and detached at the end
             910_016L, // a restarted replica followed a spare into its home shard, and was left there
             910_080L, // a maintenance ended while its pod on a hostPath terminated
@@ -53,10 +55,7 @@ class OperatorPropertyTest {
             new KnownFault(900_475, Rule.OWNERS_LAYOUT_STAYS, "cache-3 is not where"),
             new KnownFault(900_496, Rule.OWNERS_LAYOUT_STAYS, "cache-8 is not where"),
             // a borrowed node has a snapshot of its own, and gets a new ID that the borrower does not know
-            new KnownFault(910_173, Rule.OWNERS_LAYOUT_STAYS, "cache-6 is not where"),
-            // only a status ties the replica's second maintenance to the snapshot of the first, so its primary does not
-            // wait for it
-            new KnownFault(900_453, Rule.NO_NEEDLESS_MIGRATION, "the slots of cache-5 move"));
+            new KnownFault(910_173, Rule.OWNERS_LAYOUT_STAYS, "cache-6 is not where"));
 
     private static final int SMALLEST_SAMPLE = 20;
 

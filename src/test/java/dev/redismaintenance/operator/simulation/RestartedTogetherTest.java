@@ -116,7 +116,9 @@ class RestartedTogetherTest {
         StepRunner runner = new StepRunner(world.kubernetes, world.cluster, world.operator().memory());
         Situation situation = Situation.NOTHING_SEEN;
         Observation seen = new Observation(situation, Map.of(), Map.of(meant, new Endpoint(ip, 6379, ConnectionSettings.PLAIN),
-                world.cluster.id("cache-0"), new Endpoint(world.cluster.ip("cache-0"), 6379, ConnectionSettings.PLAIN)), List.of(), List.of(), List.of(), Optional.empty(), Copies.NONE,
+                world.cluster.id("cache-0"), new Endpoint(world.cluster.ip("cache-0"), 6379, ConnectionSettings.PLAIN)), List.of(),
+                        List.of(), List.of(), Optional.empty(),
+                Optional.empty(), Copies.NONE,
                 Optional.empty(), world.operator().memory().of(InMemoryKubernetes.NAMESPACE).clusters().unknown());
         NodeMaintenance resource = new NodeMaintenance();
         resource.setMetadata(new ObjectMetaBuilder().withName("patch").withNamespace(InMemoryKubernetes.NAMESPACE).withUid("u").build());

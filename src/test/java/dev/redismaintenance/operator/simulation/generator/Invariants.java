@@ -1,15 +1,31 @@
 package dev.redismaintenance.operator.simulation.generator;
 
 import dev.redismaintenance.memory.Call;
+import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
+import dev.redismaintenance.snapshot.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The servers' part of {@link Rule#INVARIANTS}, and what {@link Rule#EVERYTHING_ENDS} forbids to leave behind. */
 record Invariants(Run run) implements Oracle {
 
     @Override
     public void afterStep() {
+        // a renewal deletes the earlier snapshot with its next call, but the operator may be killed in between
+        List<Snapshot> snapshots = run.namespace.kubernetes.snapshots(InMemoryKubernetes.NAMESPACE);
+        Set<String> replaced =
+                snapshots.stream().flatMap(s -> s.record().replaces().stream()).collect(Collectors.toSet());
+        List<String> pods = snapshots.stream()
+                .filter(s -> !replaced.contains(s.name()))
+                .map(Snapshot::podLabel)
+                .toList();
+        if (Set.copyOf(pods).size() < pods.size()) {
+            run.findings.violated(
+                    Rule.INVARIANTS, "a pod has two snapshots: " + run.namespace.kubernetes.snapshotNames());
+        }
         for (TrueCluster cluster : run.withShards()) {
             cluster.servers.broken(List.of()).stream()
                     .findFirst()

@@ -15,6 +15,7 @@ import dev.redismaintenance.cluster.pod.ReschedulingVerdict;
 import dev.redismaintenance.cluster.slots.Transfer;
 import dev.redismaintenance.cluster.view.Loan;
 import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.LeaseState;
@@ -24,6 +25,7 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.kubernetes.Quota;
 import dev.redismaintenance.memory.Pods;
 import dev.redismaintenance.operator.gitops.Kstatus;
+import dev.redismaintenance.snapshot.PodRecordText;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -329,6 +331,19 @@ public final class InMemoryKubernetes implements Kubernetes {
         admitConfigMap();
         writes++;
         maps.putIfAbsent(name, SnapshotMap.of(namespace, name, kind, placement));
+    }
+
+    @Override
+    public synchronized void createSnapshot(String namespace, Snapshot snapshot) throws KubernetesException {
+        admitConfigMap();
+        writes++;
+        maps.putIfAbsent(snapshot.name(), SnapshotMap.of(namespace, snapshot));
+    }
+
+    @Override
+    public synchronized void recordRequests(String namespace, String snapshotName, PodRecord record) {
+        writes++;
+        annotate(snapshotName, SnapshotMap.REQUESTS, PodRecordText.write(record));
     }
 
     @Override

@@ -1,0 +1,65 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.observe.LiveSnapshot;
+import dev.redismaintenance.snapshot.Snapshot;
+import dev.redismaintenance.snapshot.SnapshotMap;
+import dev.redismaintenance.snapshot.SnapshotRenewal;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes the snapshot of a pod, and the requests in it. A pod has one live snapshot, except for the moment in which that is renewed. */
+record RecordWriter(Kubernetes kubernetes, String namespace) {
+
+    /** Stores the first snapshot of a pod, or renews the live one. */
+    void admit(Placement present, Optional<LiveSnapshot> live) throws KubernetesException {
+        if (live.filter(found -> found.snapshot().placement().isPresent()).isEmpty()) {
+            kubernetes.createSnapshot(
+                    namespace,
+                    SnapshotMap.name(present.podName(), present.activation()),
+                    SnapshotMap.MAINTENANCE,
+                    present);
+            return;
+        }
+        Snapshot earlier = live.get().snapshot();
+        kubernetes.createSnapshot(
+                namespace, SnapshotRenewal.of(earlier, live.get().record().requests(), present));
+        kubernetes.deleteSnapshot(namespace, earlier.name());
+    }
+
+    /** Makes the one write that is due next. */
+    void update(LiveSnapshot live) throws KubernetesException {
+        Optional<String> replaced = live.surplus().stream()
+                .map(other -> other.snapshot().name())
+                .filter(live.record().replaces()::contains)
+                .findFirst();
+        if (replaced.isPresent()) {
+            kubernetes.deleteSnapshot(namespace, replaced.get());
+        } else if (live.surplus().isEmpty()) {
+            kubernetes.recordRequests(namespace, live.snapshot().name(), live.record());
+        } else {
+            LiveSnapshot earlier = live.surplus().get(live.surplus().size() - 1);
+            kubernetes.createSnapshot(
+                    namespace,
+                    SnapshotRenewal.merge(
+                            earlier.snapshot(),
+                            earlier.record().requests(),
+                            live.snapshot(),
+                            live.record().requests()));
+        }
+    }
+
+    /** The request has given the spares and the slots back. It leaves the record last, so that an interrupted step is repeated. */
+    void leave(LiveSnapshot live, String uid) throws KubernetesException {
+        Snapshot snapshot = live.snapshot();
+        if (!snapshot.transfers().isEmpty()) {
+            kubernetes.recordTransfers(namespace, snapshot.name(), List.of());
+        }
+        if (!snapshot.loans().isEmpty()) {
+            kubernetes.recordLoans(namespace, snapshot.name(), List.of());
+        }
+        kubernetes.recordRequests(namespace, snapshot.name(), live.record().without(uid));
+    }
+}

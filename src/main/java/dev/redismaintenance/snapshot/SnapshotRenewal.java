@@ -1,0 +1,85 @@
+package dev.redismaintenance.snapshot;
+
+import dev.redismaintenance.cluster.NodeId;
+import dev.redismaintenance.cluster.view.Loan;
+import dev.redismaintenance.cluster.view.Placement;
+import dev.redismaintenance.cluster.view.PlacementRenewal;
+import dev.redismaintenance.cluster.view.PodRecord;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Makes the one snapshot that replaces the snapshot of a pod when that pod leaves a second time. */
+public final class SnapshotRenewal {
+
+    private SnapshotRenewal() {}
+
+    /**
+     * @param requests those that still use the earlier snapshot
+     * @param present how the cluster stands now, recorded for the new request
+     */
+    public static Snapshot of(Snapshot earlier, List<PodRecord.Entry> requests, Placement present) {
+        List<PodRecord.Entry> added = List.of(PodRecord.Entry.on(present.activation(), present.machine()));
+        Snapshot later = new Snapshot(
+                "",
+                earlier.kind(),
+                earlier.podLabel(),
+                present.node().value(),
+                Optional.of(present),
+                List.of(),
+                List.of(),
+                List.of(),
+                PodRecord.NONE,
+                Optional.empty());
+        return merge(earlier, requests, later, added);
+    }
+
+    /** Version 0.2.0 stored the later snapshot beside the earlier one. */
+    public static Snapshot merge(
+            Snapshot earlier, List<PodRecord.Entry> requests, Snapshot later, List<PodRecord.Entry> added) {
+        Placement before = earlier.placement().orElseThrow();
+        Placement present = later.placement().orElseThrow();
+        List<String> replaced = Stream.of(earlier, later)
+                .flatMap(one -> Stream.concat(one.record().replaces().stream(), Stream.of(one.name())))
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .toList();
+        String activation = Stream.iterate(present.activation(), text -> text + "+")
+                .filter(text -> !replaced.contains(Snapshot.name(present.podName(), text)))
+                .findFirst()
+                .orElseThrow();
+        List<NodeId> formerIds = formerIds(earlier, later);
+        Map<NodeId, Loan> loans = new LinkedHashMap<>();
+        Stream.concat(earlier.loans().stream(), later.loans().stream())
+                .forEach(loan -> loans.putIfAbsent(loan.spare(), loan));
+        List<NodeId> spares = earlier.loans().stream().map(Loan::spare).toList();
+        return new Snapshot(
+                Snapshot.name(present.podName(), activation),
+                later.kind(),
+                later.podLabel(),
+                later.nodeLabel(),
+                Optional.of(PlacementRenewal.of(before, present, Set.copyOf(formerIds), spares, activation)),
+                List.copyOf(loans.values()),
+                later.transfers().isEmpty() ? earlier.transfers() : later.transfers(),
+                formerIds,
+                new PodRecord(requests, List.of()).followedBy(added, before.machine(), replaced),
+                Optional.empty());
+    }
+
+    private static List<NodeId> formerIds(Snapshot earlier, Snapshot later) {
+        List<NodeId> ids = Stream.of(
+                        earlier.predecessors(),
+                        List.of(earlier.placement().orElseThrow().node()),
+                        later.predecessors())
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+        // a pod can return to the files of its first ID, which stays in the list then
+        boolean hasLastId =
+                ids.get(ids.size() - 1).equals(later.placement().orElseThrow().node());
+        return hasLastId ? ids.subList(0, ids.size() - 1) : ids;
+    }
+}
