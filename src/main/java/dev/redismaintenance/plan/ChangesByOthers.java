@@ -134,7 +134,7 @@ public record ChangesByOthers(
                 && (isSameRun(node)
                         || wasResetHard(node)
                         || !recorded.predecessors().isEmpty()
-                        || !mayMigrate());
+                        || !mayHaveMigrated(node));
     }
 
     /** A scale-in gives all slots of a shard to the primaries of other shards, and its nodes follow the last slot. */
@@ -158,18 +158,23 @@ public record ChangesByOthers(
     }
 
     /**
-     * A restart resets {@code cluster-allow-replica-migration}. Only a shard with two replicas gives one away (clusterCron). A node also
-     * follows its last primary into another shard, if that primary was the spare of an overlapping maintenance and has gone home.
+     * A restart resets {@code cluster-allow-replica-migration}. A shard with two replicas then gives one to a primary that has none
+     * (clusterCron). A node also follows its last primary into another shard, if that primary was a spare and has gone home.
      */
-    private boolean mayMigrate() {
+    private boolean mayHaveMigrated(Member node) {
         Placement placement = recorded.placement();
-        SlotRanges shard = placement.shardSlots(placement.node());
-        return !recorded.loans().isEmpty()
-                || placement.afterwards().containsKey(placement.node())
-                || placement.positions().keySet().stream()
-                                .filter(id -> placement.shardSlots(id).equals(shard))
-                                .count()
-                        > 2;
+        NodeId primary = view.primaryOf(node.id()).orElseThrow().id();
+        boolean followedSpare = placement.afterwards().containsKey(node.id())
+                || view.shardOf(primary)
+                        .anyMatch(m -> recorded.loans().stream()
+                                .anyMatch(loan -> loan.spare().equals(m.id())));
+        SlotRanges shard = placement.shardSlots(node.id());
+        long copies = placement.positions().keySet().stream()
+                .filter(id -> placement.shardSlots(id).equals(shard))
+                .count();
+        return followedSpare
+                || (copies + recorded.loans().size() > 2
+                        && recorded.mayHaveBeenOrphaned(placement.shardSlots(primary), view));
     }
 
     private boolean mayBeEmptied() {

@@ -107,27 +107,11 @@ public final class MigratedReplicas {
                 .filter("no"::equals)
                 .isEmpty();
         boolean toShardOfNode = currentPrimary.slots().intersects(placement.shardSlots(placement.node()))
-                && mayHaveBeenOrphaned()
+                && recorded.mayHaveBeenOrphaned(placement.shardSlots(placement.node()), s.view())
                 && hadSecondReplica(placement.shardSlots(was.id()));
         boolean followedSlots = was.primary().filter(placement.node()::equals).isPresent()
                 && recorded.transfers().stream().anyMatch(t -> t.to().equals(currentPrimary.id()));
         return allowed && (toShardOfNode || followedSlots);
-    }
-
-    /** A primary is not orphaned while it keeps a replica. A node that still answers at its recorded address has not been evicted. */
-    private boolean mayHaveBeenOrphaned() {
-        SlotRanges shard = placement.shardSlots(placement.node());
-        long stayed = placement.positions().values().stream()
-                .filter(was ->
-                        !was.id().equals(placement.node()) && belonged(was.id(), shard) && !placement.wasDown(was.id()))
-                .filter(was -> s.view()
-                        .member(was.id())
-                        .filter(m -> m.reachable() && m.address().equals(was.address()))
-                        .flatMap(m -> s.view().primaryOf(m.id()))
-                        .filter(primary -> primary.slots().intersects(shard))
-                        .isPresent())
-                .count();
-        return stayed < 2;
     }
 
     /** The second replica may be a guest that has followed the slots of its own primary. */

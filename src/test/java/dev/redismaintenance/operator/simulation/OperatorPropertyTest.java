@@ -45,6 +45,9 @@ class OperatorPropertyTest {
             910_156L, // a node on its old files knew none of the present nodes
             910_170L, // the owner moved a replica that had just restarted, and it was sent back
             910_175L, // an empty primary on its old files was refused, so its slots did not return
+            920_081L, // the owner moved a restarted replica to a shard that was never orphaned, and it was sent back
+            920_099L, // the owner moved a replica while a spare was replacing it, and it was sent back
+            920_366L, // the owner moved a replica just after its update, and it was sent back
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
