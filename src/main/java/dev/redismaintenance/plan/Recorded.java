@@ -46,7 +46,13 @@ public record Recorded(String snapshot, Placement placement, List<Loan> loans, b
 
     /** As it is to be put back in the cluster as it is now. */
     Recorded asOf(ClusterView view) {
-        return new Recorded(snapshot, placement.asOf(view), loans, thisActivation, superseded, transfers, predecessors, kept, admission);
+        List<Loan> lent = loans.stream().map(loan -> asOf(loan, view)).toList();
+        return new Recorded(snapshot, placement.asOf(view), lent, thisActivation, superseded, transfers, predecessors, kept, admission);
+    }
+
+    /** A spare may have lost its disk in a maintenance of its own, which has joined its successor in its place. */
+    private Loan asOf(Loan loan, ClusterView view) {
+        return new Loan(new RecordedNodes(placement, view).id(loan.spare()), loan.former(), loan.libraries(), loan.serves());
     }
 
     /** With other places for the slots to go to. */

@@ -25,7 +25,7 @@ public final class RecordedNodes {
         recorded.positions().keySet().forEach(id -> view.member(id).ifPresent(m -> present.put(id, m)));
         List<Member> newcomers = new ArrayList<>(view.all().stream()
                 .filter(m ->
-                        !recorded.positions().containsKey(m.id()) && m.pod().isPresent() && !m.isolated())
+                        !recorded.positions().containsKey(m.id()) && m.pod().isPresent() && isMember(m, view))
                 .toList());
         List<Position> missing = new ArrayList<>(recorded.positions().values().stream()
                 .filter(p ->
@@ -50,6 +50,12 @@ public final class RecordedNodes {
     /** Returns the ID that the recorded node has now. */
     public NodeId id(NodeId recorded) {
         return member(recorded).map(Member::id).orElse(recorded);
+    }
+
+    /** A spare that has just been detached knows nobody, but the others still know it. */
+    private static boolean isMember(Member node, ClusterView view) {
+        return !node.isolated()
+                || view.voters().anyMatch(primary -> primary.row(node.id()).isPresent());
     }
 
     private void match(List<Position> missing, List<Member> newcomers, BiPredicate<Position, Member> replaces) {

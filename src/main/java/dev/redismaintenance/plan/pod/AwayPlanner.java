@@ -93,7 +93,7 @@ public final class AwayPlanner {
 
     /** A node that someone has given slots, or attached to another shard, stays as it is. */
     private Optional<Decision> replicate(Member node) {
-        return RecordedShard.primary(s)
+        return RecordedShard.primary(s.toRestore())
                 .filter(owner -> node.role() == Role.PRIMARY
                         && !ChangesByOthers.exist(s)
                         && !node.voter()

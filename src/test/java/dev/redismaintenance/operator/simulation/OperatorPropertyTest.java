@@ -48,6 +48,8 @@ class OperatorPropertyTest {
             920_081L, // the owner moved a restarted replica to a shard that was never orphaned, and it was sent back
             920_099L, // the owner moved a replica while a spare was replacing it, and it was sent back
             920_366L, // the owner moved a replica just after its update, and it was sent back
+            910_173L, // a borrowed node got a new ID that its loan did not know
+            920_036L, // a promoted spare lost its files, and stayed in the shard that had borrowed it
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
@@ -56,9 +58,7 @@ class OperatorPropertyTest {
             // back
             new KnownFault(900_086, Rule.OWNERS_LAYOUT_STAYS, "queue-8 is not where"),
             new KnownFault(900_475, Rule.OWNERS_LAYOUT_STAYS, "cache-3 is not where"),
-            new KnownFault(900_496, Rule.OWNERS_LAYOUT_STAYS, "cache-8 is not where"),
-            // a borrowed node has a snapshot of its own, and gets a new ID that the borrower does not know
-            new KnownFault(910_173, Rule.OWNERS_LAYOUT_STAYS, "cache-6 is not where"));
+            new KnownFault(900_496, Rule.OWNERS_LAYOUT_STAYS, "cache-8 is not where"));
 
     private static final int SMALLEST_SAMPLE = 20;
 
