@@ -228,7 +228,7 @@ final class Bus {
             for (MemoryNode b : members) {
                 if (a != b && a.up && b.up && !a.known.containsKey(b.id) && members.stream().anyMatch(c -> c.up && c.known.containsKey(a.id) && c.known.containsKey(b.id)
                         && a.known.containsKey(c.id) && linked(c, a) && linked(c, b))) {
-                    a.hear(b.claim(), -1);
+                    learn(a, b.claim(), -1);
                 }
             }
         }
