@@ -305,7 +305,7 @@ public final class InMemoryCluster implements Servers {
 
     /** {@code IMPORTING} on the target, {@code MIGRATING} on the source; again is no error. */
     synchronized void open(Endpoint from, Endpoint to, SlotRanges slots) throws ServerException {
-        MemoryNode target = permitted(reach("open", to, slots.toString()), "cluster|setslot");
+        MemoryNode target = primary(permitted(reach("open", to, slots.toString()), "cluster|setslot"));
         MemoryNode source = permitted(reach("open", from, slots.toString()), "cluster|setslot");
         slots.stream().forEach(slot -> {
             target.openSlots.add("[" + slot + "-<-" + source.id + "]");
@@ -324,14 +324,14 @@ public final class InMemoryCluster implements Servers {
 
     /** {@code SETSLOT NODE} on the target, then on the source. */
     synchronized void hand(Endpoint from, Endpoint to, SlotRanges slots) throws ServerException {
-        MemoryNode target = reach("hand", to, slots.toString());
+        MemoryNode target = primary(reach("hand", to, slots.toString()));
         MemoryNode source = reach("hand", from, slots.toString());
         give(source, target, slots);
     }
 
     /** An atomic job. */
     synchronized void migrate(Endpoint from, Endpoint to, SlotRanges slots) throws ServerException {
-        MemoryNode target = permitted(reach("migrate", to, slots.toString()), "cluster|migrateslots");
+        MemoryNode target = primary(permitted(reach("migrate", to, slots.toString()), "cluster|migrateslots"));
         MemoryNode source = reach("migrate", from, slots.toString());
         room(target, slots);
         rules.takesSlots(target, slots.count() * BYTES_PER_SLOT);
@@ -341,6 +341,14 @@ public final class InMemoryCluster implements Servers {
         }
         source.data.keySet().stream().filter(slots::contains).toList().forEach(slot -> target.data.put(slot, source.data.remove(slot)));
         give(source, target, slots);
+    }
+
+    /** A target may have failed over since the move was planned. */
+    private static MemoryNode primary(MemoryNode target) throws ServerException {
+        if (target.role() == Role.REPLICA) {
+            throw new ServerException(Kind.Refused, "ERR Please use SETSLOT only with masters.");
+        }
+        return target;
     }
 
     private static void room(MemoryNode target, SlotRanges slots) throws ServerException {

@@ -51,6 +51,7 @@ class OperatorPropertyTest {
             910_173L, // a borrowed node got a new ID that its loan did not know
             920_036L, // a promoted spare lost its files, and stayed in the shard that had borrowed it
             920_129L, // a simulated replica did not follow the new ID of its primary
+            920_299L, // a simulated replica accepted slots
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
