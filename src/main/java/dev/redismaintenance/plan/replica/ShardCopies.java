@@ -11,14 +11,21 @@ import java.util.List;
 public final class ShardCopies {
     private ShardCopies() {}
 
-    /** The other nodes remember a primary that has failed over as one without slots. It counts for a shard without a replica. */
+    /** A shard without a replica counts the silent nodes that belong to no shard any more. */
     public static List<Member> of(ClusterView view, Member primary) {
         List<Member> replicas = view.replicasOf(primary.id());
         return replicas.isEmpty()
                 ? view.all().stream()
-                        .filter(m -> m.role() == Role.PRIMARY && !m.voter() && !m.reachable())
+                        .filter(m -> !m.reachable() && hasNoShard(view, m))
                         .toList()
                 : replicas;
+    }
+
+    /** A primary that has failed over is remembered without slots. A replica loses its primary when the others forget that ID. */
+    private static boolean hasNoShard(ClusterView view, Member node) {
+        return node.role() == Role.PRIMARY
+                ? !node.voter()
+                : view.primaryOf(node.id()).isEmpty();
     }
 
     /** Returns whether the primary has a working replica on another worker. */

@@ -52,6 +52,8 @@ class OperatorPropertyTest {
             920_036L, // a promoted spare lost its files, and stayed in the shard that had borrowed it
             920_129L, // a simulated replica did not follow the new ID of its primary
             920_299L, // a simulated replica accepted slots
+            920_022L, // slots moved, because the lost replica named an old ID of its primary
+            920_168L, // for the same cause, a hold did not name the empty pod
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
