@@ -72,9 +72,12 @@ public final class SlotsBack {
         return recorded.slotsMoved() && (placement.own().role() == Role.PRIMARY || !shard().isEmpty() && s.ownerOfAll(shard()).isEmpty());
     }
 
-    /** What it had, or the primary that it had. */
+    /** What it had, or the primary that it had. Slots that somebody took from it before its own move stay where they are. */
     private SlotRanges shard() {
-        return placement.shardSlots(placement.node()).plus(givenSinceSnapshot()).minus(s.guests());
+        SlotRanges shard = placement.shardSlots(placement.node());
+        SlotRanges own = s.target().map(Member::slots).orElse(SlotRanges.NONE);
+        SlotRanges left = recorded.isNamed() ? shard : shard.common(recorded.told().plus(own));
+        return left.plus(givenSinceSnapshot()).minus(s.guests());
     }
 
     /**

@@ -54,6 +54,7 @@ class OperatorPropertyTest {
             920_299L, // a simulated replica accepted slots
             920_022L, // slots moved, because the lost replica named an old ID of its primary
             920_168L, // for the same cause, a hold did not name the empty pod
+            920_195L, // a rebalance between the snapshot and the migration was undone
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
