@@ -146,10 +146,22 @@ public final class EnterPlanner {
                     "recording roles, slots and settings in a snapshot" + sideCars()));
         }
         Recorded recorded = s.recorded().get();
+        if (hasGotShard(recorded)) {
+            return Optional.of(Decisions.act(new Step.TakeSnapshot(Optional.empty()), Reason.TakingSnapshot,
+                    "recording the slots that pod " + request.podName() + " has got since its snapshot"));
+        }
         return !recorded.thisActivation() && request.overwriteSnapshot()
                 ? Optional.of(Decisions.act(new Step.TakeSnapshot(Optional.of(recorded.snapshot())), Reason.TakingSnapshot,
                         "replacing the snapshot " + recorded.snapshot() + " of an earlier maintenance"))
                 : Optional.empty();
+    }
+
+    /** A rebalance can make a shard of an empty node. Once a replica has taken that over, only a snapshot leads the node back there. */
+    private boolean hasGotShard(Recorded recorded) {
+        return s.begun() && !recorded.isNamed() && !recorded.slotsMoved() && !s.sharesSnapshot()
+                && recorded.placement().shardSlots(recorded.placement().node()).isEmpty()
+                && s.target().filter(node -> !node.slots().minus(s.guests()).isEmpty() && !s.lent().contains(node.id()))
+                        .filter(node -> !s.view().replicasOf(node.id()).isEmpty()).isPresent();
     }
 
     /** Told once, and here: what a crash loop comes to say later would change the status each time. */

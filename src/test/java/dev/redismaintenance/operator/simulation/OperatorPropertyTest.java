@@ -55,6 +55,7 @@ class OperatorPropertyTest {
             920_022L, // slots moved, because the lost replica named an old ID of its primary
             920_168L, // for the same cause, a hold did not name the empty pod
             920_195L, // a rebalance between the snapshot and the migration was undone
+            920_301L, // a borrowed node kept the slots that a rebalance had given to an empty node
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
