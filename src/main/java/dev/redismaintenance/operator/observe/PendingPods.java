@@ -307,10 +307,10 @@ public final class PendingPods {
         boolean refused = plain.refused();
         EvictionCandidates.Choices choices = movers(e, candidates, refused);
         // a new worker may never come, so it counts only where nothing else helps
-        Optional<WorkerRehearsal> moving = moving(candidates, choices.present(), refused)
+        Optional<WorkerRehearsal> moving = moving(candidates, choices.present(), plain)
                 .map(r -> Automatic.requestedBy(e.resource()).isPresent() ? r.movingTogether() : r)
                 .or(() -> refused
-                        ? moving(candidates, choices.withNewNodes(), true).filter(r -> !r.refused())
+                        ? moving(candidates, choices.withNewNodes(), plain).filter(r -> !r.refused())
                         : Optional.empty());
         boolean awaitsSibling =
                 candidates.get(0).situation().peers().stream().anyMatch(p -> p.is(Peer.Is.SIBLING) && !p.settled());
@@ -333,12 +333,13 @@ public final class PendingPods {
 
     /** A shard that cannot move may give its slots to one that can. */
     private static Optional<WorkerRehearsal> moving(
-            List<WorkerRehearsal.Candidate> candidates, EvictionCandidates.Choice choice, boolean refused) {
+            List<WorkerRehearsal.Candidate> candidates, EvictionCandidates.Choice choice, WorkerRehearsal plain) {
         return choice.pods().isEmpty()
                 ? Optional.empty()
                 : Optional.of(WorkerRehearsal.moving(candidates, choice.pods()))
-                        .filter(r ->
-                                (refused && (choice.troubles().isEmpty() || !r.refused())) || !r.movesSlotsOrFails());
+                        .filter(r -> (plain.refused() && (choice.troubles().isEmpty() || !r.refused()))
+                                || !r.movesSlotsOrFails()
+                                || r.savesMigrationOf(plain));
     }
 
     /** An operator that may not check whether pods can run elsewhere moves none, if the slots can move instead. */

@@ -85,6 +85,11 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
                             .allMatch(step -> QUICK.contains(step.step().kind()));
         }
 
+        private boolean movesSlots() {
+            return rehearsal.end().reason() == Reason.CountingSlots
+                    || rehearsal.steps().stream().anyMatch(step -> step.step() instanceof Step.MoveSlots);
+        }
+
         /** Returns the count without which the rehearsal cannot go on. */
         public Optional<Step.CountSlots> neededCount() {
             return rehearsal.end() instanceof Decision.Act act && act.step() instanceof Step.CountSlots count
@@ -210,10 +215,15 @@ public record WorkerRehearsal(List<One> parts, boolean moveTogether) {
 
     /** That a pod moves, and its shard is handed over, is safer than that slots move: it takes no voter away. */
     public boolean movesSlotsOrFails() {
-        boolean slots = parts.stream()
-                .anyMatch(one -> one.rehearsal().end().reason() == Reason.CountingSlots
-                        || one.rehearsal().steps().stream().anyMatch(step -> step.step() instanceof Step.MoveSlots));
-        return slots || refused();
+        return parts.stream().anyMatch(One::movesSlots) || refused();
+    }
+
+    /** Returns whether a pod keeps the slots in its shard here, and would migrate them in the other order. */
+    public boolean savesMigrationOf(WorkerRehearsal other) {
+        Set<String> migrating =
+                other.parts().stream().filter(One::movesSlots).map(One::pod).collect(Collectors.toSet());
+        return !refused()
+                && parts.stream().anyMatch(one -> migrating.contains(one.pod()) && one.arrives() && !one.movesSlots());
     }
 
     /** Returns whether a spare is borrowed to take over from a primary. */
