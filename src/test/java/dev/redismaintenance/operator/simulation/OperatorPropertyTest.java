@@ -57,6 +57,7 @@ class OperatorPropertyTest {
             920_195L, // a rebalance between the snapshot and the migration was undone
             920_301L, // a borrowed node kept the slots that a rebalance had given to an empty node
             920_175L, // the slots of a shard with a replica moved, because another shard had none
+            920_340L, // an oracle counted on a replica on the released worker
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
