@@ -208,6 +208,10 @@ public final class Reunion {
         }
         Member next = lost.get(0);
         List<Member> voters = here.stream().filter(Member::voter).toList();
+        // the cluster serves without this node, so nobody has to check the disks first
+        if (found.size() == here.size() - 1 && !next.voter() && s.view().voters().allMatch(Member::goodVoter)) {
+            return Optional.of(meet(introducer(next, hub), next, Reason.WaitingForMember, next.name() + " knows only old addresses"));
+        }
         if (!claims(next)) {
             Optional<Member> suspected = suspectedPrimary();
             if (suspected.isPresent()) {
@@ -217,10 +221,10 @@ public final class Reunion {
             }
             Optional<Member> other = voters.stream().filter(v -> !v.id().equals(hub.id())).findFirst();
             if (other.isPresent() && Membership.tellsAnotherAddress(hub)) {
-                return Optional.of(meet(other.get(), hub, what));
+                return Optional.of(meet(other.get(), hub, Reason.Reuniting, what));
             }
         }
-        return Optional.of(meet(introducer(next, hub), next, what));
+        return Optional.of(meet(introducer(next, hub), next, Reason.Reuniting, what));
     }
 
     /**
@@ -254,10 +258,10 @@ public final class Reunion {
         return claims(m) ? hub : m.primary().map(byId::get).filter(Member::voter).orElse(hub);
     }
 
-    private Decision meet(Member via, Member met, String what) {
+    private Decision meet(Member via, Member met, Reason reason, String what) {
         String host = ip(met).orElseThrow();
         NodeRow own = met.report().orElseThrow().own();
-        return Decisions.act(new Step.Meet(via.id(), met.id(), host, own.address().port(), own.busPort()), Reason.Reuniting,
+        return Decisions.act(new Step.Meet(via.id(), met.id(), host, own.address().port(), own.busPort()), reason,
                 what + "; to connect " + met.name() + ": " + command(met) + " on " + via.name());
     }
 

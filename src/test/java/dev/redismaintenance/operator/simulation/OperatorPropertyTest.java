@@ -58,6 +58,7 @@ class OperatorPropertyTest {
             920_301L, // a borrowed node kept the slots that a rebalance had given to an empty node
             920_175L, // the slots of a shard with a replica moved, because another shard had none
             920_340L, // an oracle counted on a replica on the released worker
+            920_130L, // all pods were held for one node that knew only old addresses
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
