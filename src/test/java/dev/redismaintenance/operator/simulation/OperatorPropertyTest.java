@@ -59,6 +59,7 @@ class OperatorPropertyTest {
             920_175L, // the slots of a shard with a replica moved, because another shard had none
             920_340L, // an oracle counted on a replica on the released worker
             920_130L, // all pods were held for one node that knew only old addresses
+            920_621L, // the owner moved a replica to a shard that had a spare, and it was sent back
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
