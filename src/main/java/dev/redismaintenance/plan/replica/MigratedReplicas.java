@@ -11,6 +11,7 @@ import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Recorded;
+import dev.redismaintenance.plan.RecordedNodes;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.settings.SettingsBack;
 import java.util.Comparator;
@@ -45,18 +46,26 @@ public final class MigratedReplicas {
         others.addAll(s.lent());
         recorded.loans().forEach(l -> others.add(l.spare()));
         return placement.positions().values().stream()
-                .filter(was ->
-                        was.role() == Role.REPLICA && !was.id().equals(placement.node()) && !others.contains(was.id()))
+                .filter(was -> !was.id().equals(placement.node()) && !others.contains(was.id()))
+                .filter(was -> was.role() == Role.REPLICA || mayBeFormerPrimary(was))
                 .sorted(Comparator.comparing(Position::id))
                 .flatMap(was -> moveBack(was).stream())
                 .findFirst();
+    }
+
+    /** The others remember a failed primary without its shard. It counts for the node's shard if that had no other copy. */
+    private boolean mayBeFormerPrimary(Position was) {
+        return placement.wasDown(was.id())
+                && placement.shardSlots(was.id()).isEmpty()
+                && recorded.slotsMoved()
+                && recordedNodes(placement.own().slots()) == 1;
     }
 
     private Optional<Decision> moveBack(Position was) {
         Optional<Member> replica = s.view().member(was.id()).filter(m -> m.reachable() && m.role() == Role.REPLICA);
         Optional<Member> currentPrimary =
                 replica.flatMap(m -> s.view().primaryOf(m.id())).filter(Member::voter);
-        SlotRanges shard = placement.shardSlots(was.id());
+        SlotRanges shard = placement.shardSlots(mayBeFormerPrimary(was) ? placement.node() : was.id());
         // In a large cluster, nearly all replicas are still in their shard.
         if (shard.isEmpty()
                 || currentPrimary
@@ -75,7 +84,10 @@ public final class MigratedReplicas {
                 // A replica that has been down since before the maintenance may never return, so nothing waits for it.
                 .filter(m -> m.reachable() || !placement.wasDown(m.id()))
                 .toList();
-        if (hadReplicas && own.isEmpty()) {
+        // A former primary may also have returned to its own shard, which then needs it.
+        boolean needed = mayBeFormerPrimary(was)
+                && s.view().replicasOf(currentPrimary.get().id()).size() < 2;
+        if (needed || (hadReplicas && own.isEmpty())) {
             return Optional.empty();
         }
         String what = replica.get().name() + " has moved from the shard of "
@@ -109,8 +121,11 @@ public final class MigratedReplicas {
         boolean toShardOfNode = currentPrimary.slots().intersects(placement.shardSlots(placement.node()))
                 && recorded.mayHaveBeenOrphaned(placement.shardSlots(placement.node()), s.view())
                 && hadSecondReplica(placement.shardSlots(was.id()));
-        boolean followedSlots = was.primary().filter(placement.node()::equals).isPresent()
-                && recorded.transfers().stream().anyMatch(t -> t.to().equals(currentPrimary.id()));
+        // The primary that has received the slots may have failed over since.
+        boolean followedSlots = (was.primary().filter(placement.node()::equals).isPresent() || mayBeFormerPrimary(was))
+                && recorded.transfers().stream()
+                        .flatMap(t -> s.view().primaryOf(new RecordedNodes(placement, s.view()).id(t.to())).stream())
+                        .anyMatch(taker -> taker.id().equals(currentPrimary.id()));
         return allowed && (toShardOfNode || followedSlots);
     }
 

@@ -60,6 +60,8 @@ class OperatorPropertyTest {
             920_340L, // an oracle counted on a replica on the released worker
             920_130L, // all pods were held for one node that knew only old addresses
             920_621L, // the owner moved a replica to a shard that had a spare, and it was sent back
+            920_508L, // a failed primary followed the slots of its shard, and was left there
+            920_643L, // the same, after the taker of the slots had failed over to a new ID
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 
