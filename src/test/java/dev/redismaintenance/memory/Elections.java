@@ -94,6 +94,14 @@ final class Elections {
         return votes >= voters.size() / 2 + 1;
     }
 
+    /** {@code CLUSTER FAILOVER FORCE} needs neither the primary nor recent data, but it needs the votes. */
+    void force(MemoryNode replica) {
+        replica.primary().flatMap(bus::node).filter(primary -> replica.up && granted(replica, primary)).ifPresent(primary -> {
+            promote(replica, primary);
+            ledger.excuse(replica);
+        });
+    }
+
     private void promote(MemoryNode replica, MemoryNode from) {
         long epoch = bus.nodes().stream().mapToLong(n -> Math.max(n.currentEpoch, n.epoch())).max().orElse(0) + 1;
         NodeId id = from.id;

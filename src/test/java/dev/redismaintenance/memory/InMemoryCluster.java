@@ -768,6 +768,10 @@ public final class InMemoryCluster implements Servers {
         bus.named(pod).data.put(slot, 1L);
     }
 
+    public synchronized void personForcesFailover(String replica) {
+        elections.force(bus.named(replica));
+    }
+
     /** Somebody sends {@code CLUSTER FAILOVER}; true when the server has begun. */
     public synchronized boolean personFailsOver(String replica) {
         MemoryNode node = bus.named(replica);

@@ -15,6 +15,7 @@ import dev.redismaintenance.plan.Recorded;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.Step;
 import dev.redismaintenance.plan.settings.Pin;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -71,6 +72,15 @@ public final class Succession {
             return Decisions.refuse(Reason.IdentityLost, differs + ". It lost its disk, and no replica has the slots "
                     + orphaned.get().slots() + ". Restore its files. To give those keys up instead, run CLUSTER FORGET " + old.value()
                     + " on every node, and then redis-cli --cluster fix");
+        }
+        Optional<Member> unelected = s.view().replicasOf(old).stream()
+                .filter(m -> m.reachable() && s.view().member(old).filter(owner -> owner.voter() && s.view().down(owner)).isPresent())
+                .max(Comparator.comparing(m -> m.report().orElseThrow().replication().offset()));
+        if (unelected.isPresent()) {
+            // a replica that has restarted since its last contact with the primary never stands for election (clusterHandleSlaveFailover)
+            return Decisions.wait(Reason.IdentityLost, differs + ". It lost its disk, and takes the place of the old ID when a replica has "
+                    + "taken over its slots. If none is elected, restore its files. To accept the data of a replica instead, which may be "
+                    + "older, run CLUSTER FAILOVER FORCE on " + unelected.get().name());
         }
         Optional<String> alive = alive(old);
         return alive.isPresent() ? Decisions.wait(Reason.IdentityLost, differs + ". It lost its disk, and takes the place of the old ID "

@@ -62,6 +62,7 @@ class OperatorPropertyTest {
             920_621L, // the owner moved a replica to a shard that had a spare, and it was sent back
             920_508L, // a failed primary followed the slots of its shard, and was left there
             920_643L, // the same, after the taker of the slots had failed over to a new ID
+            920_509L, // no replica of a lost primary was elected, and the status named no way out
             910_192L // a replica that had followed the slots kept another replica from returning
             );
 

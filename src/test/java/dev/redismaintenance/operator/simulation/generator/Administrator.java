@@ -24,6 +24,7 @@ final class Administrator implements Oracle {
     private static final Pattern COMMAND = Pattern.compile("kubectl (delete|describe) pod (\\S+) -n cache");
     private static final Pattern MEET = Pattern.compile("on (\\S+): CLUSTER MEET (\\S+)");
 
+    private static final Pattern FORCE = Pattern.compile("CLUSTER FAILOVER FORCE on ([a-z]+-[0-9]+)");
     private static final Pattern UNREADY = Pattern.compile("not ready or being replaced: ([a-z0-9-]+)");
     private static final Pattern FORGET = Pattern.compile("CLUSTER FORGET ([0-9a-f]{40})");
 
@@ -73,7 +74,7 @@ final class Administrator implements Oracle {
     void act() {
         List<Refusals.Held> held = refusals.held();
         Optional<String> done =
-                held.stream().flatMap(one -> follow(one).stream()).findFirst().or(this::skipRestore);
+                held.stream().flatMap(one -> follow(one).stream()).findFirst().or(this::followStatus);
         run.findings.reach(State.PERSON_ENDS_HOLD, done.isPresent());
         boolean budgetRefuses = run.namespace.pods.known().stream()
                 .filter(pod -> refusals.isAdmitted(pod) || run.serviced.contains(run.namespace.pods.machineOf(pod)))
@@ -125,8 +126,32 @@ final class Administrator implements Oracle {
         return message.contains("PodDisruptionBudget") ? removeBudgets() : Optional.empty();
     }
 
+    /** Does what the status of a maintenance advises. */
+    Optional<String> followStatus() {
+        return forceFailover().or(this::skipRestore);
+    }
+
+    /** Follows that advice only for a shard whose primary has lost its files. */
+    private Optional<String> forceFailover() {
+        Optional<String> replica = run.maintenances().stream()
+                .flatMap(m -> run.namespace.condition(m.getMetadata().getName(), ConditionType.Ready).stream())
+                .flatMap(ready -> FORCE.matcher(ready.getMessage()).results())
+                .map(found -> found.group(1))
+                .filter(pod -> run.clusterOf(pod)
+                        .servers
+                        .primaryOf(pod)
+                        .filter(run.clusterOf(pod).pods()::contains)
+                        .isEmpty())
+                .findFirst();
+        replica.ifPresent(pod -> {
+            run.clusterOf(pod).changes();
+            run.clusterOf(pod).servers.personForcesFailover(pod);
+        });
+        return replica.map(pod -> "CLUSTER FAILOVER FORCE on " + pod);
+    }
+
     /** Follows the advice to skip the restore, but only if the cause is not the operator's doing. */
-    Optional<String> skipRestore() {
+    private Optional<String> skipRestore() {
         List<String> causes = Stream.concat(
                         run.namespace.scaledDown.stream(),
                         run.clusters.stream().flatMap(cluster -> cluster.onOldFiles.stream()))

@@ -194,7 +194,7 @@ public final class GeneratedCase {
         while (!isAtRest() && run.namespace.world.clock().instant().isBefore(end)) {
             second();
             if (run.story.now() - progressAt > REST && run.story.now() % (2 * Run.STRIDE) == 0) {
-                administrator.skipRestore().ifPresent(run.story::tell);
+                administrator.followStatus().ifPresent(run.story::tell);
                 run.namespace.world.skip(Duration.ofMinutes(2));
             }
         }
