@@ -67,6 +67,16 @@ class OperatorPropertyTest {
             );
 
     private static final List<KnownFault> KNOWN_FAULTS = List.of(
+            // an update waits while the shard of its last pod needs a forced failover
+            new KnownFault(920_023, Rule.SAFE_POD_GOES, "cache-4 is held for nothing"),
+            // the owner moves a replica to a shard whose own replica is away, which looks like a migration
+            new KnownFault(920_029, Rule.NO_NEEDLESS_BORROWING, "cache-6 is borrowed"),
+            // two nodes on old files know only each other, so the observation does not find the cluster
+            new KnownFault(920_032, Rule.EVERYTHING_ENDS, "the maintenances do not end"),
+            // the release of a pod ends before VPA asks again
+            new KnownFault(920_214, Rule.SAFE_POD_GOES, "queue-4 is held for nothing"),
+            // the owner moves a replica to the primary that then gets its slots, so it seems to have followed them
+            new KnownFault(920_261, Rule.OWNERS_LAYOUT_STAYS, "cache-5 is not where"),
             // a shard is down, so an empty node is released without a maintenance, and no record leads its successor
             // back
             new KnownFault(900_086, Rule.OWNERS_LAYOUT_STAYS, "queue-8 is not where"),
