@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
@@ -24,6 +25,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -156,10 +158,28 @@ class ArchitectureTest {
     @Test
     void the_deciders_of_the_loop_make_no_call_and_change_no_memory() {
         noClasses().that(simpleName("ClusterPlanner").or(simpleName("PodDecider")).or(simpleName("PodRelease")).or(simpleName("Effect"))
-                        .or(simpleName("GiveUpPolicy")).or(simpleName("Supported")))
+                        .or(simpleName("NextProgress")).or(simpleName("GiveUpPolicy")).or(simpleName("Supported")))
                 .should().dependOnClassesThat(resideInAnyPackage(room("operator.memory"), room("operator.underway"), room("server"))
                         .or(simpleName("Kubernetes")).or(simpleName("Observer")).or(simpleName("Reconciliation")))
                 .check(CLASSES);
+    }
+
+    /** The status is output. What a decision needs of the past is in the snapshot and in the record of the progress. */
+    @Test
+    void only_reports_the_rest_api_and_the_adapter_for_earlier_versions_read_a_status() {
+        Set<String> reports = Set.of("Reported", "ConditionList", "StatusQuote", "PodFindings", "HoldCause", "MaintenanceLog",
+                "LoopListener",
+                "PodReporter", "WorkerReporter", "ErrorReporter", "StatusLimit", "ClusterReportLoop", "DryRunWrites");
+        List<String> readers = CLASSES.that(not(resideInAnyPackage(room("api"), room("rest"), room("operator.report")))).stream()
+                .filter(type -> type.getCodeUnitAccessesFromSelf().stream().anyMatch(ArchitectureTest::readsStatus))
+                .map(JavaClass::getSimpleName).filter(name -> !reports.contains(name)).toList();
+        assertEquals(List.of("EarlierStatus"), readers);
+    }
+
+    private static boolean readsStatus(JavaAccess<?> access) {
+        String owner = access.getTargetOwner().getSimpleName();
+        return owner.equals("Reported") || owner.equals("ConditionList") && access.getName().equals("find")
+                || owner.equals("NodeMaintenance") && access.getName().equals("getStatus");
     }
 
     @Test

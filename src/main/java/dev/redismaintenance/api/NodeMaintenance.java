@@ -30,6 +30,9 @@ import io.fabric8.kubernetes.model.annotation.Version;
 @AdditionalPrinterColumn(name = "Message", jsonPath = ".status.conditions[?(@.type==\"Ready\")].message", type = Type.STRING, priority = 1)
 @AdditionalPrinterColumn(name = "Reason", jsonPath = ".spec.reason", type = Type.STRING, priority = 1)
 public class NodeMaintenance extends CustomResource<NodeMaintenanceSpec, NodeMaintenanceStatus> implements Namespaced {
+
+    /** In this annotation, the operator stores how far the maintenance has come. Its text is internal. */
+    public static final String PROGRESS = "redis-maintenance.dev/progress";
     public static final String GROUP = "redis-maintenance.dev";
     static final String DESCRIPTION = "Takes the cluster node in one pod, or all cluster nodes on one worker, out of service for "
             + "maintenance and brings everything back exactly. Apply it, wait for the condition Ready, service the worker, then "

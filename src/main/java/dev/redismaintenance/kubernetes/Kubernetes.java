@@ -158,6 +158,9 @@ public interface Kubernetes extends Machines {
      */
     boolean writeLease(String namespace, String name, LeaseState state) throws KubernetesException;
 
+    /** Stores how far the maintenance has come. */
+    void recordProgress(NodeMaintenance resource, String text) throws KubernetesException;
+
     void writeStatus(NodeMaintenance resource, NodeMaintenanceStatus status) throws KubernetesException;
 
     /** The namespace is being deleted: nothing can be created in it any more. */

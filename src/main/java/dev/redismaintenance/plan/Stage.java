@@ -1,6 +1,6 @@
 package dev.redismaintenance.plan;
 
-/** How far a NodeMaintenance is, by its spec and status. */
+/** How far a NodeMaintenance is. */
 public enum Stage {
     /** A pod of a worker has no NodeMaintenance yet. */
     PENDING,
@@ -32,6 +32,38 @@ public enum Stage {
     RETURN_STALLED,
     /** Nothing is left to restore. */
     ENDED;
+
+    /**
+     * Returns the stage that a decision shows.
+     *
+     * @param dryRun a maintenance that became a dry run in the middle of a slot move counts as one when that move has stopped
+     * @param done it has what it asks for
+     */
+    public static Stage of(boolean entering, boolean dryRun, Reason reason, boolean stalled, boolean done) {
+        if (stalled) {
+            Stage refused = reason == Reason.GivenUp ? GIVEN_UP : STALLED;
+            return entering ? refused : RETURN_STALLED;
+        }
+        Stage stage = entering ? entering(reason) : returning(reason, done);
+        Stage planned = reason == Reason.Planned ? PLANNED : PLANNING;
+        return dryRun && !stage.servesNothing() && stage != ENDED ? planned : stage;
+    }
+
+    private static Stage entering(Reason reason) {
+        return switch (reason) {
+            case InMaintenance -> RELEASED;
+            case WaitingForRelease -> VACATED;
+            case WaitingForTurn -> QUEUED;
+            case WaitingForReplica -> COPYING;
+            case CountingSlots, MovingSlots -> MOVING_SLOTS;
+            default -> ENTERING;
+        };
+    }
+
+    private static Stage returning(Reason reason, boolean done) {
+        Stage underWay = reason.postpones() ? POSTPONED : RETURNING;
+        return done ? ENDED : underWay;
+    }
 
     /** Returns whether it changes nothing until a person, an update or another pod does something. */
     public boolean settled() {

@@ -5,7 +5,7 @@ import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Reason;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -136,7 +136,7 @@ record NodeAction(
 
     /** Returns whether the pod is in maintenance or entering it. */
     static boolean holds(NodeMaintenance m) {
-        return isPodMaintenance(m) && currentAction(m) == Action.MAINTENANCE_ON && !StageReader.givenUp(m);
+        return isPodMaintenance(m) && currentAction(m) == Action.MAINTENANCE_ON && !ProgressReader.givenUp(m);
     }
 
     /** Returns the {@code error_code} of a failed action. */

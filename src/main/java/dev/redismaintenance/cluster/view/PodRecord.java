@@ -43,7 +43,12 @@ public record PodRecord(List<Entry> requests, List<String> replaces) {
     }
 
     /** Returns the record after later requests have taken the pod out again. */
-    public PodRecord followedBy(List<Entry> later, Optional<String> home, List<String> replaced) {
+    public PodRecord followedBy(List<Entry> later, Optional<String> recordedWorker, List<String> replaced) {
+        Optional<String> home = requests.stream()
+                .filter(entry -> !entry.visits())
+                .findFirst()
+                .flatMap(Entry::worker)
+                .or(() -> recordedWorker);
         Stream<Entry> earlier = requests.stream()
                 .filter(entry -> later.stream().noneMatch(other -> other.uid().equals(entry.uid())))
                 .map(entry -> new Entry(entry.uid(), entry.worker(), entry.visits(), true));

@@ -483,6 +483,11 @@ public final class Fabric8Kubernetes extends Fabric8Machines implements Kubernet
         }
     }
 
+    @Override
+    public void recordProgress(NodeMaintenance resource, String text) throws KubernetesException {
+        annotateMaintenance(resource, NodeMaintenance.PROGRESS, text);
+    }
+
     /** A fresh object with nothing but the status: server-side apply must not come to own the spec. */
     @Override
     public void writeStatus(NodeMaintenance resource, NodeMaintenanceStatus status) throws KubernetesException {

@@ -157,7 +157,10 @@ class Fabric8Machines implements Machines {
                 .withName(meta.getName())
                 .edit(m -> {
                     m.setSpec(maintenance.getSpec());
-                    m.getMetadata().setAnnotations(meta.getAnnotations());
+                    // the pass of the pod's cluster may have stored more progress since the caller read the resource
+                    Map<String, String> annotations = new HashMap<>(meta.getAnnotations());
+                    annotations.compute(NodeMaintenance.PROGRESS, (name, read) -> m.getMetadata().getAnnotations().get(name));
+                    m.getMetadata().setAnnotations(annotations);
                     return m;
                 })));
     }

@@ -11,7 +11,7 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.DrainAction;
@@ -136,7 +136,7 @@ record DrainActionRunner(Kubernetes kubernetes, String namespace, boolean webhoo
         Set<String> names = kubernetes.maintenances(namespace).stream()
                 .filter(m -> !(Automatic.is(m)
                         && m.getMetadata().getDeletionTimestamp() == null
-                        && StageReader.of(m) != Stage.RETURN_STALLED
+                        && ProgressReader.of(m) != Stage.RETURN_STALLED
                         && wanted.equals(m.getSpec().getNodeName())))
                 .map(m -> m.getMetadata().getName())
                 .collect(Collectors.toSet());

@@ -15,7 +15,7 @@ import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.report.RefusalEvents;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.machine.DrainAction;
@@ -299,7 +299,7 @@ public final class DrainLoop {
         List<PodFacts> optedIn = pods.stream().filter(asking::asks).toList();
         // a maintenance that is over, given up or a dry run drains nothing
         Set<String> manual = all.stream()
-                .filter(m -> Intent.hasNodeName(m) && !Automatic.is(m) && StageReader.holds(m))
+                .filter(m -> Intent.hasNodeName(m) && !Automatic.is(m) && ProgressReader.holds(m))
                 .map(m -> m.getSpec().getNodeName())
                 .collect(Collectors.toSet());
         Map<DrainTarget, Instant> lastTurn = known.drains().lastTurn();

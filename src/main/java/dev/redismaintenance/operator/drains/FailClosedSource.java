@@ -1,7 +1,6 @@
 package dev.redismaintenance.operator.drains;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Position;
 import dev.redismaintenance.kubernetes.DrainInput;
@@ -9,7 +8,8 @@ import dev.redismaintenance.kubernetes.FreshOptIns;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.snapshot.Snapshot;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -111,15 +111,15 @@ public record FailClosedSource(FailClosed mode, DrainInput cache, Kubernetes kub
     /** Returns the maintenances of pods that a refused request has started, or that have begun and are not restored yet. */
     private static List<NodeMaintenance> running(List<NodeMaintenance> maintenances) {
         return maintenances.stream()
-                .filter(m -> Automatic.requestedBy(m).isPresent() || (Reported.notedBegun(m) && !Reported.restored(m)))
+                .filter(m -> Automatic.requestedBy(m).isPresent()
+                        || (ProgressReader.hasBegun(m) && !ProgressReader.is(m, Fact.RESTORED)))
                 .filter(maintenance -> maintenance.getSpec().getPodName() != null)
                 .toList();
     }
 
     private static Set<String> snapshotNames(List<NodeMaintenance> maintenances) {
         return maintenances.stream()
-                .flatMap(maintenance -> Reported.restoresFrom(maintenance).stream())
-                .map(SnapshotStatus::getName)
+                .flatMap(maintenance -> ProgressReader.snapshot(maintenance).stream())
                 .collect(Collectors.toSet());
     }
 

@@ -4,7 +4,8 @@ import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
 
@@ -33,7 +34,7 @@ final class HoldCause {
             return "NodeMaintenance " + name + " is stalled (" + ready.get().getReason() + "): "
                     + ready.get().getMessage();
         }
-        return StageReader.reason(m)
+        return Reported.reason(m)
                 .filter(reason ->
                         !(serverDown && (reason == Reason.WaitingForReplica || reason == Reason.WaitingForTurn)))
                 .flatMap(HoldCause::normalWait)
@@ -45,7 +46,7 @@ final class HoldCause {
     /** The maintenance that goes first has the cause. The pod's own one can name a further way out. */
     static String behind(NodeMaintenance first, NodeMaintenance own, boolean serverDown) {
         String cause = of(first, serverDown);
-        return serverDown || StageReader.of(first).stalled() ? cause + ". See also " + describe(own) : cause;
+        return serverDown || ProgressReader.of(first).stalled() ? cause + ". See also " + describe(own) : cause;
     }
 
     private static String describe(NodeMaintenance m) {

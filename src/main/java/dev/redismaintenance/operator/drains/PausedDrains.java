@@ -6,7 +6,7 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.machine.LeaveRequests;
@@ -38,7 +38,7 @@ record PausedDrains(LeaveRequests requests, RunningDrains running) {
                                         .abs()
                                         .compareTo(time)
                                 < 0);
-        boolean prepares = running.hasBegun(m) || !StageReader.of(m).held();
+        boolean prepares = running.hasBegun(m) || !ProgressReader.of(m).held();
         return asked && prepares && !movesPod(m) && !isInTheWay(m);
     }
 
@@ -61,8 +61,8 @@ record PausedDrains(LeaveRequests requests, RunningDrains running) {
         Set<ClusterId> clusters = running.clustersOf(RunningDrains.target(m));
         return running.all().stream()
                 .filter(other -> !Automatic.is(other)
-                        && StageReader.holds(other)
-                        && !StageReader.of(other).servesNothing())
+                        && ProgressReader.holds(other)
+                        && !ProgressReader.of(other).servesNothing())
                 .anyMatch(other -> !Collections.disjoint(clusters, running.clustersOf(RunningDrains.target(other))));
     }
 }

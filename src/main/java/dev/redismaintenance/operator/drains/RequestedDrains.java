@@ -9,8 +9,7 @@ import dev.redismaintenance.operator.memory.DrainMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Reason;
@@ -127,7 +126,7 @@ final class RequestedDrains {
 
     /** Only a request starts a maintenance. A copy from a backup has none, even if its worker is cordoned. */
     private static boolean hasStarted(NodeMaintenance worker, List<NodeMaintenance> all) {
-        return Reported.exists(worker) || !Children.of(worker, all).isEmpty();
+        return ProgressReader.hasStarted(worker) || !Children.of(worker, all).isEmpty();
     }
 
     /**
@@ -136,7 +135,7 @@ final class RequestedDrains {
      * or if that one only waits to bring pods home.
      */
     private boolean isCurrent(NodeMaintenance m) {
-        Stage stage = StageReader.of(m);
+        Stage stage = ProgressReader.of(m);
         boolean replaced = running.where(m) != DrainPlanner.Pods.HERE
                 && askedOf(RunningDrains.target(m)).findAny().isPresent();
         boolean givesWay = Automatic.ofSinglePod(m)
@@ -171,7 +170,7 @@ final class RequestedDrains {
         boolean manual = all.stream()
                 .anyMatch(m -> Intent.hasNodeName(m)
                         && !Automatic.is(m)
-                        && StageReader.holds(m)
+                        && ProgressReader.holds(m)
                         && RunningDrains.target(m).equals(target));
         return new DrainPlanner.Leaving(
                 target,
@@ -209,7 +208,7 @@ final class RequestedDrains {
         return all.stream()
                 .filter(m -> (Intent.hasNodeName(m) || Automatic.ofSinglePod(m))
                         && RunningDrains.target(m).equals(one.target()))
-                .filter(StageReader::holds)
+                .filter(ProgressReader::holds)
                 .findFirst();
     }
 
@@ -256,27 +255,28 @@ final class RequestedDrains {
     private Optional<NodeMaintenance> awaited(NodeMaintenance m, PodFacts pod) {
         Set<ClusterId> own = running.clustersOf(new DrainTarget.Pod(pod.name()));
         return all.stream()
-                .filter(other ->
-                        StageReader.of(m) == Stage.QUEUED && !Intent.hasNodeName(other) && Reported.notedBegun(other))
+                .filter(other -> ProgressReader.of(m) == Stage.QUEUED
+                        && !Intent.hasNodeName(other)
+                        && ProgressReader.hasBegun(other))
                 .filter(other -> running.namespace()
                         .clusterOf(other)
                         .filter(cluster -> own.contains(cluster.id()))
                         .isPresent())
-                .filter(other -> StageReader.of(other).stalled() || awaitsReplica(other))
+                .filter(other -> ProgressReader.of(other).stalled() || awaitsReplica(other))
                 .min(Comparator.comparing(other -> !awaitsReplica(other)));
     }
 
     /** Such a maintenance keeps its turn, while a stalled one may be of a pod that only counts as down. */
     private static boolean awaitsReplica(NodeMaintenance m) {
-        return StageReader.reason(m).equals(Optional.of(Reason.WaitingForReplica));
+        return ProgressReader.of(m) == Stage.COPYING || ProgressReader.stalledBy(m, Reason.WaitingForReplica);
     }
 
     /** The status of a worker quotes one of its pods, which may be of another cluster. */
     private NodeMaintenance mostTelling(NodeMaintenance m, PodFacts pod) {
         return Children.of(m, all).stream()
                 .filter(own -> own.getSpec().getPodName().equals(pod.name())
-                        && Reported.answered(own)
-                        && !StageReader.of(own).servesNothing())
+                        && ProgressReader.answered(own)
+                        && !ProgressReader.of(own).servesNothing())
                 .findFirst()
                 .orElse(m);
     }

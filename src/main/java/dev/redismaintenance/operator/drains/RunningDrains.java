@@ -1,8 +1,6 @@
 package dev.redismaintenance.operator.drains;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.NodeMaintenanceStatus;
-import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.operator.memory.ClusterMemory;
@@ -11,8 +9,7 @@ import dev.redismaintenance.operator.memory.NamespaceMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.ClusterId;
 import dev.redismaintenance.plan.DrainTarget;
 import dev.redismaintenance.plan.Reason;
@@ -96,7 +93,7 @@ record RunningDrains(
 
     private Set<ClusterId> awaitingReplica(NodeMaintenance besides) {
         return all.stream()
-                .filter(m -> StageReader.holds(m) && Reported.stalledBy(m, Reason.ReplicaAway))
+                .filter(m -> ProgressReader.holds(m) && ProgressReader.stalledBy(m, Reason.ReplicaAway))
                 .filter(m -> !uid(m).equals(uid(besides)) && !Children.ownedBy(m, besides))
                 .flatMap(m -> clustersOf(target(m)).stream())
                 .collect(Collectors.toSet());
@@ -122,20 +119,19 @@ record RunningDrains(
         for (NodeMaintenance own : ofPods(m)) {
             DrainPlanner.Pods where = where(own);
             boolean waits =
-                    where == DrainPlanner.Pods.HERE && StageReader.of(own).held();
-            boolean begun = Intent.wants(own) && Reported.notedBegun(own);
+                    where == DrainPlanner.Pods.HERE && ProgressReader.of(own).held();
+            boolean begun = Intent.wants(own) && ProgressReader.hasBegun(own);
             namespace
                     .clusterOf(own)
                     .ifPresent(c -> turns.add(new DrainPlanner.PodTurn(
                             own.getMetadata().getName(), c.id(), waits, begun, where, isOrdinary(own))));
         }
-        nodes(m).stream()
-                .filter(node -> Intent.hasNodeName(m) && node.getMaintenance() == null)
-                .flatMap(node -> namespace.clusters().ofPod(node.getPodName()).stream())
+        pending(m)
+                .flatMap(pod -> namespace.clusters().ofPod(pod).stream())
                 .forEach(c -> turns.add(new DrainPlanner.PodTurn(
                         m.getMetadata().getName(),
                         c.id(),
-                        StageReader.of(m).held(),
+                        ProgressReader.of(m).held(),
                         false,
                         DrainPlanner.Pods.HERE,
                         false)));
@@ -153,8 +149,8 @@ record RunningDrains(
     boolean onlyRemembersHomes(NodeMaintenance m) {
         return !ofPods(m).isEmpty()
                 && ofPods(m).stream()
-                        .allMatch(
-                                own -> where(own) != DrainPlanner.Pods.HERE || StageReader.of(own) == Stage.POSTPONED);
+                        .allMatch(own ->
+                                where(own) != DrainPlanner.Pods.HERE || ProgressReader.of(own) == Stage.POSTPONED);
     }
 
     /** Returns whether a pod will not return, so that its maintenance has to be ended. */
@@ -167,10 +163,11 @@ record RunningDrains(
         return Intent.hasNodeName(m) ? Children.of(m, all) : List.of(m);
     }
 
-    private static List<NodeStatus> nodes(NodeMaintenance m) {
-        return Optional.ofNullable(m.getStatus())
-                .map(NodeMaintenanceStatus::getNodes)
-                .orElse(List.of());
+    /** Returns the pods of a worker that have no NodeMaintenance yet. */
+    private Stream<String> pending(NodeMaintenance m) {
+        return ProgressReader.record(m).pending().stream()
+                .filter(pod -> ofPods(m).stream()
+                        .noneMatch(own -> own.getSpec().getPodName().equals(pod)));
     }
 
     DrainPlanner.Pods where(NodeMaintenance m) {
@@ -197,7 +194,8 @@ record RunningDrains(
     /** Returns whether one of the maintenance's pods has a snapshot. */
     boolean hasBegun(NodeMaintenance m) {
         return ofPods(m).stream()
-                .anyMatch(own -> Reported.notedBegun(own) || snapshots.stream().anyMatch(s -> s.isFor(uid(own))));
+                .anyMatch(own ->
+                        ProgressReader.hasBegun(own) || snapshots.stream().anyMatch(s -> s.isFor(uid(own))));
     }
 
     /** Returns whether the maintenance moves slots or copies a shard to a spare, or has done so. */
@@ -209,9 +207,9 @@ record RunningDrains(
     }
 
     private boolean awaitsOnly(NodeMaintenance m, Predicate<String> gone) {
-        List<String> names = Intent.hasNodeName(m)
-                ? nodes(m).stream().map(NodeStatus::getPodName).toList()
-                : List.of(m.getSpec().getPodName());
+        List<String> names = Stream.concat(
+                        ofPods(m).stream().map(own -> own.getSpec().getPodName()), pending(m))
+                .toList();
         boolean endsAnyway = m.getSpec().isSkipShardsRestore() && !Intent.wants(m);
         return !endsAnyway
                 && names.stream().allMatch(gone)
@@ -233,11 +231,9 @@ record RunningDrains(
 
     /** @param m the maintenance of a worker, or of one of its pods */
     private DrainPlanner.Pods whereAll(NodeMaintenance m) {
-        List<Optional<PodFacts>> found = Intent.hasNodeName(m)
-                ? nodes(m).stream()
-                        .map(n -> Children.podOf(n.getMaintenance(), n.getPodName(), pods))
-                        .toList()
-                : List.of(podOf(m));
+        List<Optional<PodFacts>> found = Stream.concat(
+                        ofPods(m).stream().map(this::podOf), pending(m).map(pod -> Children.podOf(null, pod, pods)))
+                .toList();
         Optional<String> machine =
                 Optional.ofNullable(Children.owner(m, all).orElse(m).getSpec().getNodeName());
         List<Optional<String>> workers =
@@ -275,15 +271,15 @@ record RunningDrains(
     private Duration quiet(NodeMaintenance m) {
         boolean rests = ofPods(m).stream()
                 .allMatch(own -> where(own) != DrainPlanner.Pods.HERE
-                        || StageReader.of(own).held()
-                        || StageReader.of(own).settled());
+                        || ProgressReader.of(own).held()
+                        || ProgressReader.of(own).settled());
         boolean moves = Intent.hasNodeName(m) && ofPods(m).stream().anyMatch(own -> Children.scope(own) == Scope.MOVE);
         return lasts(
                 known().quietSince(),
                 m,
                 rests
-                        && (!moves || StageReader.of(m).stalled())
-                        && ofPods(m).stream().anyMatch(Reported::notedBegun));
+                        && (!moves || ProgressReader.of(m).stalled())
+                        && ofPods(m).stream().anyMatch(ProgressReader::hasBegun));
     }
 
     /** Returns for how long a fact has held for this maintenance, and zero if it does not hold. */

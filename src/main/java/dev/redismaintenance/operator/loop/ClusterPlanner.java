@@ -2,7 +2,7 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.operator.report.PodDecision;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
  */
 final class ClusterPlanner {
     /** A worker that may be shut down has to learn at once that it no longer may. */
-    private static final Comparator<Wish> ORDER = Comparator.comparing((Wish w) -> !StageReader.releases(w.resource()))
+    private static final Comparator<Wish> ORDER = Comparator.comparing(
+                    (Wish w) -> !ProgressReader.releases(w.resource()))
             .thenComparing(w -> -w.deferrals())
             .thenComparing(w -> !w.situation().begun())
             .thenComparing(

@@ -4,8 +4,7 @@ import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -45,10 +44,10 @@ record Effect(Kind kind, String request, Set<String> pods, boolean grants) {
         Situation s = wish.situation();
         boolean grants = PodRelease.of(wish).grants(s, decision);
         boolean releases =
-                grants || (decision.reason() == Reason.InMaintenance && !StageReader.releases(wish.resource()));
+                grants || (decision.reason() == Reason.InMaintenance && !ProgressReader.releases(wish.resource()));
         boolean ends = decision instanceof Decision.Done
                 && !Intent.wants(wish.resource())
-                && !Reported.settled(wish.resource());
+                && !ProgressReader.isReady(wish.resource());
         Optional<Step> step = decision instanceof Decision.Act act ? Optional.of(act.step()) : Optional.empty();
         if (step.isEmpty() && !releases && !ends) {
             return Optional.empty();

@@ -9,6 +9,7 @@ import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.report.StatusWriter;
 import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -49,11 +50,17 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
         }
         try {
             if (!stopping.getAsBoolean() && r.lease().otherOperator().isEmpty()) {
+                Decision refusal = refusal(r.resource(), describe(why) + ". Its log has the details");
+                // the status comes first here, because the write of the progress may be what has failed
                 new StatusWriter(kubernetes)
                         .write(
                                 r.resource(),
-                                status(r.resource(), why, now),
+                                status(r.resource(), refusal, now),
                                 r.memory().errors());
+                ProgressRecord progress = new NextProgress(r.resource(), refusal, true).unobserved();
+                if (ProgressWriter.isDue(r.resource(), progress, true)) {
+                    new ProgressWriter(kubernetes).write(r, progress);
+                }
             }
         } catch (KubernetesException | RuntimeException e) {
             LOG.warn("nor can the status say so: {}", e.getMessage());
@@ -63,14 +70,12 @@ record ErrorReporter(Kubernetes kubernetes, Clock clock, BooleanSupplier stoppin
     }
 
     /** Replaces the summary conditions, and keeps the rest of the status. */
-    private NodeMaintenanceStatus status(NodeMaintenance resource, Exception why, Instant now)
-            throws KubernetesException {
+    private NodeMaintenanceStatus status(NodeMaintenance resource, Decision refusal, Instant now) {
         NodeMaintenanceStatus status = Optional.ofNullable(resource.getStatus())
                 .map(Serialization::clone)
                 .orElseGet(NodeMaintenanceStatus::new);
         Long generation = resource.getMetadata().getGeneration();
         ConditionList conditions = new ConditionList(status.getConditions(), generation, TimeText.of(now));
-        Decision refusal = refusal(resource, describe(why) + ". Its log has the details");
         conditions.add(ConditionType.Ready, ConditionStatus.False, refusal.reason(), refusal.message());
         conditions.add(ConditionType.Stalled, ConditionStatus.True, refusal.reason(), refusal.message());
         status.getConditions().stream()

@@ -2,7 +2,8 @@ package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import java.util.Optional;
@@ -22,7 +23,7 @@ final class GiveUpPolicy {
     static Optional<Decision> instead(NodeMaintenance resource, Decision decision, boolean stalled, boolean begun) {
         boolean refused = stalled || decision instanceof Decision.Refuse;
         boolean asked = resource.getSpec().isGiveUpWhenRefused() && Intent.wants(resource) && !Intent.dryRun(resource);
-        boolean touched = begun || Reported.notedBegun(resource) || Reported.closed(resource);
+        boolean touched = begun || ProgressReader.hasBegun(resource) || ProgressReader.is(resource, Fact.CLOSED);
         return refused && asked && !touched && decision.reason() != Reason.GivenUp
                 ? Optional.of(new Decision.Refuse(
                         Reason.GivenUp,

@@ -11,6 +11,11 @@ public interface LoopListener {
     /** Receives the status of every full reconciliation, changed or not. */
     default void seen(NodeMaintenance resource, NodeMaintenanceStatus status) {}
 
+    /** The maintenance keeps the status that it has. */
+    default void rests(NodeMaintenance resource) {
+        seen(resource, resource.getStatus());
+    }
+
     /** The maintenance has ended, or another process reports it. */
     default void gone(String namespace, String name) {}
 

@@ -18,7 +18,7 @@ import dev.redismaintenance.operator.observe.PodClassifier;
 import dev.redismaintenance.operator.observe.ReleaseSurvey;
 import dev.redismaintenance.operator.observe.SlotCounts;
 import dev.redismaintenance.operator.observe.WorkerObserver;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.operator.underway.SlotWorkers;
 import dev.redismaintenance.server.Servers;
@@ -157,7 +157,7 @@ public final class MaintenanceLoop {
         Map<String, Reconciliation> active = new LinkedHashMap<>();
         ReasonCheck reasons = new ReasonCheck(kubernetes, pace, memory.checksDrains());
         for (Reconciliation r : resources) {
-            if (StageReader.givenUp(r.resource())) {
+            if (ProgressReader.givenUp(r.resource())) {
                 result.finish(r, () -> restGivenUp(r));
                 continue;
             }
@@ -179,7 +179,7 @@ public final class MaintenanceLoop {
     /** A maintenance that was given up is not checked again. The listener of a new process still needs its status. */
     private ReconcileResult restGivenUp(Reconciliation r) throws KubernetesException {
         r.lease().leave(r.name());
-        listener.seen(r.resource(), r.resource().getStatus());
+        listener.rests(r.resource());
         return ReconcileResult.after(Pace.OVER);
     }
 

@@ -10,7 +10,7 @@ import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.underway.NamespaceLease;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
@@ -57,7 +57,7 @@ record NeededWrites(List<PlannedWrite> writes, long snapshots, long maintenances
         for (String pod : seen.ahead().keySet()) {
             PendingPods.Look look = seen.ahead().get(pod);
             Situation situation = look.observation().situation();
-            writes.addAll(toClose(situation, Reported.request(look.maintenance(), now)));
+            writes.addAll(toClose(situation, ProgressReader.request(look.maintenance(), now)));
             writes.add(
                     new PlannedWrite.CreateMaintenance(Children.make(resource, pod, moving.contains(pod), seen.all())));
             // the maintenance of a pod that moves to another Kubernetes Node has ended before the next one begins

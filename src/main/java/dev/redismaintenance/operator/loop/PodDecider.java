@@ -5,9 +5,10 @@ import dev.redismaintenance.kubernetes.ManagingOperator;
 import dev.redismaintenance.operator.observe.LiveSnapshot;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.PodDecision;
+import dev.redismaintenance.operator.resource.EarlierStatus;
 import dev.redismaintenance.operator.resource.FieldAdvice;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.Reason;
@@ -76,7 +77,8 @@ final class PodDecider {
         boolean outOfPatience = situation.remembered().outOfPatience();
         Optional<Decision> upgrade = outOfPatience
                 ? Optional.empty()
-                : UpgradePlanner.decide(situation, Intent.dryRun(resource), Reported.byEarlierVersion(resource));
+                : UpgradePlanner.decide(
+                        situation, Intent.dryRun(resource), EarlierStatus.mayHaveForbiddenPromotion(resource));
         if (upgrade.isPresent()) {
             return PodDecision.of(upgrade.get());
         }
@@ -110,7 +112,7 @@ final class PodDecider {
         Decision explained = RepeatedCopies.explain(
                 decided,
                 situation,
-                Reported.stalledBy(resource, Reason.CopyRestarts),
+                ProgressReader.stalledBy(resource, Reason.CopyRestarts),
                 manager.map(ManagingOperator::restartsCopies));
         Decision paced = FailoverPacing.apply(asAllowed(explained), situation, request.name(), now);
         return new PodDecision(

@@ -15,8 +15,8 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.RunNotes;
-import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Decisions;
 import dev.redismaintenance.plan.EvictionRecord;
@@ -102,7 +102,7 @@ final class PodEvictor {
             Reconciliation r, Step.EvictPod step, NodeMaintenance child, WorkerSituation worker)
             throws KubernetesException {
         NodeMaintenance owner = r.resource();
-        boolean stalled = StageReader.of(child).stalled();
+        boolean stalled = ProgressReader.of(child).stalled();
         if (PresenceReader.serves(child) && Intent.dryRun(child) && !Intent.wants(owner)) {
             return Optional.of(Decisions.refuse(
                     Reason.EvictingPods,

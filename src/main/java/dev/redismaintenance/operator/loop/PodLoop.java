@@ -1,8 +1,6 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.ConditionStatus;
-import dev.redismaintenance.api.ConditionType;
-import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.cluster.pod.InServiceGate;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.idle.ReadyMonitor;
@@ -10,10 +8,8 @@ import dev.redismaintenance.operator.memory.PhaseTracker.Failure;
 import dev.redismaintenance.operator.memory.PhaseTracker.Phase;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.Outcomes;
-import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -48,7 +44,7 @@ record PodLoop(
 
     /** A release that has ended is withdrawn all the same. */
     private ReconcileResult defer(Reconciliation r, PodPlan plan) throws KubernetesException {
-        if (StageReader.releases(r.resource()) && plan.decision() instanceof Decision.Act act) {
+        if (ProgressReader.releases(r.resource()) && plan.decision() instanceof Decision.Act act) {
             labelReportAndAct(r, plan.with(new Decision.Wait(act.reason(), act.message(), act.gates())));
         } else {
             new DrainableLabeler(kubernetes).withdrawUnlessGranted(r, plan.situation(), plan.decision());
@@ -80,18 +76,19 @@ record PodLoop(
         if (reporter.viewsSettle(r, plan, phase)) {
             return ReconcileResult.after(pace.waiting());
         }
-        if (plan.decision().reason() == Reason.CountingSlots && Reported.restsOnCount(r.resource())) {
+        if (plan.decision().reason() == Reason.CountingSlots && ProgressReader.restsOnCount(r.resource())) {
             // a periodic recount leaves the status as it is
             return plan.decision() instanceof Decision.Act ? act(r, plan, phase) : later(r, plan, phase);
         }
         PodReporter.Report report = reporter.prepare(r, plan, phase);
         Decision decision = report.plan().decision();
-        Optional<ReconcileResult> deferred =
-                report.changed() && !decision.changes() ? leases.deferReport(r, report.skipped()) : Optional.empty();
+        Optional<ReconcileResult> deferred = report.changed() && !decision.changes()
+                ? leases.deferReport(r, report.skipped() && report.progress().isEmpty())
+                : Optional.empty();
         if (deferred.isPresent()) {
             return deferred.get();
         }
-        // the status names a step before it runs, because the next process learns of a requested failover only from it
+        // the progress is stored before the step, because the next process learns of a requested failover only from it
         boolean written = reporter.publish(r, report);
         if (decision instanceof Decision.Act && kubernetes.hasLaterGeneration(r.resource())) {
             // the request has changed since the pass read it; the answer to a status write shows that even if the watch
@@ -103,15 +100,11 @@ record PodLoop(
             return act(r, plan, phase);
         }
         ReconcileResult result = rest(r, report, written);
-        if (report.skipped()) {
-            return result.within(pace.settled());
-        }
         // other maintenances may have waited for this one to get so far
-        boolean news =
-                written && !StageReader.reason(r.resource()).equals(Optional.of(decision.reason())) && report.changed();
-        return news && !plan.situation().peers().isEmpty()
-                ? new ReconcileResult(pace.afterStep(), result.released())
-                : result;
+        if (report.progress().isPresent() && !plan.situation().peers().isEmpty()) {
+            return new ReconcileResult(pace.afterStep(), result.released());
+        }
+        return report.skipped() ? result.within(pace.settled()) : result;
     }
 
     private ReconcileResult later(Reconciliation r, PodPlan plan, Phase phase) {
@@ -135,7 +128,7 @@ record PodLoop(
                     && Outcomes.differ(r.resource(), report.status())
                     && !Outcomes.noted(
                             r.resource(), kubernetes.maintenances(r.namespace().name()));
-            return unnoted ? ReconcileResult.after(pace.waiting()) : release(r, plan, report.status());
+            return unnoted ? ReconcileResult.after(pace.waiting()) : release(r, plan);
         }
         Duration usual = pace.next(decision, report.phase().waited(r.now()), plan.working());
         Optional<ReadyMonitor.Scope> scope = plan.seen()
@@ -182,15 +175,16 @@ record PodLoop(
         return ReconcileResult.after(pace.next(wait, phase.waited(r.now()), false));
     }
 
-    private ReconcileResult release(Reconciliation r, PodPlan plan, NodeMaintenanceStatus status) {
+    private ReconcileResult release(Reconciliation r, PodPlan plan) {
         r.memory().resetDeadlines();
         listener.gone(r.namespace().name(), r.name());
         if (plan.decision().reason() != Reason.HeldByOthers) {
             r.namespace().workers().forget(r.resource().getSpec().getPodName());
         }
         // an end without restoration does not wait for the pod's readiness gate, but the status has to follow it
-        boolean outOfService = ConditionList.find(status.getConditions(), ConditionType.EndpointsRebound)
-                .filter(c -> c.getStatus() == ConditionStatus.False)
+        boolean outOfService = plan.situation()
+                .pod()
+                .filter(pod -> pod.inService().declared() && pod.inService() != InServiceGate.IN_SERVICE)
                 .isPresent();
         return new ReconcileResult(
                 outOfService ? pace.refused() : pace.next(plan.decision(), Duration.ZERO, false), true);

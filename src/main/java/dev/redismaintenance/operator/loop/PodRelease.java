@@ -8,7 +8,7 @@ import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Scope;
@@ -46,7 +46,8 @@ record PodRelease(NodeMaintenance resource, List<NodeMaintenance> all, Duration 
     boolean holds(Situation seen, Decision decided) {
         // the worker may wait for another pod or for copies of this shard, so the pod is judged as if it left alone
         Decision decision = decided.reason() == Reason.WaitingForRelease
-                ? EnterPlanner.decide(seen, Reported.request(resource, now).in(Scope.MOVE))
+                ? EnterPlanner.decide(
+                        seen, ProgressReader.request(resource, now).in(Scope.MOVE))
                 : decided;
         Optional<LeaveRequest.Kind> kind = seen.pod()
                 .flatMap(pod -> pod.leave().request())
@@ -66,7 +67,7 @@ record PodRelease(NodeMaintenance resource, List<NodeMaintenance> all, Duration 
         if (atRest && seen.pod().filter(PodFacts::closed).isPresent()) {
             return ReleaseRequest.Progress.PREPARED;
         }
-        return decision instanceof Decision.Refuse || Reported.stalledBy(resource, decision.reason())
+        return decision instanceof Decision.Refuse || ProgressReader.stalledBy(resource, decision.reason())
                 ? ReleaseRequest.Progress.STALLED
                 : ReleaseRequest.Progress.UNDER_WAY;
     }

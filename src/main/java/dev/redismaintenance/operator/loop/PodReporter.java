@@ -11,7 +11,8 @@ import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.report.LostKeysReport;
 import dev.redismaintenance.operator.report.StatusReport;
 import dev.redismaintenance.operator.report.StatusWriter;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -20,10 +21,20 @@ import dev.redismaintenance.plan.pod.ReleaseRequest;
 import java.util.List;
 import java.util.Optional;
 
-/** Computes and publishes the status of a pod's maintenance. */
+/** Stores the progress of a pod's maintenance, and publishes its status. */
 record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
-    /** @param plan the given one, or the refusal that gives the maintenance up */
-    record Report(PodPlan plan, Phase phase, NodeMaintenanceStatus status, boolean changed, boolean skipped) {}
+    /**
+     * @param plan the given one, or the refusal that gives the maintenance up
+     * @param progress present if it has to be stored
+     * @param skipped the status is not written yet
+     */
+    record Report(
+            PodPlan plan,
+            Phase phase,
+            Optional<ProgressRecord> progress,
+            NodeMaintenanceStatus status,
+            boolean changed,
+            boolean skipped) {}
 
     Report prepare(Reconciliation r, PodPlan plan, Phase phase) throws KubernetesException {
         boolean stalled = isStalled(r, plan, phase);
@@ -33,9 +44,9 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
             PodPlan refused = plan.with(givenUp.get());
             return prepare(r, refused, refused.track(r.memory().phases(), r.now()));
         }
-        PassingStatus passing = new PassingStatus(r, pace);
+        StatusLimit limit = new StatusLimit(r, pace);
         NodeMaintenanceStatus status = StatusReport.of(
-                passing.latest(),
+                limit.latest(),
                 plan.situation(),
                 plan.details().with(decision),
                 plan.seen().flatMap(Observation::wanted),
@@ -45,7 +56,19 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         plan.seen()
                 .flatMap(Observation::passwordSource)
                 .ifPresent(source -> status.getNodes().forEach(node -> node.setPasswordSource(source)));
-        return new Report(plan, phase, status, !status.equals(r.resource().getStatus()), passing.skips(status));
+        NextProgress next = new NextProgress(r.resource(), decision, stalled);
+        ProgressRecord progress = plan.seen()
+                .map(seen -> next.ofPod(plan.situation(), seen.request(r.resource(), r.now())))
+                .orElseGet(next::unobserved);
+        boolean skipped = limit.skips(status, progress);
+        boolean due = ProgressWriter.isDue(r.resource(), progress, !skipped);
+        return new Report(
+                plan,
+                phase,
+                Optional.of(progress).filter(record -> due),
+                status,
+                due || !status.equals(r.resource().getStatus()),
+                skipped);
     }
 
     /** Returns whether the API server has the status now. */
@@ -53,6 +76,9 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
         PodPlan plan = report.plan();
         new DrainableLabeler(kubernetes).grant(r, plan);
         PlacementWarning.publish(kubernetes, r, plan.situation(), plan.decision());
+        if (report.progress().isPresent()) {
+            new ProgressWriter(kubernetes).write(r, report.progress().get());
+        }
         StatusWriter writer = new StatusWriter(kubernetes);
         writer.store(r.resource(), LostKeysReport.ofPod(r.resource(), plan.situation(), plan.decision()));
         Phase phase = report.phase();
@@ -66,7 +92,7 @@ record PodReporter(Kubernetes kubernetes, LoopListener listener, Pace pace) {
 
     /** Returns whether {@code Ready} may stay while gossip spreads. It may not if the machine could hold a needed copy by now. */
     boolean viewsSettle(Reconciliation r, PodPlan plan, Phase phase) {
-        if (!Reported.settled(r.resource())
+        if (!ProgressReader.isReady(r.resource())
                 || plan.situation().hasLeft()
                 || plan.decision().reason() != Reason.WaitingForViews) {
             return false;

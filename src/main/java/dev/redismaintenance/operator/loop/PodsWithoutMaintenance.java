@@ -16,8 +16,7 @@ import dev.redismaintenance.operator.observe.ReleaseSurvey;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
@@ -39,7 +38,8 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
             return;
         }
         // a person's maintenance that is refused lets no member go
-        boolean stalled = Automatic.requestedBy(worker).isPresent() && Reported.stalledBy(worker, decided.reason());
+        boolean stalled =
+                Automatic.requestedBy(worker).isPresent() && ProgressReader.stalledBy(worker, decided.reason());
         List<PodFacts> pods = kubernetes.pods(r.namespace().name()).stream()
                 .filter(pod ->
                         pod.kubernetesNode().equals(Optional.of(worker.getSpec().getNodeName())))
@@ -70,7 +70,7 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
     void grantProposed(Pass pass, ClusterMemory cluster, PassResult result) {
         for (String pod : List.copyOf(cluster.proposedReleases().keySet())) {
             pass.find(cluster.proposedReleases().remove(pod))
-                    .filter(StageReader::holds)
+                    .filter(ProgressReader::holds)
                     .map(worker -> Reconciliation.of(pass, worker))
                     .ifPresent(worker -> result.attempt(worker, () -> confirmAndGrant(worker, pod, cluster)));
         }
@@ -91,7 +91,7 @@ record PodsWithoutMaintenance(Kubernetes kubernetes, ReleaseSurvey survey) {
                 .filter(p -> p.mark().isEmpty()
                         && !p.leave().drainable()
                         && cluster.failovers().pending().isEmpty())
-                .filter(p -> isGranted(r, look, StageReader.of(r.resource()).stalled()));
+                .filter(p -> isGranted(r, look, ProgressReader.of(r.resource()).stalled()));
         if (held.isEmpty() || r.pass().missedMaintenance(kubernetes)) {
             return Optional.empty();
         }

@@ -1,7 +1,6 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.pod.Mark;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.kubernetes.Kubernetes;
@@ -10,7 +9,7 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.snapshot.Snapshot;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
@@ -68,7 +67,7 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
         NodeMaintenance m = r.resource();
         return checksDrains
                 && Intent.wants(m)
-                && !Reported.exists(m)
+                && !ProgressReader.hasStarted(m)
                 && Automatic.target(m)
                         .filter(target -> !r.namespace().drains().isLeaving(target))
                         .isPresent();
@@ -76,7 +75,7 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
 
     private boolean endsWithRestoredState(Reconciliation r) throws KubernetesException {
         boolean neverStarted =
-                !Reported.exists(r.resource()) && r.memory().phases().isNew();
+                !ProgressReader.hasStarted(r.resource()) && r.memory().phases().isNew();
         return neverStarted
                 && r.resource().isMarkedForDeletion()
                 && (wouldRestoreMarkedSnapshot(r) || !unmarkedSnapshots(r).isEmpty());
@@ -108,7 +107,7 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
     }
 
     private static boolean mayBeRestoredCopy(NodeMaintenance m) {
-        return Automatic.is(m) && !Intent.hasNodeName(m) && !Reported.notedBegun(m);
+        return Automatic.is(m) && !Intent.hasNodeName(m) && !ProgressReader.hasBegun(m);
     }
 
     private Optional<Mark> mark(Reconciliation r) throws KubernetesException {
@@ -120,6 +119,6 @@ record ReasonCheck(Kubernetes kubernetes, Pace pace, boolean checksDrains) {
     private static boolean isInUse(Snapshot snapshot, List<NodeMaintenance> all) {
         return all.stream()
                 .anyMatch(m -> snapshot.isFor(m.getMetadata().getUid())
-                        || Reported.restoresFrom(m).map(SnapshotStatus::getName).equals(Optional.of(snapshot.name())));
+                        || ProgressReader.snapshot(m).equals(Optional.of(snapshot.name())));
     }
 }

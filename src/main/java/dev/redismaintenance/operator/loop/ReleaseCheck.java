@@ -15,7 +15,7 @@ import dev.redismaintenance.operator.resource.CascadingDeletion;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.pod.HoldText;
 import dev.redismaintenance.plan.pod.Release;
@@ -157,19 +157,19 @@ public final class ReleaseCheck {
         Stream<NodeMaintenance> candidates = pod.mark().isPresent()
                 ? all.stream()
                         .filter(m -> names(m, pod)
-                                && (StageReader.holds(m)
+                                && (ProgressReader.holds(m)
                                         || Children.isMarkedBy(m.getMetadata().getName(), pod)))
                 : all.stream()
                         .filter(m -> pod.leave().request().isPresent()
                                 && (Automatic.requestedBy(m).isPresent() || Intent.hasNodeName(m))
-                                && StageReader.holds(m))
+                                && ProgressReader.holds(m))
                         .filter(m -> (names(m, pod) && !PresenceReader.serves(m))
                                 || (Intent.hasNodeName(m)
                                         && pod.kubernetesNode()
                                                 .equals(Optional.of(m.getSpec().getNodeName()))));
         return candidates.min(Comparator.comparing(Intent::hasNodeName)
                 .thenComparing(PresenceReader::serves)
-                .thenComparing(m -> !StageReader.holds(m)));
+                .thenComparing(m -> !ProgressReader.holds(m)));
     }
 
     private static boolean names(NodeMaintenance m, PodFacts pod) {

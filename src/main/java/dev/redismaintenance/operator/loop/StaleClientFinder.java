@@ -1,8 +1,5 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.Condition;
-import dev.redismaintenance.api.ConditionStatus;
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.client.ClientPod;
 import dev.redismaintenance.cluster.node.NodeReport;
@@ -12,10 +9,10 @@ import dev.redismaintenance.cluster.view.Member;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.memory.ClientMemory;
-import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.plan.Decision;
-import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
 import dev.redismaintenance.plan.client.ClientAccess;
 import dev.redismaintenance.plan.client.ClientWait;
@@ -31,7 +28,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,25 +114,20 @@ record StaleClientFinder(Kubernetes kubernetes, Servers servers, Clock clock, Du
         }
     }
 
-    /** The status has the start of the wait, so that a new process does not begin it again. */
+    /** The start of the wait is stored, so that a new process does not begin it again. */
     private ClientWait waitOf(Reconciliation r, Situation s) {
         NodeMaintenance resource = r.resource();
         Duration limit = Optional.ofNullable(resource.getSpec().getWaitForClientsSeconds())
                 .map(Duration::ofSeconds)
                 .orElse(defaultWait);
-        Optional<String> migrated = ConditionList.find(resource, ConditionType.ShardsMigrated)
-                .filter(condition -> condition.getStatus() == ConditionStatus.True)
-                .map(Condition::getLastTransitionTime);
-        Instant slotsGone = migrated.stream()
+        ProgressRecord progress = ProgressReader.record(resource);
+        Instant slotsGone = progress.get(ProgressRecord.Text.SLOTLESS).stream()
                 .flatMap(time -> Stream.concat(Stream.of(time), s.mark().flatMap(Mark::time).stream()))
                 .filter(TimeText::isTime)
                 .map(Instant::parse)
                 .max(Comparator.naturalOrder())
                 .orElse(r.now());
-        boolean saidSo = ConditionList.find(resource, ConditionType.Ready)
-                .map(Condition::getReason)
-                .filter(Set.of(Reason.InMaintenance.name(), Reason.WaitingForRelease.name())::contains)
-                .isPresent();
+        boolean saidSo = progress.stage().servesNothing();
         return new ClientWait(
                 limit, slotsGone, saidSo || s.mark().filter(Mark::drainable).isPresent());
     }

@@ -1,7 +1,7 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.operator.memory.PhaseTracker;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Situation;
@@ -14,9 +14,9 @@ final class StallDetector {
         return phase.stood(r.now()).compareTo(pace.waitsTooLong()) >= 0;
     }
 
-    /** The status counts too, because an earlier process may have waited for longer than this one. */
+    /** The stored progress counts too, because an earlier process may have waited for longer than this one. */
     static boolean isStalled(Reconciliation r, PhaseTracker.Phase phase, Pace pace) {
-        boolean reported = Reported.stalledBy(r.resource(), phase.reason());
+        boolean reported = ProgressReader.stalledBy(r.resource(), phase.reason());
         return standsStill(r, phase, pace) || (reported && !phase.advances(r.now()));
     }
 

@@ -1,6 +1,5 @@
 package dev.redismaintenance.operator.loop;
 
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.kubernetes.Kubernetes;
@@ -10,10 +9,9 @@ import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.observe.Observation;
 import dev.redismaintenance.operator.observe.Observer;
-import dev.redismaintenance.operator.resource.ConditionList;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.RunNotes;
-import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.operator.underway.PendingFailovers;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Remembered;
@@ -34,7 +32,8 @@ record WishReader(Kubernetes kubernetes, Observer observer, Pace pace) {
      * @param answers those that the servers have given in this pass
      */
     Optional<Wish> read(Reconciliation r, ServerAnswers answers) throws KubernetesException {
-        Observation seen = observer.look(r.resource(), r.all(), !Reported.settled(r.resource()), r.now(), answers);
+        Observation seen =
+                observer.look(r.resource(), r.all(), !ProgressReader.isReady(r.resource()), r.now(), answers);
         Optional<ClusterMemory> cluster = Optional.of(seen.cluster());
         if (!r.memory().cluster().getAndSet(cluster).equals(cluster)) {
             return Optional.empty();
@@ -77,13 +76,12 @@ record WishReader(Kubernetes kubernetes, Observer observer, Pace pace) {
         for (NodeMaintenance m : r.all()) {
             String name = m.getMetadata().getName();
             if (nodes.containsKey(name)
-                    && StageReader.mayFailOver(m)
+                    && ProgressReader.is(m, Fact.FAILOVER)
                     && r.namespace()
                             .find(name)
                             .filter(known -> !known.phases().isNew())
                             .isEmpty()) {
-                boolean wasLeaving =
-                        ConditionList.find(m, ConditionType.Restored).isPresent();
+                boolean wasLeaving = ProgressReader.record(m).stage().returns();
                 failovers.inherit(name, nodes.get(name), wasLeaving, s.view(), r.now());
             }
         }
@@ -95,7 +93,7 @@ record WishReader(Kubernetes kubernetes, Observer observer, Pace pace) {
         String pod = r.resource().getSpec().getPodName();
         try {
             boolean copies = !situation.remembered().repeatedCopies().isEmpty()
-                    || Reported.stalledBy(r.resource(), Reason.CopyRestarts);
+                    || ProgressReader.stalledBy(r.resource(), Reason.CopyRestarts);
             return reverted.slots() || reverted.label() || copies
                     ? kubernetes.keeper(r.namespace().name(), pod)
                     : Optional.empty();

@@ -1,39 +1,25 @@
 package dev.redismaintenance.operator.loop;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.NodeMaintenanceStatus;
-import dev.redismaintenance.cluster.node.Copies;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.kubernetes.PodQuery;
-import dev.redismaintenance.operator.idle.ReadyMonitor;
-import dev.redismaintenance.operator.memory.PhaseTracker;
-import dev.redismaintenance.operator.observe.Observation;
-import dev.redismaintenance.operator.observe.PendingPods;
 import dev.redismaintenance.operator.observe.WorkerObservation;
 import dev.redismaintenance.operator.observe.WorkerObserver;
-import dev.redismaintenance.operator.report.StatusWriter;
-import dev.redismaintenance.operator.report.WorkerReport;
-import dev.redismaintenance.operator.resource.FieldAdvice;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PodFindings;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Decision;
-import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.plan.machine.WorkerPlanner;
 import dev.redismaintenance.plan.machine.WorkerPod;
 import dev.redismaintenance.plan.machine.WorkerSituation;
-import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Reconciles a maintenance with {@code nodeName}, in a pass of its own: it observes, decides, acts and reports. It acts only on the cordon, on pods,
@@ -73,12 +59,12 @@ record WorkerLoop(
             return carryOut(r, seen, checked.equals(decided.get(0)) ? decided : List.of(checked));
         } catch (KubernetesException e) {
             e.unlessForbidden();
-            return report(r, seen, ErrorReporter.forbidden(e).refusal());
+            return reporter().report(r, seen, ErrorReporter.forbidden(e).refusal());
         }
     }
 
     private static boolean needsFreshFacts(Reconciliation r, Decision decision) {
-        return decision.changes() || (decision instanceof Decision.Done && !Reported.settled(r.resource()));
+        return decision.changes() || (decision instanceof Decision.Done && !ProgressReader.isReady(r.resource()));
     }
 
     /** A pod that has started on the worker a moment ago must not be missed. */
@@ -100,7 +86,7 @@ record WorkerLoop(
             if (Intent.wants(resource) || !e.forbidden()) {
                 throw e;
             }
-            if (Reported.closed(resource)) {
+            if (ProgressReader.is(resource, Fact.CLOSED)) {
                 runner.warnOfRemainingCordon(resource, e);
             }
             return Optional.empty();
@@ -127,7 +113,7 @@ record WorkerLoop(
         Decision decision =
                 decisions.stream().filter(Decision::changes).findFirst().orElse(decisions.get(0));
         // a periodic recount leaves the status as it is
-        boolean recount = decision.reason() == Reason.CountingSlots && Reported.restsOnCount(r.resource());
+        boolean recount = decision.reason() == Reason.CountingSlots && ProgressReader.restsOnCount(r.resource());
         if (recount && decision instanceof Decision.Wait) {
             return ReconcileResult.after(pace.waiting());
         }
@@ -140,7 +126,7 @@ record WorkerLoop(
             return admission.deferred().get();
         }
         if (!(admission.decision() instanceof Decision.Act)) {
-            return report(r, seen, admission.decision());
+            return reporter().report(r, seen, admission.decision());
         }
         if (kubernetes.hasLaterGeneration(r.resource())) {
             return ReconcileResult.after(pace.afterStep());
@@ -153,7 +139,7 @@ record WorkerLoop(
         }
         try {
             ReconcileResult result =
-                    recount ? ReconcileResult.after(pace.afterStep()) : report(r, seen, outcomes.get(0));
+                    recount ? ReconcileResult.after(pace.afterStep()) : reporter().report(r, seen, outcomes.get(0));
             outcomes.stream().skip(1).filter(Decision::changes).forEach(count);
             return result;
         } catch (KubernetesException e) {
@@ -162,65 +148,7 @@ record WorkerLoop(
         }
     }
 
-    private ReconcileResult report(Reconciliation r, WorkerObservation seen, Decision decided)
-            throws KubernetesException {
-        NodeMaintenance resource = r.resource();
-        PassingStatus passing = new PassingStatus(r, pace); WorkerSituation s = seen.situation(); boolean begun = !seen.children().isEmpty()
-                || s.cordon().filter(c -> c.heldFor(s.self())).isPresent();
-        boolean stalled = isStalled(r, seen, decided);
-        Decision advised = FieldAdvice.addTo(GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided), resource, r.name());
-        Decision decision = new BudgetWait(kubernetes).addTo(advised, r, seen);
-        NodeMaintenanceStatus status =
-                WorkerReport.of(passing.latest(), seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));
-        List<PodFindings.Entry> findings = WorkerReport.findings(resource, seen.children());
-        boolean changed = !status.equals(resource.getStatus());
-        boolean skipped = passing.skips(status); Optional<ReconcileResult> deferred = changed ? leases.deferReport(r, skipped) : Optional.empty();
-        if (deferred.isPresent()) {
-            return deferred.get();
-        }
-        new StatusWriter(kubernetes).store(resource, findings);
-        if (!quotesPod(decision)) {
-            r.memory().log().state(resource, status, decision, r.memory().phases().waited(r.now()));
-        }
-        if (!skipped) {
-            new StatusWriter(kubernetes).write(resource, status, r.memory().errors());
-        }
-        listener.seen(resource, status);
-        listener.decided(resource, decision);
-        boolean released = decision instanceof Decision.Done && !Intent.wants(resource);
-        if (released) {
-            runner.noteDeclined(resource);
-            listener.gone(r.namespace().name(), r.name());
-        }
-        // a pod that was just evicted is soon ready again
-        Duration waited = Stream.concat(
-                        Stream.of(WorkerObserver.sinceLastPod(seen.children(), r.now())),
-                        s.evicting().asked().stream().map(EvictionRecord::age))
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
-        ReconcileResult result = new ReconcileResult(pace.next(decision, waited, false), released,
-                Optional.of(ReadyMonitor.Scope.WORKER).filter(scope -> decision.reason() == Reason.InMaintenance));
- return skipped ? result.within(pace.settled()) : result;
-    }
-
-    /** The maintenance of that pod has logged what the status quotes. */
-    private static boolean quotesPod(Decision decision) {
-        return decision.reason() == Reason.EnteringNodes || decision.reason() == Reason.LeavingNodes;
-    }
-
-    /** Only the pod whose turn has come can stall here. A pod that has begun reports for itself. */
-    private boolean isStalled(Reconciliation r, WorkerObservation seen, Decision decided) {
-        Optional<Observation> next = seen.situation().stops().stream()
-                .filter(one -> one.rehearsal().end().reason() == decided.reason())
-                .findFirst()
-                .map(one -> seen.ahead().get(one.pod()))
-                .map(PendingPods.Look::observation);
-        PhaseTracker.Phase phase =
-                r.memory().phases().at(decided, next.map(Observation::copies).orElse(Copies.NONE), r.now());
-        return decided instanceof Decision.Wait
-                && decided.reason() != Reason.CountingSlots
-                && next.filter(o -> !StallDetector.waitsForMaintenanceOnly(decided, o.situation()))
-                        .isPresent()
-                && StallDetector.isStalled(r, phase, pace);
+    private WorkerReporter reporter() {
+        return new WorkerReporter(kubernetes, runner, leases, listener, pace);
     }
 }

@@ -14,7 +14,7 @@ import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.EvictionNotes;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
@@ -171,7 +171,7 @@ record WorkerStepRunner(Kubernetes kubernetes, Supplier<PodEvictor> evictors, St
         NodeMaintenance child = look.maintenance();
         r.memory().pods().add(child.getSpec().getPodName());
         try {
-            podSteps.run(step, child, Reported.request(child, r.now()), look.observation(), r.now());
+            podSteps.run(step, child, ProgressReader.request(child, r.now()), look.observation(), r.now());
         } catch (ServerException e) {
             throw new IllegalStateException("counting runs in the background and asks no server here: " + step, e);
         }

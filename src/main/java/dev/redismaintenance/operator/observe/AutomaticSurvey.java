@@ -15,7 +15,7 @@ import dev.redismaintenance.operator.memory.Absences;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.AutomaticRequest;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Scope;
@@ -114,7 +114,7 @@ record AutomaticSurvey(
                 .anyMatch(
                         m -> m.getMetadata().getUid().equals(self.getMetadata().getUid()));
         // a primary waits for a replica that has not begun to move only until its own maintenance stalls
-        boolean waits = exists && !StageReader.of(self).stalled() && StageReader.of(self) != Stage.MOVING_SLOTS;
+        boolean waits = exists && !ProgressReader.of(self).stalled() && ProgressReader.of(self) != Stage.MOVING_SLOTS;
         Optional<Member> primary = s.target()
                 .filter(node ->
                         node.voter() && !s.hasLeft() && Intent.wants(self) && Children.scope(self) == Scope.PART);

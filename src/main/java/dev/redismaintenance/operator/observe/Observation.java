@@ -10,7 +10,7 @@ import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.gate.Room;
 import dev.redismaintenance.operator.memory.ClusterMemory;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
@@ -54,7 +54,7 @@ public record Observation(
 
     /** Returns the request with the present name of the pod, which may have been recreated under another name. */
     public Request request(NodeMaintenance resource, Instant now) {
-        Request asked = Reported.request(resource, now);
+        Request asked = ProgressReader.request(resource, now);
         return situation.pod().map(p -> asked.ofPod(p.name())).orElse(asked);
     }
 
@@ -89,7 +89,7 @@ public record Observation(
         return !Intent.wants(resource)
                 && situation.recorded().isEmpty()
                 && situation.mark().isEmpty()
-                && !Reported.notedBegun(resource);
+                && !ProgressReader.hasBegun(resource);
     }
 
     /** With skipShardsRestore no snapshot is needed. Invalid connection settings block for a while, because settings are still reset. */

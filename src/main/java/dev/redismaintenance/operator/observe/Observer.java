@@ -1,7 +1,6 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.NodeId;
 import dev.redismaintenance.cluster.SlotRanges;
 import dev.redismaintenance.cluster.node.NodeReport;
@@ -34,8 +33,8 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.OverrideRequest;
-import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Permissions;
 import dev.redismaintenance.plan.Presence;
 import dev.redismaintenance.plan.Reason;
@@ -384,7 +383,7 @@ public final class Observer {
                     .flatMap(name -> pods.get(name).leave().request().stream()).anyMatch(asked -> asked.kind() == LeaveRequest.Kind.Drain);
             return behindDrain || rollout.away().isEmpty() && all.stream()
                     .filter(m -> Automatic.ofSinglePod(m) && rollout.toCome().contains(m.getSpec().getPodName()))
-                    .map(StageReader::of).anyMatch(Stage::held);
+                    .map(ProgressReader::of).anyMatch(Stage::held);
         }
 
         /** Who may not read StatefulSets judges by the pods alone. */
@@ -417,14 +416,14 @@ public final class Observer {
         }
 
         private SnapshotChoice choice(Optional<NodeId> node) throws KubernetesException {
-            Optional<String> inStatus = Reported.restoresFrom(self).map(SnapshotStatus::getName);
+            Optional<String> noted = ProgressReader.snapshot(self);
             String name = self.getSpec().getSnapshotName();
             Optional<Snapshot> named = name.isEmpty() ? Optional.empty() : kubernetes.snapshot(namespace, name);
             boolean serves = members.report(called()).filter(r -> !r.own().slots().isEmpty()).isPresent();
             // a snapshot that another request uses is no leftover
             List<Snapshot> leftovers = records.ofPod(podName).isPresent() ? List.of() : snapshots;
             return SnapshotChoice.of(new SnapshotChoice.Claim(podName, Intent.wants(self), records.of(self).map(LiveSnapshot::snapshot),
-                    records.admission(self), inStatus, name, Reported.restored(self), serves), pod, node, leftovers, named);
+                    records.admission(self), noted, name, ProgressReader.is(self, Fact.RESTORED), serves), pod, node, leftovers, named);
         }
 
         private Optional<Trouble> trouble(ClusterView view, Optional<NodeId> node, boolean begun) throws KubernetesException {

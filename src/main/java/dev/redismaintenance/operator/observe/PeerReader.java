@@ -13,10 +13,9 @@ import dev.redismaintenance.gate.Peer;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PresenceReader;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.operator.resource.RunNotes;
-import dev.redismaintenance.operator.resource.StageReader;
 import dev.redismaintenance.plan.Admission;
 import dev.redismaintenance.plan.ChangesByOthers;
 import dev.redismaintenance.plan.Presence;
@@ -70,7 +69,7 @@ final class PeerReader {
         Set<String> started =
                 others.stream().filter(this::hasBegun).map(m -> uid(request(m))).collect(Collectors.toSet());
         Stream<Peer> pending = all.stream()
-                .filter(m -> Intent.hasNodeName(m) && StageReader.holds(m) && !Children.ownedBy(self, m))
+                .filter(m -> Intent.hasNodeName(m) && ProgressReader.holds(m) && !Children.ownedBy(self, m))
                 .flatMap(worker -> pending(worker, started.contains(uid(worker))));
         return Stream.of(
                         others.stream().map(m -> peer(m, started.contains(uid(request(m))))),
@@ -82,11 +81,11 @@ final class PeerReader {
 
     /** A request that has not been admitted only keeps the pod from going home, and from taking its role back. */
     private boolean concernsOwnPod(NodeMaintenance m) {
-        Stage stage = StageReader.of(m);
+        Stage stage = ProgressReader.of(m);
         if (records.awaitsAdmission(m)) {
             return isLeaving(m, stage);
         }
-        return StageReader.holds(m) || (records.of(m).isPresent() && !Intent.wants(m) && stage != Stage.ENDED);
+        return ProgressReader.holds(m) || (records.of(m).isPresent() && !Intent.wants(m) && stage != Stage.ENDED);
     }
 
     private boolean goesBeforeReturnOf(NodeMaintenance m) {
@@ -120,7 +119,7 @@ final class PeerReader {
 
     private boolean isToLeave(PodFacts pod) {
         Optional<NodeMaintenance> worker = all.stream()
-                .filter(m -> StageReader.holds(m)
+                .filter(m -> ProgressReader.holds(m)
                         && pod.kubernetesNode().orElseThrow().equals(m.getSpec().getNodeName()))
                 .findFirst();
         if (worker.isPresent()) {
@@ -128,7 +127,7 @@ final class PeerReader {
             return pod.name().equals(pod(self))
                     && !hasBegun
                     && covers(worker.get(), pod.name())
-                    && !StageReader.of(worker.get()).settled();
+                    && !ProgressReader.of(worker.get()).settled();
         }
         return pod.nodeClosed()
                 && pod.leave()
@@ -147,11 +146,11 @@ final class PeerReader {
                 Peer.Is.EARLIER,
                 earlier(worker),
                 Peer.Is.LEAVING,
-                !StageReader.of(worker).settled(),
+                !ProgressReader.of(worker).settled(),
                 Peer.Is.STARTED,
                 started,
                 Peer.Is.SETTLED,
-                StageReader.of(worker).settled()));
+                ProgressReader.of(worker).settled()));
         return pods.values().stream()
                 .filter(p ->
                         p.kubernetesNode().equals(Optional.of(worker.getSpec().getNodeName())))
@@ -164,34 +163,33 @@ final class PeerReader {
                         worker.getMetadata().getName(), pod, Optional.of(nodes.get(pod)), Optional.empty(), is));
     }
 
-    /** An automatic maintenance leaves out the pods that have not opted in. Its status names the others. */
+    /** An automatic maintenance leaves out the pods that have not opted in. */
     private static boolean covers(NodeMaintenance worker, String pod) {
         return !Automatic.is(worker)
-                || !Reported.answered(worker)
-                || worker.getStatus().getNodes().stream()
-                        .anyMatch(node -> node.getPodName().equals(pod));
+                || !ProgressReader.answered(worker)
+                || ProgressReader.record(worker).pending().contains(pod);
     }
 
     private Peer peer(NodeMaintenance m, boolean started) {
         Optional<NodeMaintenance> worker = Children.owner(m, all);
-        Stage stage = StageReader.of(m);
+        Stage stage = ProgressReader.of(m);
         boolean sibling = ownWorker.filter(own -> Children.ownedBy(m, own)).isPresent();
         boolean hasTurn = !sibling && hasTurn(m, stage);
         boolean settled = isSettled(m, stage, sibling);
         boolean left = Intent.wants(m) && records.presence(m) != Presence.HERE;
         boolean queuedOnPod = isOfOwnPod(m) && records.awaitsAdmission(m);
         boolean yields = left && isOfOwnPod(m) && goesBeforeReturnOf(m);
-        // the status of a pod that has left says nothing about the pods that remain
-        boolean released = StageReader.releases(PresenceReader.wasAway(m) ? request(m) : m)
+        // the stage of a pod that has left says nothing about the pods that remain
+        boolean released = ProgressReader.releases(ProgressReader.is(m, Fact.LEFT) ? request(m) : m)
                 && Intent.wants(m)
                 && Intent.wants(request(m));
         boolean skips = m.getSpec().isSkipShardsRestore();
         Set<Peer.Is> is = Peer.Is.of(Map.ofEntries(
-                Map.entry(Peer.Is.WANTING, StageReader.holds(m) && !queuedOnPod),
+                Map.entry(Peer.Is.WANTING, ProgressReader.holds(m) && !queuedOnPod),
                 Map.entry(Peer.Is.EARLIER, goesFirst(m)),
                 Map.entry(Peer.Is.BEGUN, hasBegun(m)),
                 Map.entry(Peer.Is.SETTLED, settled),
-                Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && StageReader.restores(m) && skips),
+                Map.entry(Peer.Is.OPENING, isOfOwnPod(m) && ProgressReader.restores(m) && skips),
                 Map.entry(Peer.Is.RELEASED, released),
                 Map.entry(Peer.Is.SIBLING, sibling),
                 Map.entry(Peer.Is.STARTED, started),
@@ -254,7 +252,6 @@ final class PeerReader {
         return Intent.wants(m) && records.servesElsewhere(m);
     }
 
-    /** The status is no help here, because it leaves out steps that pass within seconds. */
     private boolean isRejoining(NodeMaintenance m) {
         boolean empty = node(m).flatMap(view::member)
                 .map(node -> node.reachable() && node.role() == Role.PRIMARY && !node.voter())
@@ -301,7 +298,10 @@ final class PeerReader {
                 .isPresent();
         boolean awaitsEviction =
                 asked && stage.servesNothing() && Automatic.requestedBy(m).isPresent();
-        return StageReader.holds(m) && Intent.wants(request(m)) && !isUpdate(m) && (!stage.settled() || awaitsEviction);
+        return ProgressReader.holds(m)
+                && Intent.wants(request(m))
+                && !isUpdate(m)
+                && (!stage.settled() || awaitsEviction);
     }
 
     /** Returns whether the other one is first in the one order of a cluster: by {@link #rank}, and then by age. */

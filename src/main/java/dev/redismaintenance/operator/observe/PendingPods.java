@@ -12,7 +12,7 @@ import dev.redismaintenance.kubernetes.PodQuery;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Situation;
@@ -294,7 +294,7 @@ public final class PendingPods {
             throws KubernetesException {
         List<WorkerRehearsal.Candidate> candidates = cluster.stream()
                 .map(l -> new WorkerRehearsal.Candidate(
-                        l.observation().situation(), Reported.request(l.maintenance(), e.now())))
+                        l.observation().situation(), ProgressReader.request(l.maintenance(), e.now())))
                 .toList();
         WorkerRehearsal plain = WorkerRehearsal.of(candidates);
         boolean awaited =
@@ -369,7 +369,7 @@ public final class PendingPods {
         for (String pod : WorkerReturn.order(begun)) {
             NodeMaintenance ending = ending(Children.ofPod(pod, Children.of(resource, all)), resource);
             Observation seen = observer.look(ending, all, true, now, answers);
-            Request request = Reported.request(ending, now);
+            Request request = ProgressReader.request(ending, now);
             looks.put(pod, new Look(ending, seen));
             order.add(new WorkerReturn.Candidate(seen.situation(), request, seen.hindrance(ending, request, false)));
         }

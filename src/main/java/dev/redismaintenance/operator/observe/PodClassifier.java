@@ -19,7 +19,8 @@ import dev.redismaintenance.operator.connect.FoundPasswords;
 import dev.redismaintenance.operator.connect.UnlistedPod;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.resource.Automatic;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.Trouble;
 import dev.redismaintenance.server.ServerException;
@@ -280,10 +281,10 @@ public final class PodClassifier {
                 .toList();
         boolean complete = accountedFor(all);
         // a manual maintenance has judged all pods before it began; an automatic one begins cluster by cluster
-        boolean judged = Reported.closed(resource) && !Automatic.is(resource);
+        boolean judged = ProgressReader.is(resource, Fact.CLOSED) && !Automatic.is(resource);
         for (Answer a : silent) {
             String pod = a.pod().name();
-            boolean another = (a.closed() || Reported.closed(resource)) && another(a.pod(), all);
+            boolean another = (a.closed() || ProgressReader.is(resource, Fact.CLOSED)) && another(a.pod(), all);
             if (named.stream().anyMatch(a.pod()::at)
                     || named.contains(pod)
                     || !another && failed.stream().anyMatch(a.pod()::at)) {
@@ -329,7 +330,7 @@ public final class PodClassifier {
         boolean missing = rows(all)
                 .filter(row -> !row.slots().isEmpty() && !answered.contains(row.id()))
                 .anyMatch(row -> all.stream().noneMatch(a -> SilentPod.names(row, a.pod())));
-        boolean judged = Reported.closed(resource) && !Automatic.is(resource);
+        boolean judged = ProgressReader.is(resource, Fact.CLOSED) && !Automatic.is(resource);
         for (Answer a : silent) {
             boolean server = !a.pod().reach().ignored() && all.stream().anyMatch(other -> other.member() && alike(a.pod(), other.pod()));
             if (missing && server && !judged && !a.hasNothingToLose() && found.ignored().remove(a.pod().name())) {

@@ -6,10 +6,11 @@ import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.cluster.view.PodRecord;
 import dev.redismaintenance.operator.resource.Children;
+import dev.redismaintenance.operator.resource.EarlierStatus;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
-import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Admission;
 import dev.redismaintenance.plan.Presence;
 import dev.redismaintenance.plan.Stage;
@@ -147,7 +148,7 @@ public final class PodRecords {
         Stream<PodRecord.Entry> joining = all.stream()
                 .filter(m -> keptOut
                         && pod.equals(podName(m))
-                        && StageReader.holds(m)
+                        && ProgressReader.holds(m)
                         && stored.of(uid(m)).isEmpty())
                 .filter(m -> surplus.stream()
                         .allMatch(other -> other.record().of(uid(m)).isEmpty()))
@@ -160,21 +161,19 @@ public final class PodRecords {
     private boolean keepsOut(NodeMaintenance m, Snapshot snapshot, PodRecord record) {
         boolean serves = !Intent.wants(m)
                 && pod(m).flatMap(PodFacts::mark).isEmpty()
-                && (Reported.restored(m) || StageReader.of(m) == Stage.POSTPONED);
+                && (ProgressReader.is(m, Fact.RESTORED) || ProgressReader.of(m) == Stage.POSTPONED);
         return !serves && presence(m, snapshot, record) == Presence.HERE;
     }
 
-    /** Returns the requests of the snapshot that still exist. Earlier versions noted a joined snapshot only in the status. */
+    /** Returns the requests of the snapshot that still exist. Earlier versions noted a joined snapshot only at the request. */
     private List<PodRecord.Entry> requests(Snapshot snapshot) {
         Stream<PodRecord.Entry> joined = all.stream()
                 .filter(m -> !snapshot.isFor(uid(m))
                         && (Intent.wants(m) || snapshot.record().requests().isEmpty()))
                 .filter(m -> Intent.wants(m) || !m.getSpec().getSnapshotName().equals(snapshot.name()))
-                .filter(m -> Reported.restoresFrom(m)
-                        .filter(named -> named.getName().equals(snapshot.name()))
-                        .isPresent())
+                .filter(m -> ProgressReader.snapshot(m).equals(Optional.of(snapshot.name())))
                 .map(m -> PodRecord.Entry.on(
-                        uid(m), Reported.lastWorker(m, pod(m)).or(() -> workerOf(m, snapshot))));
+                        uid(m), EarlierStatus.lastWorker(m, pod(m)).or(() -> workerOf(m, snapshot))));
         return Stream.concat(snapshot.requests().stream().filter(entry -> byUid.containsKey(entry.uid())), joined)
                 .toList();
     }

@@ -1,12 +1,11 @@
 package dev.redismaintenance.operator.observe;
 
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.NodeMaintenanceStatus;
-import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.view.Placement;
 import dev.redismaintenance.kubernetes.Kubernetes;
 import dev.redismaintenance.kubernetes.KubernetesException;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.pod.WantedSnapshot;
 import dev.redismaintenance.snapshot.Snapshot;
 import dev.redismaintenance.snapshot.SnapshotMap;
@@ -65,7 +64,7 @@ final class RequestedSnapshots {
     private static Set<String> named(List<NodeMaintenance> all) {
         Set<String> names = new HashSet<>();
         all.forEach(m -> Stream.of(Optional.of(m.getSpec().getTakeSnapshot()), Optional.of(m.getSpec().getSnapshotName()),
-                Optional.ofNullable(m.getStatus()).map(NodeMaintenanceStatus::getSnapshot).map(SnapshotStatus::getName)).flatMap(Optional::stream).forEach(names::add));
+                ProgressReader.snapshot(m)).flatMap(Optional::stream).forEach(names::add));
         return names;
     }
 }

@@ -30,11 +30,11 @@ record SnapshotChoice(Optional<Recorded> recorded, Optional<Trouble> trouble) {
 
     /**
      * @param live        the snapshot with which the request works
-     * @param inStatus    the snapshot that this resource's status names
-     * @param restored    that status says that everything is restored
+     * @param noted       the snapshot that this resource's progress names
+     * @param restored    that progress says that everything is restored
      * @param serves      the node is a primary with slots
      */
-    record Claim(String podName, boolean entering, Optional<Snapshot> live, Admission admission, Optional<String> inStatus,
+    record Claim(String podName, boolean entering, Optional<Snapshot> live, Admission admission, Optional<String> noted,
             String snapshotName, boolean restored, boolean serves) {
     }
 
@@ -43,12 +43,12 @@ record SnapshotChoice(Optional<Recorded> recorded, Optional<Trouble> trouble) {
                 .sorted(Comparator.comparing((Snapshot s) -> s.placement().map(Placement::takenAt).orElse("")).thenComparing(Snapshot::name)).toList();
         Optional<Snapshot> current = claim.live();
         boolean unmarked = pod.flatMap(PodFacts::mark).isEmpty();
-        boolean begun = current.isPresent() || !unmarked || claim.inStatus().isPresent();
+        boolean begun = current.isPresent() || !unmarked || claim.noted().isPresent();
 
         // all that has been done is its own snapshot, which goes again
-        boolean onlyRecorded = named.isEmpty() && current.isPresent() && unmarked && claim.inStatus().isEmpty();
+        boolean onlyRecorded = named.isEmpty() && current.isPresent() && unmarked && claim.noted().isEmpty();
         if (!claim.entering() && !claim.snapshotName().isEmpty() && begun && !onlyRecorded) {
-            boolean lastStep = current.isEmpty() && unmarked && claim.inStatus().filter(claim.snapshotName()::equals).isPresent();
+            boolean lastStep = current.isEmpty() && unmarked && claim.noted().filter(claim.snapshotName()::equals).isPresent();
             boolean gone = named.isEmpty() && current.isEmpty() && unmarked && claim.restored();
             boolean over = gone || lastStep && (named.isEmpty() || named.get().requested() && claim.restored());
             if (over) {

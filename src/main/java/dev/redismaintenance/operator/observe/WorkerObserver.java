@@ -1,10 +1,6 @@
 package dev.redismaintenance.operator.observe;
 
-import dev.redismaintenance.api.Condition;
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.NodeMaintenanceStatus;
-import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.cluster.pod.Cordon;
 import dev.redismaintenance.cluster.pod.PodFacts;
 import dev.redismaintenance.cluster.view.PodRecord;
@@ -16,13 +12,13 @@ import dev.redismaintenance.operator.memory.KnownClusters;
 import dev.redismaintenance.operator.memory.OperatorMemory;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
-import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.EvictionNotes;
-import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
-import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
+import dev.redismaintenance.operator.resource.StatusQuote;
 import dev.redismaintenance.plan.Scope;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.plan.machine.EvictionPolicy;
@@ -107,14 +103,10 @@ public final class WorkerObserver {
         } else {
             coming = entering(new PendingPods.Entering(resource, all, evictions, now), parts, cordon.isPresent());
         }
-        boolean closed = Reported.closed(resource);
-        boolean over = ConditionList.find(resource, ConditionType.Ready)
-                .filter(ConditionList::tellsTheEnd)
-                .isPresent();
-        boolean uncordoned = cordon.filter(c -> !c.unschedulable()).isPresent()
-                && ConditionList.find(resource, ConditionType.Closed)
-                        .map(Condition::getReason)
-                        .equals(Optional.of(Finding.Uncordoned.name()));
+        ProgressRecord progress = ProgressReader.record(resource);
+        boolean closed = progress.is(Fact.CLOSED);
+        boolean over = progress.is(Fact.UNDONE);
+        boolean uncordoned = cordon.filter(c -> !c.unschedulable()).isPresent() && progress.is(Fact.UNCORDONED);
         WorkerSituation situation = new WorkerSituation(
                 worker,
                 resource.getMetadata().getNamespace() + "/"
@@ -127,7 +119,7 @@ public final class WorkerObserver {
                 coming.clusters(),
                 closed,
                 closed || over,
-                ConditionList.find(resource, ConditionType.Restored).isPresent(),
+                progress.is(Fact.LEAVING),
                 uncordoned,
                 Intent.wants(resource) || over || !children.isEmpty() ? List.of() : labelledPods(resource),
                 sinceLastPod(children, now).compareTo(tooLong) >= 0,
@@ -139,15 +131,9 @@ public final class WorkerObserver {
     private PendingPods.Found entering(PendingPods.Entering e, List<WorkerPod> parts, boolean workerExists)
             throws KubernetesException {
         String worker = e.resource().getSpec().getNodeName();
-        List<String> known =
-                Optional.ofNullable(e.resource().getStatus())
-                        .map(NodeMaintenanceStatus::getNodes)
-                        .orElse(List.of())
-                        .stream()
-                        .filter(node -> node.getMaintenance() == null)
-                        .map(NodeStatus::getPodName)
-                        .filter(pod -> parts.stream().noneMatch(p -> p.pod().equals(pod)))
-                        .toList();
+        List<String> known = ProgressReader.record(e.resource()).pending().stream()
+                .filter(pod -> parts.stream().noneMatch(p -> p.pod().equals(pod)))
+                .toList();
         KnownClusters clusters = memory.of(e.namespace()).clusters();
         Set<ClusterMemory> busy = parts.stream()
                 .filter(p -> p.holdsUpCluster(worker))
@@ -193,13 +179,11 @@ public final class WorkerObserver {
         String pod = child.getSpec().getPodName();
         Function<Boolean, WorkerPod> part = told -> new WorkerPod(
                 pod,
-                StageReader.of(child),
+                ProgressReader.of(child),
                 child.getMetadata().getDeletionTimestamp() != null,
                 told,
-                StageReader.reason(child),
-                ConditionList.find(child, ConditionType.Ready)
-                        .map(Condition::getMessage)
-                        .orElse("its maintenance starts"),
+                ProgressReader.record(child).stalledBy(),
+                StatusQuote.message(child),
                 Children.scope(child) == Scope.MOVE,
                 PresenceReader.serves(child),
                 visits,

@@ -16,8 +16,8 @@ import dev.redismaintenance.operator.loop.DrainPreview;
 import dev.redismaintenance.operator.memory.ServerAnswers;
 import dev.redismaintenance.operator.report.EventReason;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Reason;
 import dev.redismaintenance.plan.machine.DrainForecast;
 import java.time.Clock;
@@ -152,7 +152,7 @@ public record ClusterCheck(
                 .filter(m -> Intent.hasNodeName(m)
                         ? workers.contains(m.getSpec().getNodeName())
                         : names.contains(m.getSpec().getPodName()))
-                .map(StageReader::of)
+                .map(ProgressReader::of)
                 .anyMatch(stage -> !stage.settled() || (restarting && stage.servesNothing()));
     }
 
@@ -163,7 +163,8 @@ public record ClusterCheck(
                 .toList();
         Set<String> names = pods.stream().map(PodFacts::name).collect(Collectors.toSet());
         Stream<String> begun = kubernetes.maintenances(namespace).stream()
-                .filter(m -> !Intent.hasNodeName(m) && Reported.notedBegun(m) && !Reported.restored(m))
+                .filter(m ->
+                        !Intent.hasNodeName(m) && ProgressReader.hasBegun(m) && !ProgressReader.is(m, Fact.RESTORED))
                 .map(m -> m.getSpec().getPodName())
                 .filter(names::contains);
         return Stream.concat(pods.stream().filter(pod -> pod.mark().isPresent()).map(PodFacts::name), begun)

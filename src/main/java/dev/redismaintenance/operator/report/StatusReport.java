@@ -27,9 +27,11 @@ import dev.redismaintenance.gate.GateName;
 import dev.redismaintenance.gate.Verdict;
 import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.ConditionList;
+import dev.redismaintenance.operator.resource.EarlierStatus;
 import dev.redismaintenance.operator.resource.FieldAuthor;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -138,13 +140,13 @@ public final class StatusReport {
         Optional<String> since = since();
         since.ifPresent(this::overdue);
         if (entering && !s.hasLeft()) {
-            RiskReport.entering(conditions, s, Reported.request(resource, now), decision, rehearsal);
+            RiskReport.entering(conditions, s, ProgressReader.request(resource, now), decision, rehearsal);
         } else if (!entering) {
             RiskReport.leaving(conditions, s, decision);
         }
         LostKeysReport.add(conditions, LostKeysReport.ofPod(resource, s, decision));
         ClientReport.ofPod(conditions, s, considered, entering);
-        if (snapshot().or(this::missed).isPresent() && !Reported.byEarlierVersion(resource)) {
+        if (snapshot().or(this::missed).isPresent() && !EarlierStatus.mayHaveForbiddenPromotion(resource)) {
             conditions.add(ConditionType.SameVersion, True, Finding.NoEarlierVersion, Finding.NoEarlierVersion.sentence());
         }
         status.setConditions(conditions.list());
@@ -297,7 +299,10 @@ public final class StatusReport {
     private void closed() {
         Optional<Mark> mark = s.mark();
         Optional<Trouble> unclosed = entering ? RefusingServer.of(s) : Optional.empty();
-        if (entering && s.hasLeft()) {
+        if (entering && s.servesElsewhere() && s.otherOnPod().isPresent() && mark.filter(m -> !m.open()).isPresent()) {
+            conditions.add(ConditionType.Closed, True, Finding.ServesElsewhere, itsPod() + " has left the worker of this maintenance, and "
+                    + s.otherOnPod().get().request() + " has put it into maintenance again");
+        } else if (entering && s.hasLeft()) {
             Finding finding = s.servesElsewhere() || mark.isEmpty() ? Finding.ServesElsewhere : Finding.GoingHome;
             conditions.add(ConditionType.Closed, finding == Finding.GoingHome ? True : False, finding, finding.sentence());
         } else if (mark.isPresent() && unclosed.isPresent()) {
@@ -340,7 +345,7 @@ public final class StatusReport {
 
     private void shardsMigrated() {
         Optional<Member> node = s.target();
-        Optional<Instant> promoted = entering ? Promotion.since(s, Reported.request(resource, now)) : Optional.empty();
+        Optional<Instant> promoted = entering ? Promotion.since(s, ProgressReader.request(resource, now)) : Optional.empty();
         if (node.isEmpty()) {
             conditions.add(ConditionType.ShardsMigrated, Unknown, Finding.NodeUnknown, Finding.NodeUnknown.sentence());
         } else if (promoted.isPresent()) {

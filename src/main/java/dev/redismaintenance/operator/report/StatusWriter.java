@@ -10,6 +10,7 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PodFindings;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Reason;
 import java.util.List;
 import java.util.Objects;
@@ -93,7 +94,9 @@ public record StatusWriter(Kubernetes kubernetes) {
     public boolean overtaken(NodeMaintenance resource) throws KubernetesException {
         kubernetes.refreshMaintenances(resource.getMetadata().getNamespace());
         return kubernetes.maintenances(resource.getMetadata().getNamespace()).stream()
-                .noneMatch(m -> m.getMetadata().getUid().equals(resource.getMetadata().getUid()) && Objects.equals(m.getStatus(), resource.getStatus()));
+                .noneMatch(m -> m.getMetadata().getUid().equals(resource.getMetadata().getUid()) && Objects.equals(m.getStatus(),
+                        resource.getStatus())
+                        && ProgressReader.record(m).equals(ProgressReader.record(resource)));
     }
 
     private void tell(NodeMaintenance resource, NodeMaintenanceStatus before, NodeMaintenanceStatus status) throws KubernetesException {

@@ -22,7 +22,6 @@ import dev.redismaintenance.operator.resource.ConditionList;
 import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PodFindings;
-import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.Reason;
@@ -159,7 +158,8 @@ public final class WorkerReport {
     /** As the first says for whom it is not so; as all say where it is. */
     private void step(ConditionType type) {
         // what a pod is on another worker says nothing about this one
-        List<NodeMaintenance> all = seen.children().stream().filter(c -> !entering || !PresenceReader.serves(c)).toList();
+        List<NodeMaintenance> all = seen.children().stream().filter(c -> !entering || !Reported.closedBy(c, Finding.ServesElsewhere))
+                .toList();
         boolean toCome = s.parts().stream().anyMatch(p -> !p.begun());
         Optional<NodeMaintenance> lacking = all.stream().filter(c -> ConditionList.find(c, type).filter(found -> found.getStatus() == True).isEmpty()).findFirst();
         boolean disowned = decision instanceof Decision.Act act && act.step() instanceof Step.DisownCordon || s.uncordoned();
@@ -201,7 +201,7 @@ public final class WorkerReport {
         return children().flatMap(c -> c.getStatus().getNodes().stream().findFirst().stream()
                 .filter(n -> n.getKubernetesNode() != null && !n.getKubernetesNode().equals(s.kubernetesNode()))
                 .map(n -> "pod " + n.getPodName() + " now runs on worker " + n.getKubernetesNode()
-                        + (PresenceReader.serves(c) ? ""
+                        + (Reported.closedBy(c, Finding.ServesElsewhere) ? ""
                                 : " and stays in maintenance there. To have it serve there, delete its NodeMaintenance " + c.getMetadata().getName()))).toList();
     }
 

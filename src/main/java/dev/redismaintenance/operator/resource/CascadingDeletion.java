@@ -1,9 +1,7 @@
 package dev.redismaintenance.operator.resource;
 
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.Mode;
 import dev.redismaintenance.api.NodeMaintenance;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import java.util.Optional;
@@ -42,8 +40,7 @@ public final class CascadingDeletion {
     }
 
     private static NodeMaintenance asBefore(NodeMaintenance child, NodeMaintenance owner) {
-        NodeMaintenance copy = Reported.with(child, child.getStatus());
-        copy.setMetadata(new ObjectMetaBuilder(child.getMetadata()).build());
+        NodeMaintenance copy = StatusQuote.copy(child);
         if (!Children.ownedBy(child, owner)) {
             copy.getMetadata().setOwnerReferences(List.of(Children.referenceTo(owner)));
         }
@@ -53,11 +50,10 @@ public final class CascadingDeletion {
         return copy;
     }
 
-    /** A pod that began to return before its owner was deleted goes on. Its status has the condition Restored from then on. */
+    /** A pod that began to return before its owner was deleted goes on.  */
     private static boolean hasTurn(NodeMaintenance child) {
         return !child.getSpec().getMode().enters()
-                || (isDeleted(child)
-                        && ConditionList.find(child, ConditionType.Restored).isPresent());
+                || (isDeleted(child) && ProgressReader.record(child).stage().returns());
     }
 
     private static boolean isDeleted(NodeMaintenance m) {

@@ -1,8 +1,8 @@
 package dev.redismaintenance.operator.resource;
 
-import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.Presence;
 import dev.redismaintenance.plan.Scope;
 import java.util.List;
@@ -49,22 +49,12 @@ public final class PresenceReader {
             return Presence.GOING_HOME;
         }
         // a pod that is evicted again, or has come home to a worker in service, need not be closed on the way
-        boolean stillAway = wasAway(m) && (worker.isEmpty() || (ends && Intent.wants(m)));
+        boolean stillAway = ProgressReader.is(m, Fact.LEFT) && (worker.isEmpty() || (ends && Intent.wants(m)));
         return elsewhere || stillAway ? Presence.AWAY : Presence.HERE;
     }
 
-    /** Returns whether the status says that the pod is an ordinary node on another worker. */
+    /** Returns whether the pod was an ordinary node on another worker at the last observation. */
     public static boolean serves(NodeMaintenance m) {
-        return ConditionList.find(m, ConditionType.Closed)
-                .filter(c -> c.getReason().equals(Finding.ServesElsewhere.name()))
-                .isPresent();
-    }
-
-    /** Returns whether the status says that the pod has left its worker. */
-    public static boolean wasAway(NodeMaintenance m) {
-        return ConditionList.find(m, ConditionType.Closed)
-                .filter(c -> c.getReason().equals(Finding.ServesElsewhere.name())
-                        || c.getReason().equals(Finding.GoingHome.name()))
-                .isPresent();
+        return ProgressReader.is(m, Fact.SERVES);
     }
 }

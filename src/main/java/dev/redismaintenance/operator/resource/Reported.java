@@ -4,26 +4,22 @@ import dev.redismaintenance.api.Condition;
 import dev.redismaintenance.api.ConditionStatus;
 import dev.redismaintenance.api.ConditionType;
 import dev.redismaintenance.api.NodeMaintenance;
-import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.api.NodeMaintenanceStatus;
-import dev.redismaintenance.api.NodeRole;
 import dev.redismaintenance.api.NodeStatus;
 import dev.redismaintenance.api.SnapshotOrigin;
 import dev.redismaintenance.api.SnapshotStatus;
 import dev.redismaintenance.cluster.pod.PodFacts;
-import dev.redismaintenance.cluster.text.TimeText;
 import dev.redismaintenance.plan.Reason;
-import dev.redismaintenance.plan.Request;
 import dev.redismaintenance.plan.Scope;
-import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Reads single facts from the status of a NodeMaintenance. {@link StageReader} derives its progress. */
+/** Reads single facts from the status of a NodeMaintenance, for reports. Decisions read the record of its progress instead. */
 public final class Reported {
-    /** The reasons of refusals that depend on the counted contents of slots. */
-    private static final Set<String> REFUSALS_FROM_COUNTS =
-            Set.of(Reason.InsufficientCapacity.name(), Reason.KeyTooBig.name(), Reason.LibrariesMissing.name());
+    private static final Map<String, Reason> REASONS =
+            Stream.of(Reason.values()).collect(Collectors.toUnmodifiableMap(Reason::name, reason -> reason));
 
     private Reported() {}
 
@@ -77,11 +73,6 @@ public final class Reported {
         return m.getStatus().getNodes().stream().findFirst().map(NodeStatus::getKubernetesNode);
     }
 
-    /** Returns whether an earlier version has worked on the maintenance. It writes a status without SameVersion before each step. */
-    public static boolean byEarlierVersion(NodeMaintenance m) {
-        return notedBegun(m) && !is(m, ConditionType.SameVersion);
-    }
-
     /** Returns whether the status says since when the Kubernetes Node or the pod is closed. */
     public static boolean closed(NodeMaintenance m) {
         return Optional.ofNullable(m.getStatus())
@@ -94,11 +85,6 @@ public final class Reported {
         return answered(m) && m.getMetadata().getDeletionTimestamp() == null && is(m, ConditionType.Ready);
     }
 
-    /** Returns whether the cluster was restored, or was left as it is on purpose. */
-    public static boolean restored(NodeMaintenance m) {
-        return is(m, ConditionType.Restored);
-    }
-
     /** Returns whether the condition exists and is True. */
     public static boolean is(NodeMaintenance m, ConditionType type) {
         return ConditionList.find(m, type)
@@ -107,58 +93,15 @@ public final class Reported {
                 .isPresent();
     }
 
-    /** Returns whether the present status has a dry-run plan or a refusal that depends on the counted contents of slots. */
-    public static boolean restsOnCount(NodeMaintenance m) {
-        return answered(m)
-                && ((Intent.dryRun(m) && !m.getStatus().getPlan().isEmpty())
-                        || ConditionList.find(m, ConditionType.Stalled)
-                                .filter(c -> REFUSALS_FROM_COUNTS.contains(c.getReason()))
-                                .isPresent());
+    /** Returns the reason of {@code Ready}, if this version knows it. */
+    public static Optional<Reason> reason(NodeMaintenance m) {
+        return ConditionList.find(m, ConditionType.Ready).map(ready -> REASONS.get(ready.getReason()));
     }
 
-    /** Builds the planner's request. Once the maintenance has begun, the time at which the pod was closed comes from the status. */
-    public static Request request(NodeMaintenance m, Instant now) {
-        NodeMaintenanceSpec spec = m.getSpec();
-        String since = restoresFrom(m)
-                .flatMap(snapshot -> Optional.ofNullable(m.getStatus().getSince()))
-                .orElse(TimeText.of(now));
-        return new Request(
-                m.getMetadata().getName(),
-                m.getMetadata().getUid(),
-                spec.getPodName(),
-                Intent.why(m),
-                TimeText.of(now),
-                since,
-                spec.isOverwriteSnapshot(),
-                Optional.ofNullable(spec.getDemoteNode()),
-                spec.isEvictHaReplica(),
-                spec.isSkipShardsRestore(),
-                Children.scope(m),
-                Automatic.is(m) ? Request.Relief.WHEN_LAST : Request.Relief.ALWAYS,
-                replicaUntil(m, now));
-    }
-
-    /**
-     * Returns when the node was last a replica. The status keeps the time of a promotion, so a restart does not begin the wait again.
-     * The result is empty while leaving, which the presence of the condition Restored shows.
-     */
-    private static Optional<Instant> replicaUntil(NodeMaintenance m, Instant now) {
-        if (!notedBegun(m) || ConditionList.find(m, ConditionType.Restored).isPresent()) {
-            return Optional.empty();
-        }
-        boolean replica = m.getStatus().getNodes().stream().anyMatch(node -> node.getRole() == NodeRole.REPLICA);
-        return replica
-                ? Optional.of(now)
-                : ConditionList.find(m, ConditionType.ShardsMigrated)
-                        .filter(c -> c.getReason().equals(Finding.Promoted.name()))
-                        .map(Condition::getLastTransitionTime)
-                        .filter(TimeText::isTime)
-                        .map(Instant::parse);
-    }
-
-    /** Returns whether the status of the present generation is Stalled for this reason. */
-    public static boolean stalledBy(NodeMaintenance m, Reason reason) {
-        Optional<Condition> stalled = ConditionList.find(m, ConditionType.Stalled);
-        return answered(m) && stalled.map(Condition::getReason).equals(Optional.of(reason.name()));
+    /** Returns whether the condition Closed has this reason. */
+    public static boolean closedBy(NodeMaintenance m, Finding finding) {
+        return ConditionList.find(m, ConditionType.Closed)
+                .filter(c -> c.getReason().equals(finding.name()))
+                .isPresent();
     }
 }

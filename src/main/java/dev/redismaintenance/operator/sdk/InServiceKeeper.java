@@ -10,7 +10,8 @@ import dev.redismaintenance.operator.resource.Automatic;
 import dev.redismaintenance.operator.resource.Children;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
-import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
 import dev.redismaintenance.plan.pod.InService;
 import dev.redismaintenance.snapshot.NodeLocator;
 import dev.redismaintenance.snapshot.Snapshot;
@@ -60,13 +61,14 @@ public final class InServiceKeeper {
     private boolean staysInService(String namespace, PodFacts pod) throws KubernetesException {
         List<NodeMaintenance> its = kubernetes.maintenances(namespace).stream()
                 .filter(m -> pod.name().equals(m.getSpec().getPodName()) || Children.isMarkedBy(m.getMetadata().getName(), pod))
-                .filter(m -> Intent.wants(m) ? !PresenceReader.serves(m) : !Reported.restored(m) || Automatic.is(m)).toList();
+                .filter(m -> Intent.wants(m) ? !PresenceReader.serves(m) : !ProgressReader.is(m, Fact.RESTORED) || Automatic.is(m))
+                        .toList();
         return !its.isEmpty() && its.stream().allMatch(m -> Automatic.requestedBy(m).isPresent());
     }
 
     private boolean begun(String namespace, PodFacts pod) throws KubernetesException {
         List<NodeMaintenance> unfinished = kubernetes.maintenances(namespace).stream().filter(m -> !Intent.hasNodeName(m))
-                .filter(m -> Intent.wants(m) ? !PresenceReader.serves(m) : !Reported.restored(m)).toList();
+                .filter(m -> Intent.wants(m) ? !PresenceReader.serves(m) : !ProgressReader.is(m, Fact.RESTORED)).toList();
         List<NodeMaintenance> its = unfinished.stream().filter(m -> pod.name().equals(m.getSpec().getPodName())).toList();
         boolean renamed = its.isEmpty() && pod.mark().isEmpty() && pod.reach().controller().filter(c -> !c.statefulSet()).isPresent();
         List<NodeMaintenance> asked = renamed ? unfinished : its;
@@ -76,7 +78,7 @@ public final class InServiceKeeper {
         Set<String> uids = asked.stream().map(m -> m.getMetadata().getUid()).collect(Collectors.toSet());
         List<Snapshot> recorded = kubernetes.snapshots(namespace).stream()
                 .filter(s -> uids.stream().anyMatch(s::isFor)).toList();
-        return renamed ? madeAnew(namespace, pod, recorded) : !recorded.isEmpty() || its.stream().anyMatch(Reported::notedBegun);
+        return renamed ? madeAnew(namespace, pod, recorded) : !recorded.isEmpty() || its.stream().anyMatch(ProgressReader::hasBegun);
     }
 
     /** Its maintenance was begun in a pod of another name, and has not marked this one yet. */

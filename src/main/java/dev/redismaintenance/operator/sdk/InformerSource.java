@@ -4,7 +4,7 @@ import dev.redismaintenance.api.NodeMaintenance;
 import dev.redismaintenance.api.NodeMaintenanceSpec;
 import dev.redismaintenance.kubernetes.watch.InformerState;
 import dev.redismaintenance.kubernetes.watch.Informers;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Stage;
 import dev.redismaintenance.threads.WorkQueue;
 import io.javaoperatorsdk.operator.api.reconciler.Constants;
@@ -122,8 +122,8 @@ public final class InformerSource extends AbstractEventSource<Void, NodeMaintena
     @Override
     public void onResourceUpdated(NodeMaintenance resource, NodeMaintenance before) {
         informers.maintenances().put(resource);
-        Stage stage = StageReader.of(resource);
-        boolean progress = stage != StageReader.of(before)
+        Stage stage = ProgressReader.of(resource);
+        boolean progress = stage != ProgressReader.of(before)
                 || !Objects.equals(
                         resource.getMetadata().getGeneration(),
                         before.getMetadata().getGeneration());

@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param stage   how far its own NodeMaintenance is
  * @param ending  that NodeMaintenance is being deleted
  * @param told    that NodeMaintenance says what the request says now
- * @param reason  that of its condition Ready, if this version knows it
- * @param message that of the same condition, to be quoted
+ * @param reason  why it is stalled
+ * @param message that of its condition Ready, to be quoted
  * @param moves   it is to serve on another worker
  * @param away    it has run on another worker as an ordinary node
  * @param visits  it came here from another worker in maintenance, which is its home

@@ -50,6 +50,9 @@ class DrainCostTest {
 
         long statuses = calls(0, "writeStatus") + calls(1, "writeStatus");
         assertTrue(statuses <= 12L * (pods + 1), statuses + " statuses for " + pods + " pods and their worker");
+        long records = calls(0, "recordProgress") + calls(1, "recordProgress");
+        assertTrue(
+                records <= 10L * (pods + 1), records + " records of progress for " + pods + " pods and their worker");
     }
 
     @Test

@@ -9,7 +9,8 @@ import dev.redismaintenance.memory.Timing;
 import dev.redismaintenance.memory.Topology;
 import dev.redismaintenance.operator.drains.Disruption;
 import dev.redismaintenance.operator.resource.Intent;
-import dev.redismaintenance.operator.resource.PresenceReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord;
 import dev.redismaintenance.operator.simulation.world.Activities;
 import dev.redismaintenance.operator.simulation.world.InMemoryKubernetes;
 import dev.redismaintenance.operator.simulation.world.SharedNamespace;
@@ -105,7 +106,9 @@ class DrainLoopTest {
             namespace.pods.scheduler().placeAtRandom(random);
             namespace.pods.known().forEach(pod -> namespace.pods.scheduler().startsIn(pod, 1 + random.nextInt(3)));
             namespace.watchedBy((resource, decision) -> assertFalse(
-                    decision instanceof Decision.Refuse && Intent.wants(resource) && !PresenceReader.wasAway(resource),
+                    decision instanceof Decision.Refuse
+                            && Intent.wants(resource)
+                            && !ProgressReader.is(resource, ProgressRecord.Fact.LEFT),
                     () -> resource.getMetadata().getName() + ": " + decision.message() + "\n" + namespace));
             Loop loop = new Loop(
                     namespace, Volumes.values()[random.nextInt(Volumes.values().length)], LONGEST_DRAIN_OF_ALL_PODS);

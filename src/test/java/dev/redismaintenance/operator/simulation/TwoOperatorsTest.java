@@ -83,7 +83,7 @@ class TwoOperatorsTest {
         // the label and the server's run are written at rest, with a Lease that is given back in the same turn
         boolean gaveBack = turn.contains("writeLease");
         List<String> changes = turn.stream().filter(c -> !LOOKS.contains(c.split(" ")[0]))
-                .filter(c -> !c.equals("writeStatus") && !c.equals("event"))
+                .filter(c -> !c.equals("writeStatus") && !c.equals("recordProgress") && !c.equals("event"))
                 .filter(c -> !(gaveBack && Set.of("sayDrainable", "annotateMaintenance").contains(c))).toList();
         checked.put(counter, all.size());
         if (!changes.isEmpty()) {

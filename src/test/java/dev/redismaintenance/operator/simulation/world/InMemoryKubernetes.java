@@ -440,7 +440,9 @@ public final class InMemoryKubernetes implements Kubernetes {
             m.getMetadata().setGeneration(m.getMetadata().getGeneration() + 1);
         }
         m.setSpec(Serialization.clone(maintenance.getSpec()));
-        m.getMetadata().setAnnotations(Map.copyOf(maintenance.getMetadata().getAnnotations()));
+        Map<String, String> annotations = new TreeMap<>(maintenance.getMetadata().getAnnotations());
+        annotations.compute(NodeMaintenance.PROGRESS, (name, read) -> m.getMetadata().getAnnotations().get(name));
+        m.getMetadata().setAnnotations(annotations);
     }
 
     @Override
@@ -463,8 +465,7 @@ public final class InMemoryKubernetes implements Kubernetes {
         copies.remove(maintenance.getMetadata().getName());
         var metadata = resources.get(maintenance.getMetadata().getName()).getMetadata();
         Map<String, String> annotations = new TreeMap<>(Optional.ofNullable(metadata.getAnnotations()).orElse(Map.of()));
-        annotations.put(name, value);
-        metadata.setAnnotations(annotations);
+        annotations.put(name, value); metadata.setAnnotations(annotations);
     }
 
     @Override
@@ -540,6 +541,13 @@ public final class InMemoryKubernetes implements Kubernetes {
         return get(resource.getMetadata().getName()).map(NodeMaintenance::getMetadata)
                 .filter(now -> now.getUid().equals(resource.getMetadata().getUid()))
                 .filter(now -> now.getGeneration() > resource.getMetadata().getGeneration()).isPresent();
+    }
+
+    @Override
+    public synchronized void recordProgress(NodeMaintenance resource, String text) {
+        if (resources.containsKey(resource.getMetadata().getName())) {
+            annotateMaintenance(resource, NodeMaintenance.PROGRESS, text);
+        }
     }
 
     @Override

@@ -111,6 +111,7 @@ final class LaggingCache implements DrainInput {
                 yield true;
             }
             case "writeStatus",
+                    "recordProgress",
                     "createMaintenance",
                     "changeMaintenance",
                     "deleteMaintenance",

@@ -21,7 +21,7 @@ import dev.redismaintenance.operator.resource.Finding;
 import dev.redismaintenance.operator.resource.Intent;
 import dev.redismaintenance.operator.resource.PresenceReader;
 import dev.redismaintenance.operator.resource.Reported;
-import dev.redismaintenance.operator.resource.StageReader;
+import dev.redismaintenance.operator.resource.ProgressReader;
 import dev.redismaintenance.plan.Decision;
 import dev.redismaintenance.plan.EvictionRecord;
 import dev.redismaintenance.plan.Reason;
@@ -131,7 +131,7 @@ public final class Witness implements LoopListener {
         }
         closed.removeAll(world.pods.closed());
         for (String pod : closed) {
-            boolean wanted = all().stream().anyMatch(m -> pod.equals(m.getSpec().getPodName()) && StageReader.holds(m)
+            boolean wanted = all().stream().anyMatch(m -> pod.equals(m.getSpec().getPodName()) && ProgressReader.holds(m)
                     && !PresenceReader.serves(m) && Reported.notedBegun(m));
             require(!wanted || !world.pods.exists(pod), pod + " was opened, and somebody wants it closed: " + decisions);
         }

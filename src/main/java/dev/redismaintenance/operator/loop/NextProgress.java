@@ -1,0 +1,137 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.cluster.Role;
+import dev.redismaintenance.cluster.pod.Mark;
+import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.cluster.view.Member;
+import dev.redismaintenance.operator.observe.WorkerObservation;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
+import dev.redismaintenance.operator.resource.ProgressRecord.Text;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Recorded;
+import dev.redismaintenance.plan.Request;
+import dev.redismaintenance.plan.Situation;
+import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.Step;
+import dev.redismaintenance.plan.machine.WorkerPod;
+import dev.redismaintenance.plan.machine.WorkerSituation;
+import dev.redismaintenance.plan.pod.Promotion;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Computes the {@link ProgressRecord} that follows from a decision. This is a pure function. */
+record NextProgress(NodeMaintenance resource, Decision decision, boolean stalled) {
+
+    private static final Set<Reason> AFTER_FAILOVER = Set.of(Reason.WaitingForHandover, Reason.WaitingForViews);
+    private static final Set<Reason> CLEANING_UP =
+            Set.of(Reason.CleaningUp, Reason.ReturningToService, Reason.Restored);
+    /** These reasons do not show that the maintenance is over, although no snapshot was seen. */
+    private static final Set<Reason> SNAPSHOT_UNSEEN =
+            Set.of(Reason.SnapshotMissing, Reason.MissingPermission, Reason.ApiServerRefuses);
+
+    /** Nothing was observed, so the facts stay. */
+    ProgressRecord unobserved() {
+        ProgressRecord before = ProgressReader.record(resource);
+        return record(false, before.facts(), before.texts());
+    }
+
+    ProgressRecord ofPod(Situation s, Request request) {
+        ProgressRecord before = ProgressReader.record(resource);
+        boolean entering = Intent.wants(resource);
+        // a pod that is being closed for its return must not be evicted yet
+        boolean serves = s.servesElsewhere()
+                || s.mark().isEmpty()
+                || (before.is(Fact.SERVES) && decision.reason() == Reason.Closing);
+        boolean unseen = s.recorded().isEmpty() && SNAPSHOT_UNSEEN.contains(decision.reason());
+        Optional<String> snapshot = s.recorded()
+                .filter(r -> r.thisActivation() && (r.admission().listed() || !entering || !Intent.dryRun(resource)))
+                .map(Recorded::snapshot)
+                .or(() -> before.get(Text.SNAPSHOT).filter(name -> unseen));
+        boolean failover = !Intent.dryRun(resource)
+                && (decision instanceof Decision.Act act && act.step() instanceof Step.Handover
+                        || (before.is(Fact.FAILOVER) && AFTER_FAILOVER.contains(decision.reason())));
+        // the roles change until a failover has settled, and are not worth a write until then
+        Optional<Member> slotless = s.target().filter(node -> entering && s.begun() && !failover && !node.voter());
+        Set<Fact> facts = ProgressRecord.holding(Map.of(
+                Fact.LEFT, entering && s.hasLeft(),
+                Fact.SERVES, entering && s.hasLeft() && serves,
+                Fact.REPLICA,
+                        slotless.filter(node -> node.role() == Role.REPLICA && !s.hasLeft())
+                                .isPresent(),
+                Fact.FAILOVER, failover,
+                Fact.RESTORED,
+                        !entering
+                                && (CLEANING_UP.contains(decision.reason())
+                                        || (before.is(Fact.RESTORED)
+                                                && (decision instanceof Decision.Done
+                                                        || s.recorded().isEmpty())))));
+        return record(
+                s.slots().moving(),
+                facts,
+                ProgressRecord.present(Map.of(
+                        Text.SNAPSHOT, snapshot,
+                        Text.SINCE,
+                                snapshot.map(
+                                        name -> s.mark().flatMap(Mark::time).orElse(request.since())),
+                        Text.SLOTLESS,
+                                slotless.filter(node -> !s.hasLeft())
+                                        .map(node -> before.get(Text.SLOTLESS).orElse(request.now())),
+                        Text.PROMOTED,
+                                Promotion.since(s, request)
+                                        .filter(time -> entering)
+                                        .map(TimeText::of))));
+    }
+
+    ProgressRecord ofWorker(WorkerObservation seen) {
+        ProgressRecord before = ProgressReader.record(resource);
+        WorkerSituation s = seen.situation();
+        boolean entering = Intent.wants(resource);
+        boolean done = decision instanceof Decision.Done;
+        boolean begun = before.is(Fact.CLOSED) || seen.children().stream().anyMatch(ProgressReader::hasBegun);
+        boolean undone =
+                isReady() && !entering && (before.is(Fact.UNDONE) || decision.reason() != Reason.NotInMaintenance);
+        boolean disowns = decision instanceof Decision.Act act && act.step() instanceof Step.DisownCordon;
+        boolean leaving = Intent.dryRun(resource) && !done ? before.is(Fact.LEAVING) : !entering && (!done || undone);
+        Set<Fact> facts = ProgressRecord.holding(Map.of(
+                Fact.CLOSED,
+                done ? entering : begun,
+                Fact.UNCORDONED,
+                entering
+                        && !s.automatic()
+                        && s.cordon().filter(c -> !c.unschedulable()).isPresent()
+                        && (disowns || done || s.uncordoned()),
+                Fact.LEAVING,
+                leaving,
+                Fact.UNDONE,
+                undone));
+        String pending = s.parts().stream()
+                .filter(part -> !part.begun())
+                .map(WorkerPod::pod)
+                .collect(Collectors.joining(","));
+        boolean moving = s.parts().stream().anyMatch(part -> part.stage() == Stage.MOVING_SLOTS);
+        return record(moving, facts, ProgressRecord.present(Map.of(Text.PENDING, Optional.of(pending))));
+    }
+
+    private boolean isReady() {
+        return decision instanceof Decision.Done && decision.reason() != Reason.HeldByOthers;
+    }
+
+    private ProgressRecord record(boolean moving, Set<Fact> facts, Map<Text, String> texts) {
+        boolean stands = stalled || decision instanceof Decision.Refuse;
+        Stage stage = Stage.of(
+                Intent.wants(resource), Intent.dryRun(resource) && !moving, decision.reason(), stands, isReady());
+        return new ProgressRecord(
+                resource.getMetadata().getGeneration(),
+                stage,
+                Optional.of(decision.reason()).filter(r -> stands),
+                facts,
+                texts);
+    }
+}

@@ -1,0 +1,61 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
+import dev.redismaintenance.operator.resource.ProgressText;
+import dev.redismaintenance.plan.Stage;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stores the {@link ProgressRecord} of a request. It runs before the status is written, and before the step. */
+record ProgressWriter(Kubernetes kubernetes) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProgressWriter.class);
+
+    /**
+     * Returns whether the record has to be stored now. Others act on the stage, and on whether a pod has left. Short steps on a pod that
+     * serves elsewhere do not concern them. The other facts can be
+     * observed again, so they wait for the next status.
+     *
+     * @param withStatus a status follows, which would count as that of an earlier version if no record existed
+     */
+    static boolean isDue(NodeMaintenance resource, ProgressRecord next, boolean withStatus) {
+        if (next.stage() == Stage.ENDED && resource.isMarkedForDeletion()) {
+            return false;
+        }
+        if (withStatus) {
+            return !ProgressReader.stored(resource).equals(Optional.of(next));
+        }
+        ProgressRecord before = ProgressReader.record(resource);
+        boolean ordinary = before.is(Fact.SERVES)
+                && next.is(Fact.SERVES)
+                && next.stage() == Stage.ENTERING
+                && ProgressReader.answered(resource);
+        return (next.stage() != ProgressReader.of(resource) && !(ordinary && before.stage() == Stage.RELEASED))
+                || (Intent.wants(resource)
+                        && Stream.of(Fact.LEFT, Fact.SERVES).anyMatch(fact -> before.is(fact) != next.is(fact)));
+    }
+
+    /** A refused write stops a maintenance on its way in. It must keep neither a refusal from being reported, nor a pod from returning. */
+    void write(Reconciliation r, ProgressRecord next) throws KubernetesException {
+        if (next.stage().stalled() && r.memory().errors().statusForbidden()) {
+            // each pass tries the step's status again, so the record would change twice in each
+            return;
+        }
+        try {
+            kubernetes.recordProgress(r.resource(), ProgressText.write(r.resource(), next, r.now()));
+        } catch (KubernetesException e) {
+            if (!e.forbidden() || (Intent.wants(r.resource()) && !next.stage().stalled())) {
+                throw e;
+            }
+            LOG.warn("the progress is not stored: {}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package dev.redismaintenance.operator.loop;
+
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.cluster.node.Copies;
+import dev.redismaintenance.cluster.text.TimeText;
+import dev.redismaintenance.kubernetes.Kubernetes;
+import dev.redismaintenance.kubernetes.KubernetesException;
+import dev.redismaintenance.operator.idle.ReadyMonitor;
+import dev.redismaintenance.operator.memory.PhaseTracker;
+import dev.redismaintenance.operator.observe.Observation;
+import dev.redismaintenance.operator.observe.PendingPods;
+import dev.redismaintenance.operator.observe.WorkerObservation;
+import dev.redismaintenance.operator.observe.WorkerObserver;
+import dev.redismaintenance.operator.report.StatusWriter;
+import dev.redismaintenance.operator.report.WorkerReport;
+import dev.redismaintenance.operator.resource.FieldAdvice;
+import dev.redismaintenance.operator.resource.Intent;
+import dev.redismaintenance.operator.resource.PodFindings;
+import dev.redismaintenance.operator.resource.ProgressReader;
+import dev.redismaintenance.operator.resource.ProgressRecord;
+import dev.redismaintenance.operator.resource.Reported;
+import dev.redismaintenance.plan.Decision;
+import dev.redismaintenance.plan.EvictionRecord;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Stage;
+import dev.redismaintenance.plan.machine.WorkerSituation;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Stores the progress of a worker's maintenance, and publishes its status. */
+record WorkerReporter(
+        Kubernetes kubernetes, WorkerStepRunner runner, LeaseGuard leases, LoopListener listener, Pace pace) {
+
+    /** A pod whose status the API server refuses must not keep its worker from reporting. */
+    private static final Duration STATUS_DELAY = Duration.ofSeconds(2);
+
+    ReconcileResult report(Reconciliation r, WorkerObservation seen, Decision decided) throws KubernetesException {
+        NodeMaintenance resource = r.resource();
+        StatusLimit limit = new StatusLimit(r, pace);
+        WorkerSituation s = seen.situation();
+        boolean begun = !seen.children().isEmpty()
+                || s.cordon().filter(c -> c.heldFor(s.self())).isPresent();
+        boolean stalled = isStalled(r, seen, decided);
+        if (!decided.changes()
+                && seen.children().stream().anyMatch(WorkerReporter::lagsBehindProgress)
+                && r.memory().phases().waited(r.now()).compareTo(STATUS_DELAY) < 0) {
+            return ReconcileResult.after(pace.handover());
+        }
+        Decision advised = FieldAdvice.addTo(
+                GiveUpPolicy.instead(resource, decided, stalled, begun).orElse(decided), resource, r.name());
+        Decision decision = new BudgetWait(kubernetes).addTo(advised, r, seen);
+        NodeMaintenanceStatus status =
+                WorkerReport.of(limit.latest(), seen, decision, stalled, pace.overdue(), TimeText.of(r.now()));
+        List<PodFindings.Entry> findings = WorkerReport.findings(resource, seen.children());
+        ProgressRecord progress = new NextProgress(resource, decision, stalled).ofWorker(seen);
+        boolean skipped = limit.skips(status, progress);
+        boolean due = ProgressWriter.isDue(resource, progress, !skipped);
+        boolean changed = due || !status.equals(resource.getStatus());
+        Optional<ReconcileResult> deferred = changed ? leases.deferReport(r, skipped && !due) : Optional.empty();
+        if (deferred.isPresent()) {
+            return deferred.get();
+        }
+        if (due) {
+            new ProgressWriter(kubernetes).write(r, progress);
+        }
+        new StatusWriter(kubernetes).store(resource, findings);
+        if (!quotesPod(decision)) {
+            r.memory()
+                    .log()
+                    .state(resource, status, decision, r.memory().phases().waited(r.now()));
+        }
+        if (!skipped) {
+            new StatusWriter(kubernetes).write(resource, status, r.memory().errors());
+        }
+        listener.seen(resource, status);
+        listener.decided(resource, decision);
+        boolean released = decision instanceof Decision.Done && !Intent.wants(resource);
+        if (released) {
+            runner.noteDeclined(resource);
+            listener.gone(r.namespace().name(), r.name());
+        }
+        // a pod that was just evicted is soon ready again
+        Duration waited = Stream.concat(
+                        Stream.of(WorkerObserver.sinceLastPod(seen.children(), r.now())),
+                        s.evicting().asked().stream().map(EvictionRecord::age))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        ReconcileResult result = new ReconcileResult(
+                pace.next(decision, waited, false),
+                released,
+                Optional.of(ReadyMonitor.Scope.WORKER).filter(scope -> decision.reason() == Reason.InMaintenance));
+        return skipped ? result.within(pace.settled()) : result;
+    }
+
+    /** The status of a pod follows its progress within moments, and the worker's status quotes it. */
+    private static boolean lagsBehindProgress(NodeMaintenance pod) {
+        Stage stage = ProgressReader.of(pod);
+        return (stage == Stage.RELEASED && !Reported.is(pod, ConditionType.Ready))
+                || (stage.stalled() && !Reported.is(pod, ConditionType.Stalled));
+    }
+
+    /** The maintenance of that pod has logged what the status quotes. */
+    private static boolean quotesPod(Decision decision) {
+        return decision.reason() == Reason.EnteringNodes || decision.reason() == Reason.LeavingNodes;
+    }
+
+    /** Only the pod whose turn has come can stall here. A pod that has begun reports for itself. */
+    private boolean isStalled(Reconciliation r, WorkerObservation seen, Decision decided) {
+        Optional<Observation> next = seen.situation().stops().stream()
+                .filter(one -> one.rehearsal().end().reason() == decided.reason())
+                .findFirst()
+                .map(one -> seen.ahead().get(one.pod()))
+                .map(PendingPods.Look::observation);
+        PhaseTracker.Phase phase =
+                r.memory().phases().at(decided, next.map(Observation::copies).orElse(Copies.NONE), r.now());
+        return decided instanceof Decision.Wait
+                && decided.reason() != Reason.CountingSlots
+                && next.filter(o -> !StallDetector.waitsForMaintenanceOnly(decided, o.situation()))
+                        .isPresent()
+                && StallDetector.isStalled(r, phase, pace);
+    }
+}

@@ -1,0 +1,104 @@
+package dev.redismaintenance.operator.resource;
+
+import dev.redismaintenance.api.Condition;
+import dev.redismaintenance.api.ConditionStatus;
+import dev.redismaintenance.api.ConditionType;
+import dev.redismaintenance.api.NodeMaintenance;
+import dev.redismaintenance.api.NodeMaintenanceStatus;
+import dev.redismaintenance.api.NodeRole;
+import dev.redismaintenance.api.NodeStatus;
+import dev.redismaintenance.api.SnapshotStatus;
+import dev.redismaintenance.cluster.pod.PodFacts;
+import dev.redismaintenance.operator.resource.ProgressRecord.Fact;
+import dev.redismaintenance.operator.resource.ProgressRecord.Text;
+import dev.redismaintenance.plan.Reason;
+import dev.redismaintenance.plan.Stage;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads what version 0.2.0 and earlier versions stored only in the status. No other class takes a status for an input. */
+public final class EarlierStatus {
+
+    /** The reasons of {@code Ready} while a failover may have been requested. */
+    private static final Set<Reason> FAILING_OVER =
+            Set.of(Reason.HandingOver, Reason.RestoringShards, Reason.WaitingForHandover);
+
+    private EarlierStatus() {}
+
+    /** Returns empty if no operator has written a status. */
+    static Optional<ProgressRecord> progress(NodeMaintenance m) {
+        if (!Reported.exists(m)) {
+            return Optional.empty();
+        }
+        NodeMaintenanceStatus status = m.getStatus();
+        Reason reason = Reported.reason(m).orElse(Reason.EnteringNodes);
+        boolean stalled = Reported.is(m, ConditionType.Stalled);
+        boolean leaving = ConditionList.find(m, ConditionType.Restored).isPresent();
+        boolean ready = Reported.is(m, ConditionType.Ready);
+        boolean moving = status.getMove() != null && status.getMove().getTotalBytes() != null;
+        boolean entering = !leaving && (m.getSpec().getMode().enters() || !Reported.answered(m));
+        Stage stage = Stage.of(entering, Intent.dryRun(m) && !moving, reason, stalled, ready);
+        Set<Fact> facts = ProgressRecord.holding(Map.of(
+                Fact.LEFT, Reported.closedBy(m, Finding.ServesElsewhere) || Reported.closedBy(m, Finding.GoingHome),
+                Fact.SERVES, Reported.closedBy(m, Finding.ServesElsewhere),
+                Fact.REPLICA, status.getNodes().stream().anyMatch(node -> node.getRole() == NodeRole.REPLICA),
+                Fact.FAILOVER, !Intent.dryRun(m) && FAILING_OVER.contains(reason),
+                Fact.RESTORED, Reported.is(m, ConditionType.Restored),
+                Fact.CLOSED, Reported.closed(m),
+                Fact.UNCORDONED, Reported.closedBy(m, Finding.Uncordoned),
+                Fact.LEAVING, leaving,
+                Fact.UNDONE,
+                        ConditionList.find(m, ConditionType.Ready)
+                                .filter(ConditionList::tellsTheEnd)
+                                .isPresent()));
+        long generation = Optional.ofNullable(status.getObservedGeneration()).orElse(0L);
+        return Optional.of(
+                new ProgressRecord(generation, stage, Optional.of(reason).filter(cause -> stalled), facts, texts(m)));
+    }
+
+    private static Map<Text, String> texts(NodeMaintenance m) {
+        Optional<Condition> slots = ConditionList.find(m, ConditionType.ShardsMigrated);
+        String pending = m.getStatus().getNodes().stream()
+                .filter(node -> Intent.hasNodeName(m) && node.getMaintenance() == null)
+                .map(NodeStatus::getPodName)
+                .collect(Collectors.joining(","));
+        return ProgressRecord.present(Map.of(
+                Text.SNAPSHOT, Reported.restoresFrom(m).map(SnapshotStatus::getName),
+                Text.SINCE, Optional.ofNullable(m.getStatus().getSince()),
+                Text.SLOTLESS,
+                        slots.filter(c -> c.getStatus() == ConditionStatus.True).map(Condition::getLastTransitionTime),
+                Text.PROMOTED,
+                        slots.filter(c -> c.getReason().equals(Finding.Promoted.name()))
+                                .map(Condition::getLastTransitionTime),
+                Text.PENDING, Optional.of(pending)));
+    }
+
+    /**
+     * Returns whether an operator pod of an earlier version has gone on since the record was written, as it may during an upgrade. This
+     * version stores the record first, so its own status never contradicts an older record.
+     */
+    static boolean supersedes(NodeMaintenance m, ProgressText.Stored stored) {
+        Stage stage = stored.progress().stage();
+        return contradicts(m, ConditionType.Ready, stage == Stage.RELEASED || stage == Stage.ENDED, stored.time())
+                || contradicts(m, ConditionType.Stalled, stage.stalled(), stored.time());
+    }
+
+    private static boolean contradicts(NodeMaintenance m, ConditionType type, boolean recorded, String time) {
+        return ConditionList.find(m, type)
+                .filter(c -> (c.getStatus() == ConditionStatus.True) != recorded && c.getLastTransitionTime() != null)
+                .filter(c -> c.getLastTransitionTime().compareTo(time) > 0)
+                .isPresent();
+    }
+
+    /** Returns whether a version has worked on the maintenance that forbade promotions. It writes a status without SameVersion. */
+    public static boolean mayHaveForbiddenPromotion(NodeMaintenance m) {
+        return Reported.notedBegun(m) && !Reported.is(m, ConditionType.SameVersion);
+    }
+
+    /** Returns the worker of a pod that runs nowhere, for a maintenance that has joined the snapshot of another one. */
+    public static Optional<String> lastWorker(NodeMaintenance m, Optional<PodFacts> pod) {
+        return Reported.lastWorker(m, pod);
+    }
+}
